@@ -43,20 +43,24 @@ export function ownerKey(owner: string): OwnerKey {
 
 export class BucketDigest {
   readonly #words = new Uint32Array(bucketCount * lanes);
+  #bytes: Uint8Array | undefined;
 
   /** Adds the epoch and version of an owner, or removes them again. Version 0 has no effect. */
   toggle({ bucket, low, high }: OwnerKey, known: CatalogueVersion): void {
     if (known.version === 0) return;
+    this.#bytes = undefined;
     const at = bucket * lanes;
     this.#words[at] = (this.#words[at] as number) ^ versionHash(low, known);
     this.#words[at + 1] = (this.#words[at + 1] as number) ^ versionHash(high, known);
   }
 
-  /** The hashes as the wire carries them: big-endian, the low lane first. */
+  /** The hashes as the wire carries them: big-endian, the low lane first. They must not be modified. */
   toBytes(): Uint8Array {
+    if (this.#bytes !== undefined) return this.#bytes;
     const bytes = new Uint8Array(digestBytes);
     const view = new DataView(bytes.buffer);
     for (const [index, word] of this.#words.entries()) view.setUint32(index * laneBytes, word);
+    this.#bytes = bytes;
     return bytes;
   }
 

@@ -16,13 +16,20 @@ export function capabilityOf(epoch: number): string {
   return `${catalogueVersion}:${epoch.toString(36)}`;
 }
 
+/** Tags never change, and each fact about a member asks for its epoch. */
+const epochs = new WeakMap<Tags, number>();
+
 /** The epoch of a member that speaks our version of the protocol; `undefined`: it takes no part. */
 export function capableEpoch(tags: Tags): number | undefined {
+  const known = epochs.get(tags);
+  if (known !== undefined) return known;
   const value = tags.get(capabilityKey);
   const match = value === undefined ? null : pattern.exec(value);
   if (match === null) return undefined;
   const [, lowest = '', highest = lowest, digits = ''] = match;
   if (Number(lowest) > catalogueVersion || Number(highest) < catalogueVersion) return undefined;
   const epoch = Number.parseInt(digits, 36);
-  return epoch <= epochMax ? epoch : undefined;
+  if (epoch > epochMax) return undefined;
+  epochs.set(tags, epoch);
+  return epoch;
 }

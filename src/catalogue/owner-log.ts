@@ -174,12 +174,11 @@ export class OwnerLog {
       this.#incompleteUpTo = 0;
     }
     const have = from === 0 ? 0 : this.#head.version;
-    for (const entry of entries) {
+    for (const { id, version, time, body } of entries) {
       // A delta may repeat known changes, among them deletions that are forgotten by now.
-      if (entry.version <= have) continue;
-      const isLeftOut = leftOut.has(entry.id);
-      const kept = { ...plain(entry), receivedAt: now };
-      this.#put(isLeftOut ? { ...kept, body: null, isLeftOut } : kept);
+      if (version <= have) continue;
+      const kept = { id, version, time, body, receivedAt: now };
+      this.#put(leftOut.has(id) ? { ...kept, body: null, isLeftOut: true } : kept);
     }
     this.#head = { owner, epoch, version: to };
   }

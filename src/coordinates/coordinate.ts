@@ -80,8 +80,9 @@ export function applyForce(
   const { other, forceSeconds } = push;
   const { unit, separation } = unitVectorAt(from.vec, other.vec, random);
   return {
-    ...from,
     vec: sum(from.vec, scaled(unit, forceSeconds)),
+    error: from.error,
+    adjustment: from.adjustment,
     height:
       separation > zeroThreshold
         ? Math.max(

@@ -27,7 +27,6 @@ export interface PacketSpace {
   readonly transmitsMax: number | undefined;
   /** Skips never-sent messages, which {@link BroadcastQueue.takeUnsent} takes. */
   readonly isForSent?: boolean;
-  readonly wrap?: (message: Uint8Array) => Uint8Array;
 }
 
 /**
@@ -40,11 +39,16 @@ export class BroadcastQueue {
   readonly #tiers: Tier[] = [];
   readonly #byKey = new Map<string, Broadcast>();
   readonly #sizeMax: number;
+  readonly #wrap: ((message: Uint8Array) => Uint8Array) | undefined;
   #size = 0;
   #unsent = 0;
   #queued = 0;
+  /** No queued message is shorter, so a packet with less room is full. */
+  #bytesMin = 0;
 
-  constructor(sizeMax: number) {
+  /** `wrap` gives each message that is added the form in which packets carry it. */
+  constructor(sizeMax: number, wrap?: (message: Uint8Array) => Uint8Array) {
+    this.#wrap = wrap;
     this.#sizeMax = sizeMax;
   }
 
@@ -62,10 +66,12 @@ export class BroadcastQueue {
    * about a node makes older information pointless. `onFinished` is called once, when the message
    * has been sent often enough, was replaced, or was dropped because the queue is full.
    */
-  add(message: Uint8Array, key?: string, onFinished?: () => void): void {
+  add(added: Uint8Array, key?: string, onFinished?: () => void): void {
+    const message = this.#wrap?.(added) ?? added;
     const replaced = key === undefined ? undefined : this.#byKey.get(key);
     if (replaced !== undefined) this.#remove(replaced);
     const { length: bytes } = message;
+    this.#bytesMin = this.#size === 0 ? bytes : Math.min(this.#bytesMin, bytes);
     const broadcast = { key, message, bytes, order: this.#queued, onFinished, transmits: 0 };
     this.#insert(broadcast);
     if (key !== undefined) this.#byKey.set(key, broadcast);
@@ -81,20 +87,20 @@ export class BroadcastQueue {
    */
   take(parts: Uint8Array[], space: PacketSpace): number {
     let free = space.bytesFree;
-    if (this.#size === 0) return free;
+    if (this.#size === 0 || free < this.#bytesMin + space.overhead) return free;
     const taken: Broadcast[] = [];
-    const tiers = space.isForSent === true ? this.#tiers.slice(1) : this.#tiers;
-    for (const tier of tiers) {
-      for (const { bytes, broadcasts } of tier) {
+    for (let tier = space.isForSent === true ? 1 : 0; tier < this.#tiers.length; tier += 1) {
+      for (const { bytes, broadcasts } of this.#tiers[tier] as Tier) {
         const cost = bytes + space.overhead;
         for (let next = broadcasts.length - 1; next >= 0 && cost <= free; next -= 1) {
           if (parts.length >= space.partsMax) break;
           const broadcast = broadcasts[next] as Broadcast;
           taken.push(broadcast);
-          parts.push(space.wrap?.(broadcast.message) ?? broadcast.message);
+          parts.push(broadcast.message);
           free -= cost;
         }
       }
+      if (free < this.#bytesMin + space.overhead) break;
     }
     if (space.transmitsMax !== undefined) this.#sent(taken, space.transmitsMax, 1);
     return free;
@@ -106,16 +112,21 @@ export class BroadcastQueue {
    */
   takeUnsent(parts: Uint8Array[], space: PacketSpace, copies: number): number {
     let free = space.bytesFree;
+    if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
     // Each shelf is in order, so the oldest message of all is the next one of some shelf.
-    const rows = (this.#tiers[0] ?? []).map((shelf) => ({ ...shelf, next: 0 }));
+    const rows = (this.#tiers[0] ?? []).map(({ bytes, broadcasts }) => ({
+      bytes,
+      broadcasts,
+      next: 0,
+    }));
     while (parts.length < space.partsMax) {
       const row = oldestOf(rows, free - space.overhead);
       if (row === undefined) break;
       const broadcast = row.broadcasts[row.next] as Broadcast;
       row.next += 1;
       taken.push(broadcast);
-      parts.push(space.wrap?.(broadcast.message) ?? broadcast.message);
+      parts.push(broadcast.message);
       free -= broadcast.bytes + space.overhead;
     }
     this.#sent(taken.toReversed(), space.transmitsMax ?? Infinity, copies);
@@ -189,7 +200,7 @@ function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | und
   let oldest: R | undefined;
   for (const row of rows) {
     const broadcast = row.broadcasts[row.next];
-    if (broadcast === undefined || broadcast.bytes > bytesFree) continue;
+    if (broadcast === undefined || row.bytes > bytesFree) continue;
     const first = oldest?.broadcasts[oldest.next];
     if (first === undefined || broadcast.order < first.order) oldest = row;
   }

@@ -144,9 +144,10 @@ export class Context implements StepScope {
       ? new Coordinates({ ownName: name, peersMax: membersMax, random: this.random })
       : undefined;
     this.nodeBroadcasts = new BroadcastQueue(options.broadcastQueueMax);
-    this.intentBroadcasts = new BroadcastQueue(options.broadcastQueueMax);
-    this.queryBroadcasts = new BroadcastQueue(options.broadcastQueueMax);
-    this.eventBroadcasts = new BroadcastQueue(options.broadcastQueueMax);
+    const wrap = (payload: Uint8Array): Uint8Array => this.codec.encode({ kind: 'user', payload });
+    this.intentBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
+    this.queryBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
+    this.eventBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
   }
 
   /** This node's own record; exists after the `start` input. */
@@ -249,7 +250,9 @@ export function isLive(member: Member | undefined): boolean {
 
 /** The cause of a fact that follows from a message of another node. */
 export function causeOf(origin: Origin): Cause {
-  return { kind: origin.kind, via: formatAddress(origin.from) };
+  const cause: Cause = origin.cause ?? { kind: origin.kind, via: formatAddress(origin.from) };
+  origin.cause = cause;
+  return cause;
 }
 
 /** The cause of a fact that follows from another fact of the same step. */

@@ -29,7 +29,7 @@ import { NameVote } from './name-conflict.ts';
 import { enrolSelf, expireSuspicion } from './nodes.ts';
 import type { Checkpoint, Clocks, EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
-import { answerGone, isPingForUs, receive, receiveSerfStream } from './packets.ts';
+import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
 import type { Receivers } from './packets.ts';
 import { OwnEvents } from './own-events.ts';
 import { accuse, Prober } from './prober.ts';
@@ -181,18 +181,8 @@ export class Engine {
         return this.#start();
       case 'timer':
         return this.#timers();
-      case 'packet': {
-        const receivers = this.#receivers;
-        // Dead messages last: a leave intent in the same packet shows that the node left instead of
-        // failed.
-        for (const message of input.messages) {
-          if (message.kind !== 'dead') receive(ctx, receivers, message, input.from);
-        }
-        for (const message of input.messages) {
-          if (message.kind === 'dead') receive(ctx, receivers, message, input.from);
-        }
-        return;
-      }
+      case 'packet':
+        return receivePacket(ctx, this.#receivers, input.messages, input.from);
       case 'stream-request':
         return this.#streamRequest(input.stream, input.message, input.from);
       case 'exchange-replied':

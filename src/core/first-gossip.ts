@@ -80,7 +80,9 @@ function targets(ctx: Context): readonly Member[] {
     ring === undefined || index < 0
       ? sample(ctx.roster.names, degree, ctx.random, (other) => isTarget(ctx, other))
       : relayIndexes(index, ring.length, degree).map((other) => ring[other] as string);
-  return names.flatMap((other) => (isTarget(ctx, other) ? [ctx.members.get(other) as Member] : []));
+  return names
+    .filter((other) => isTarget(ctx, other))
+    .map((other) => ctx.members.get(other) as Member);
 }
 
 function isTarget(ctx: Context, name: string): boolean {

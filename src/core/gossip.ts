@@ -158,30 +158,30 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const firstBroadcast = parts.length;
   // Never-sent broadcasts are left to their first round, which reaches every node.
   const isForSent = counts && hasFirstRounds(ctx);
-  const take = (queue: BroadcastQueue, space: PacketSpace): number =>
-    copies === undefined
-      ? queue.take(parts, { ...space, isForSent })
-      : queue.takeUnsent(parts, space, copies);
-  const free = take(ctx.nodeBroadcasts, {
-    bytesFree: filling.bytesFree,
-    overhead: compoundPartBytes,
-    partsMax: compoundPartsMax,
-    transmitsMax: counts ? retransmitLimit(retransmitMult, ctx.roster.size) : undefined,
-  });
-  const serf = {
-    overhead: compoundPartBytes + 1,
-    partsMax: compoundPartsMax,
-    transmitsMax: counts ? retransmitLimit(retransmitMult, ctx.knownMembers) : undefined,
-    wrap: (message: Uint8Array) => {
-      for (let copy = 0; copy < (copies ?? 1); copy += 1) {
-        ctx.tally.messageBytesSent.add(message.length);
-      }
-      return wrapUserMessage(message);
-    },
+  let { bytesFree } = filling;
+  const take = (queue: BroadcastQueue, nodes: number): void => {
+    if (queue.size === 0) return;
+    const space: PacketSpace = {
+      bytesFree,
+      overhead: compoundPartBytes,
+      partsMax: compoundPartsMax,
+      transmitsMax: counts ? retransmitLimit(retransmitMult, nodes) : undefined,
+      isForSent,
+    };
+    bytesFree =
+      copies === undefined ? queue.take(parts, space) : queue.takeUnsent(parts, space, copies);
   };
+  take(ctx.nodeBroadcasts, ctx.roster.size);
   const firstIntent = parts.length;
-  const afterIntents = take(ctx.intentBroadcasts, { ...serf, bytesFree: free });
-  parts.splice(firstBroadcast, 0, ...parts.splice(firstIntent));
-  const afterQueries = take(ctx.queryBroadcasts, { ...serf, bytesFree: afterIntents });
-  take(ctx.eventBroadcasts, { ...serf, bytesFree: afterQueries });
+  take(ctx.intentBroadcasts, ctx.knownMembers);
+  const intents = parts.length - firstIntent;
+  take(ctx.queryBroadcasts, ctx.knownMembers);
+  take(ctx.eventBroadcasts, ctx.knownMembers);
+  for (const { length } of parts.slice(firstIntent)) {
+    // Serf counts a message without memberlist's type byte.
+    for (let copy = 0; copy < (copies ?? 1); copy += 1) ctx.tally.messageBytesSent.add(length - 1);
+  }
+  if (intents > 0 && firstIntent > firstBroadcast) {
+    parts.splice(firstBroadcast, 0, ...parts.splice(firstIntent, intents));
+  }
 }

@@ -1,12 +1,15 @@
 /** Alive messages that wait for a decision whether to accept them. */
 
 import type { Address } from '../model/address.ts';
+import type { Cause } from '../model/fact.ts';
 import type { Alive } from '../model/message.ts';
 
 /** How a message reached this node. */
 export interface Origin {
   readonly kind: 'gossip' | 'push-pull';
   readonly from: Address;
+  /** All facts from one packet or stream share this cause, which `causeOf` makes on first use. */
+  cause?: Cause;
 }
 
 /** An alive message that waits for a verdict; a newer one about the same node replaces it. */

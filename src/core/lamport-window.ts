@@ -42,7 +42,7 @@ export class LamportWindow<T> {
   #bytes = 0;
 
   constructor(options: LamportWindowOptions<T>) {
-    this.#slots = Array.from({ length: options.size }, () => null);
+    this.#slots = Array<null>(options.size).fill(null);
     this.#options = options;
   }
 

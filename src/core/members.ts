@@ -158,30 +158,34 @@ function memberFact(
   },
 ): MemberFact {
   const { ctx, member, event, details } = about;
-  const base = { name: member.name, at: ctx.now, cause: details.cause };
+  const { name } = member;
+  const at = ctx.now;
+  const { cause } = details;
   const statusTime = 'time' in event ? event.time : member.statusTime;
   switch (kind) {
     case 'member-joined': {
       const isNew = member.memberState === 'none' && event.type === 'node-joined';
       return {
         kind,
-        ...base,
+        name,
+        at,
+        cause,
         memberState: about.target === 'leaving' ? 'leaving' : 'alive',
         statusTime: isNew ? event.intentTime : member.statusTime,
       };
     }
     case 'member-updated':
-      return { kind, ...base, previousTags: details.previousTags ?? member.tags };
+      return { kind, name, at, cause, previousTags: details.previousTags ?? member.tags };
     case 'member-left':
-      return { kind, ...base, statusTime, forced: member.memberState === 'failed' };
+      return { kind, name, at, cause, statusTime, forced: member.memberState === 'failed' };
     case 'member-leaving':
     case 'member-stayed':
     case 'member-time-advanced':
-      return { kind, ...base, statusTime };
+      return { kind, name, at, cause, statusTime };
     case 'member-failed':
-      return { kind, ...base };
+      return { kind, name, at, cause };
     case 'member-reaped':
-      return { kind, ...base, reason: details.reason ?? 'prune' };
+      return { kind, name, at, cause, reason: details.reason ?? 'prune' };
     default:
       return kind satisfies never;
   }

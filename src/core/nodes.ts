@@ -117,9 +117,9 @@ export function moveNode(ctx: Context, contested: ContestedAlive): void {
 function stepAlive(
   ctx: Context,
   { alive, origin, address }: ContestedAlive,
-  move: { readonly addressChanged: boolean; readonly mayMove: boolean },
+  { addressChanged, mayMove }: { readonly addressChanged: boolean; readonly mayMove: boolean },
 ): void {
-  const event = { type: 'alive', incarnation: alive.incarnation, ...move } as const;
+  const event = { type: 'alive', incarnation: alive.incarnation, addressChanged, mayMove } as const;
   const taken = stepNode(ctx, alive.node, event, {
     cause: causeOf(origin),
     description: descriptionOf(ctx, alive, address),
@@ -352,25 +352,28 @@ function nodeFact(
   },
 ): NodeFact {
   const { ctx, name, member, event, details } = about;
-  const base = { name, at: ctx.now, cause: details.cause };
+  const at = ctx.now;
+  const { cause } = details;
   const incarnation = 'incarnation' in event ? event.incarnation : 0;
   const from = details.accuser ?? '';
   switch (kind) {
     case 'node-joined':
     case 'node-refreshed':
-    case 'node-refuted':
-      return { kind, ...base, ...(details.description as NodeDescription) };
+    case 'node-refuted': {
+      const { address, meta, tags, versions } = details.description as NodeDescription;
+      return { kind, name, at, cause, incarnation, address, meta, tags, versions };
+    }
     case 'node-suspected':
     case 'suspicion-confirmed':
     case 'node-failed':
-      return { kind, ...base, incarnation, from };
+      return { kind, name, at, cause, incarnation, from };
     case 'node-left':
-      return { kind, ...base, incarnation };
+      return { kind, name, at, cause, incarnation };
     case 'node-forgotten':
-      return { kind, ...base };
+      return { kind, name, at, cause };
     case 'name-conflicted': {
       const { ip, port } = member as Member;
-      return { kind, ...base, existing: { ip, port }, other: details.address as Address };
+      return { kind, name, at, cause, existing: { ip, port }, other: details.address as Address };
     }
     default:
       return kind satisfies never;

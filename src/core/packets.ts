@@ -37,14 +37,25 @@ export interface Receivers {
   readonly catalogue: CatalogueSync;
 }
 
-/** Takes one message of a packet. */
-export function receive(
+/** Takes the messages of a packet. */
+export function receivePacket(
   ctx: Context,
   receivers: Receivers,
-  message: PacketMessage,
+  messages: readonly PacketMessage[],
   from: Address,
 ): void {
   const origin: Origin = { kind: 'gossip', from };
+  // Dead messages come last: a leave intent in the same packet shows that the node has not failed.
+  for (const message of messages) {
+    if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
+  }
+  for (const message of messages) {
+    if (message.kind === 'dead') receive(ctx, receivers, message, origin);
+  }
+}
+
+function receive(ctx: Context, receivers: Receivers, message: PacketMessage, origin: Origin): void {
+  const { from } = origin;
   switch (message.kind) {
     case 'ping':
       return answerPing(ctx, message, from);

@@ -59,6 +59,8 @@ export class CatalogueChecker {
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
+  /** The epoch of each tag that was parsed. */
+  readonly #epochs = new Map<string, number | undefined>();
   #steps = 0;
   #problem: string | undefined;
 
@@ -217,8 +219,12 @@ export class CatalogueChecker {
   /** The epoch in a member's tag. */
   #epochOf(name: string): number | undefined {
     const tag = this.#node.members.get(name)?.tags.get(capabilityTag);
-    const [, epoch] = tag?.split(':') ?? [];
-    return epoch === undefined ? undefined : Number.parseInt(epoch, 36);
+    if (tag === undefined) return undefined;
+    if (!this.#epochs.has(tag)) {
+      const [, epoch] = tag.split(':');
+      this.#epochs.set(tag, epoch === undefined ? undefined : Number.parseInt(epoch, 36));
+    }
+    return this.#epochs.get(tag);
   }
 
   /** Checks that the node's own services are the result of its first requests, in order, without a later one. */

@@ -3,12 +3,15 @@
 import type { CatalogueView } from '../catalogue/view.ts';
 import { sameBodies } from './catalogue-checker.ts';
 import { describeHead, describeState, sameState, stateOf } from './catalogue-history.ts';
+import type { OwnerState } from './catalogue-history.ts';
 import { isLive } from './convergence.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
 interface Holder {
   readonly node: SimulatedNode;
   readonly catalogue: CatalogueView;
+  /** Its own services. */
+  readonly state: OwnerState;
 }
 
 /**
@@ -22,7 +25,8 @@ export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string |
   for (const node of nodes) {
     if (node.isPaused) paused.add(node.name);
     if (!isLive(node) || node.catalogue === undefined) continue;
-    holders.set(node.name, { node, catalogue: node.catalogue });
+    const { name, catalogue } = node;
+    holders.set(name, { node, catalogue, state: stateOf(catalogue, name) });
   }
   const owners = [...holders.values()];
   return (
@@ -45,8 +49,7 @@ function first(
   return undefined;
 }
 
-function differenceFromWish({ node, catalogue }: Holder): string | undefined {
-  const state = stateOf(catalogue, node.name);
+function differenceFromWish({ node, state }: Holder): string | undefined {
   const { wanted } = node.catalogueSide;
   if (sameBodies(state, wanted)) return undefined;
   const ids = [...wanted.keys()].slice(0, 10).join(' ');
@@ -66,9 +69,8 @@ function differenceOfHeads(holder: Holder, owners: readonly Holder[]): string | 
 }
 
 function differenceOfStates(holder: Holder, owners: readonly Holder[]): string | undefined {
-  for (const { catalogue } of owners) {
+  for (const { catalogue, state } of owners) {
     const own = catalogue.self;
-    const state = stateOf(catalogue, own.owner);
     const seen = stateOf(holder.catalogue, own.owner);
     if (sameState(seen, state)) continue;
     return `${holder.node.id} sees ${describeHead(own)} as ${describeState(seen)}, not ${describeState(state)}`;

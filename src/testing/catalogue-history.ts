@@ -71,7 +71,7 @@ export function sameState(a: OwnerState, b: OwnerState): boolean {
 export function sameBody(a: Bytes | null | undefined, b: Bytes | null | undefined): boolean {
   if (a === b) return true;
   if (!a || !b || a.length !== b.length) return false;
-  return a.every((byte, index) => byte === b[index]);
+  return Buffer.compare(a, b) === 0;
 }
 
 export function describeHead(head: OwnerHead | undefined): string {

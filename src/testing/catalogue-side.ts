@@ -146,7 +146,7 @@ export class CatalogueSide {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
     if (this.#checks !== 'none') this.#checker.stepped(this.#stepMarks);
-    this.#stepMarks.clear();
+    if (this.#stepMarks.size > 0) this.#stepMarks.clear();
     if (this.#unreadMarks.size > 0 && this.#random() < readRate) this.#readChanges(catalogue);
   }
 

@@ -12,5 +12,5 @@ const nonceBytes = 12;
 /** The nonce for the next packet, as an option for sealing it. Empty if nothing is encrypted. */
 export function drawNonce(security: Security, random: Random): { readonly nonce?: Uint8Array } {
   if (security.keyring === undefined) return {};
-  return { nonce: Uint8Array.from({ length: nonceBytes }, () => randomInteger(random, 256)) };
+  return { nonce: new Uint8Array(nonceBytes).map(() => randomInteger(random, 256)) };
 }

@@ -13,6 +13,7 @@ import { sameBytes } from '../model/bytes.ts';
 import { codec as wireCodec } from '../wire/codec.ts';
 import { readPacketMessage } from '../wire/memberlist-reader.ts';
 import { messageTypes } from '../wire/message-types.ts';
+import type { NodeMeta } from '../wire/meta-cache.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 
 /** Maximum number of messages that are remembered. Beyond it, all are forgotten and encoded again. */
@@ -60,7 +61,10 @@ export class SharedWire {
   /** The last alive message of each node. */
   readonly #alive = new Map<string, SharedAlive>();
   readonly #bytesOf = new WeakMap<PacketMessage, Uint8Array>();
-  readonly #nodeMessages = new WeakMap<Uint8Array, PacketMessage>();
+  /** The bytes of user messages, by their payloads. */
+  readonly #wrapped = new WeakMap<Uint8Array, Uint8Array>();
+  readonly #messages = new WeakMap<Uint8Array, PacketMessage>();
+  readonly #metas = new WeakMap<Uint8Array, NodeMeta>();
   readonly #users = new Map<number, SharedUser>();
   readonly #serf = new WeakMap<Uint8Array, Decoded<SerfMessage>>();
   /** The push/pulls on streams, by their bytes. */
@@ -72,6 +76,7 @@ export class SharedWire {
       encode: (message) => this.#encode(message),
       encodeSerf: (message) => this.#encodeSerf(message),
       decodeSerf: (bytes) => this.#decodeSerf(bytes),
+      readMeta: (meta) => this.#readMeta(meta),
       compound: (parts) => this.#compound(parts),
     };
   }
@@ -102,7 +107,8 @@ export class SharedWire {
   }
 
   #encode(message: PacketMessage): Uint8Array {
-    const known = this.#bytesOf.get(message);
+    const known =
+      message.kind === 'user' ? this.#wrapped.get(message.payload) : this.#bytesOf.get(message);
     if (known !== undefined) return known;
     if (message.kind !== 'alive') return wireCodec.encode(message);
     const last = this.#alive.get(message.node);
@@ -123,12 +129,12 @@ export class SharedWire {
   }
 
   #read(part: Uint8Array): PacketMessage {
+    const known = this.#messages.get(part);
+    if (known !== undefined) return known;
     if (part[0] === messageTypes.user) return this.#readUser(part);
     if (!nodeMessageTypes.has(part[0])) return readPacketMessage(part, 0, part.length);
-    const known = this.#nodeMessages.get(part);
-    if (known !== undefined) return known;
     const message = readPacketMessage(part, 0, part.length);
-    this.#nodeMessages.set(part, message);
+    this.#messages.set(part, message);
     this.#bytesOf.set(message, part);
     return message;
   }
@@ -141,9 +147,20 @@ export class SharedWire {
     if (this.#users.size >= sharedMessagesMax) this.#users.clear();
     this.#users.set(hash, { bytes: part, message });
     if (message.kind === 'user') {
+      this.#messages.set(part, message);
+      this.#wrapped.set(message.payload, part);
       this.#serf.set(message.payload, wireCodec.decodeSerf(message.payload));
     }
     return message;
+  }
+
+  #readMeta(meta: Uint8Array | null): NodeMeta {
+    if (meta === null) return wireCodec.readMeta(meta);
+    const known = this.#metas.get(meta);
+    if (known !== undefined) return known;
+    const read = wireCodec.readMeta(meta);
+    this.#metas.set(meta, read);
+    return read;
   }
 
   #encodeSerf(message: SerfMessage): Uint8Array {
@@ -160,7 +177,8 @@ export class SharedWire {
 /** The 32-bit hash FNV-1a. */
 function hashOf(bytes: Uint8Array): number {
   let hash = 0x811c9dc5;
-  for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193);
+  for (let at = 0; at < bytes.length; at += 1)
+    hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
   return hash;
 }
 

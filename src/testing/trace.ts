@@ -80,7 +80,13 @@ export class Trace {
   }
 }
 
+/** Does what `toFixed(3)` does, which would take a large share of a simulation's time. */
+function timeText(time: number): string {
+  const digits = `${Math.round(time * 1_000)}`.padStart(4, '0');
+  return `${digits.slice(0, -3)}.${digits.slice(-3)}`;
+}
+
 function format(time: number, node: string, action: string, detail: string): string {
-  const head = `${time.toFixed(3).padStart(timeColumn)}  ${node.padEnd(nodeColumn)}`;
+  const head = `${timeText(time).padStart(timeColumn)}  ${node.padEnd(nodeColumn)}`;
   return `${head} ${action.padEnd(actionColumn)} ${detail}`;
 }

@@ -13,8 +13,8 @@ export class IpCache {
   /** The text of 4 or 16 bytes, or `undefined` for any other length. */
   text(bytes: Uint8Array): string | undefined {
     if (bytes.length !== 4) return ipFromBytes(bytes);
-    const [a, b, c, d] = bytes as unknown as readonly [number, number, number, number];
-    const number = ((a << 24) | (b << 16) | (c << 8) | d) >>> 0;
+    let number = 0;
+    for (let at = 0; at < 4; at += 1) number = (number << 8) | (bytes[at] as number);
     const kept = this.#byNumber.get(number);
     if (kept !== undefined) return kept;
     if (this.#byNumber.size >= textsMax) this.#byNumber.clear();

@@ -1,6 +1,6 @@
 /** The live members that take part in the catalogue: the targets of pushes, digests and pulls. */
 
-import { formatAddress } from '../../model/address.ts';
+import { sameAddress, unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import type { Random } from '../../model/random.ts';
@@ -9,7 +9,8 @@ import { Ring, indexOnRing, relayIndex } from '../ring.ts';
 
 interface Peer {
   index: number;
-  address: string;
+  ip: string;
+  port: number;
 }
 
 export class CataloguePeers {
@@ -19,7 +20,8 @@ export class CataloguePeers {
   readonly #names: string[] = [];
   /** At most one entry per member. */
   readonly #peers = new Map<string, Peer>();
-  readonly #byAddress = new Map<string, string>();
+  /** Names by port and then by IP, so that no address has to be formatted. */
+  readonly #byAddress = new Map<number, Map<string, string>>();
 
   constructor(self: string) {
     this.#self = self;
@@ -34,22 +36,24 @@ export class CataloguePeers {
   }
 
   /** The peer at an address. */
-  at(address: Address): string | undefined {
-    return this.#byAddress.get(formatAddress(address));
+  at({ ip, port }: Address): string | undefined {
+    return this.#byAddress.get(port)?.get(unmapIp(ip));
   }
 
   add(member: Member, now: number): void {
-    const address = formatAddress(member);
-    const known = this.#peers.get(member.name);
+    const { name, ip, port } = member;
+    const known = this.#peers.get(name);
     if (known === undefined) {
-      this.#peers.set(member.name, { index: this.#names.length, address });
-      this.#names.push(member.name);
+      this.#peers.set(name, { index: this.#names.length, ip, port });
+      this.#names.push(name);
       this.#ring.changed(now);
-    } else if (known.address !== address) {
-      this.#forgetAddress(member.name, known.address);
-      known.address = address;
+    } else if (!sameAddress(known, member)) {
+      this.#forgetAddress(name, known);
+      known.ip = ip;
+      known.port = port;
     }
-    this.#byAddress.set(address, member.name);
+    const byIp = this.#byAddress.get(port) ?? new Map<string, string>();
+    this.#byAddress.set(port, byIp.set(unmapIp(ip), name));
   }
 
   remove(name: string, now: number): void {
@@ -60,7 +64,7 @@ export class CataloguePeers {
     (this.#peers.get(last) as Peer).index = peer.index;
     this.#names.pop();
     this.#peers.delete(name);
-    this.#forgetAddress(name, peer.address);
+    this.#forgetAddress(name, peer);
     this.#ring.changed(now);
   }
 
@@ -97,7 +101,10 @@ export class CataloguePeers {
     return sample(this.#names, count, random, accept);
   }
 
-  #forgetAddress(name: string, address: string): void {
-    if (this.#byAddress.get(address) === name) this.#byAddress.delete(address);
+  #forgetAddress(name: string, address: Address): void {
+    if (this.at(address) !== name) return;
+    const byIp = this.#byAddress.get(address.port);
+    byIp?.delete(unmapIp(address.ip));
+    if (byIp?.size === 0) this.#byAddress.delete(address.port);
   }
 }

@@ -136,7 +136,7 @@ export class CataloguePush {
     const { epoch, version: to } = head;
     const before = push.encoded;
     if (before?.from === from && before.epoch === epoch && before.to === to) return before;
-    if (catalogue.since(push.owner, { epoch, version: from }) === undefined) return undefined;
+    if (from === to) return undefined;
     // `undefined` if services are left out here; then only the head is sent.
     const delta = catalogue.sendableSince(push.owner, { epoch, version: from });
     const frame = ctx.codec.catalogueFrameBytes('catalogue-deltas', 1);

@@ -11,7 +11,7 @@ import type { Address } from '../../model/address.ts';
 import type { CatalogueMessage } from '../../model/catalogue-message.ts';
 import { CataloguePeers } from './peers.ts';
 import type { Context } from '../context.ts';
-import { compoundPartBytes, packetBudget, sendParts, wrapUserMessage } from '../gossip.ts';
+import { compoundPartBytes, packetBudget, sendParts } from '../gossip.ts';
 import { retransmitLimit } from '../scaling.ts';
 import type { CatalogueTask } from '../timer.ts';
 
@@ -63,7 +63,10 @@ export class CatalogueState {
   }
 
   arm(delayMs: number, task: CatalogueTask, put?: number): void {
-    this.ctx.arm(delayMs, { kind: 'catalogue', task, ...(put === undefined ? {} : { put }) });
+    this.ctx.arm(
+      delayMs,
+      put === undefined ? { kind: 'catalogue', task } : { kind: 'catalogue', task, put },
+    );
   }
 
   /** Notifies the driver that the services of an owner changed. */
@@ -77,7 +80,7 @@ export class CatalogueState {
 
   /** Sends encoded messages as one packet. */
   send(to: Address, messages: readonly Uint8Array[]): void {
-    const parts = messages.map(wrapUserMessage);
+    const parts = messages.map((payload) => this.ctx.codec.encode({ kind: 'user', payload }));
     sendParts(this.ctx, to, parts, false);
     const bytes = parts.reduce((sum, part) => sum + part.length + compoundPartBytes, 0);
     this.packetsSent += 1;
