@@ -4,6 +4,7 @@
  * dead. A member that still answers keeps its name.
  */
 
+import { sameAddress } from '../model/address.ts';
 import type { ProbeReport } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
 import type { Context } from './context.ts';
@@ -13,7 +14,7 @@ import type { AddressChecks, AddressCheckOutcome } from './address-checks.ts';
 import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
-/** Names that are checked at once; further ones are treated as conflicts immediately. */
+/** Names that are checked at once; further ones are conflicts, unless the member is suspected or gone. */
 export const contestsMax = 64;
 
 /**
@@ -27,6 +28,12 @@ const answeredMs = 5_000;
 
 /** How long an alive message waits for the earlier process to be declared dead. */
 const contestMsMax = 60_000;
+
+/**
+ * After this many names have moved, each within {@link contestMsMax} of the last, failed members move without a
+ * check. When a fleet gets new addresses, every node would otherwise dial every old one.
+ */
+const massMoveNames = 16;
 
 interface Contest {
   latest: ContestedAlive;
@@ -47,6 +54,8 @@ export class NameContests {
   readonly #contests = new Map<string, Contest>();
   readonly #answeredAt = new Map<string, number>();
   #tokens = 0;
+  #movesInRow = 0;
+  #movedAt = -Infinity;
 
   constructor(addressChecks: AddressChecks, deathChecks: DeathChecks) {
     this.#addressChecks = addressChecks;
@@ -81,15 +90,23 @@ export class NameContests {
   #contest(ctx: Context, contested: ContestedAlive): void {
     const { node: name } = contested.alive;
     const member = ctx.members.get(name);
-    if (member === undefined) return;
+    // An earlier message of the same step may have moved the member already.
+    if (member === undefined || sameAddress(member, contested.address)) return;
+    const hasAnswered = ctx.now - (this.#answeredAt.get(name) ?? -Infinity) < answeredMs;
+    if (!hasAnswered && !isLive(member) && this.#isMassMove(ctx)) {
+      if (contested.alive.incarnation > member.incarnation) this.#move(ctx, contested);
+      return;
+    }
     const running = this.#contests.get(name);
     if (running !== undefined) {
       if (contested.alive.incarnation >= running.latest.alive.incarnation)
         running.latest = kept(contested);
       return;
     }
-    const hasAnswered = ctx.now - (this.#answeredAt.get(name) ?? -Infinity) < answeredMs;
-    if (hasAnswered || this.#contests.size >= contestsMax) return disputeName(ctx, contested);
+    if (hasAnswered) return disputeName(ctx, contested);
+    if (this.#contests.size >= contestsMax) {
+      return member.nodeState === 'alive' ? disputeName(ctx, contested) : ctx.drop('overload');
+    }
     this.#tokens += 1;
     const token = this.#tokens;
     const { incarnation } = member;
@@ -121,8 +138,19 @@ export class NameContests {
     // A message with an old incarnation is soon replaced: its sender is sent which incarnation to
     // exceed.
     if (!contest.isOver || latest.alive.incarnation <= member.incarnation) return;
-    this.#contests.delete(name);
-    moveNode(ctx, latest);
+    this.#move(ctx, latest);
+  }
+
+  #move(ctx: Context, contested: ContestedAlive): void {
+    this.#contests.delete(contested.alive.node);
+    this.#movesInRow = ctx.now - this.#movedAt > contestMsMax ? 1 : this.#movesInRow + 1;
+    this.#movedAt = ctx.now;
+    moveNode(ctx, contested);
+  }
+
+  #isMassMove(ctx: Context): boolean {
+    if (this.#contests.size >= contestsMax) return true;
+    return this.#movesInRow >= massMoveNames && ctx.now - this.#movedAt <= contestMsMax;
   }
 
   #checked(
@@ -142,6 +170,7 @@ export class NameContests {
       this.#contests.delete(name);
       if (this.#answeredAt.size >= contestsMax) this.#answeredAt.clear();
       this.#answeredAt.set(name, ctx.now);
+      this.#movesInRow = 0;
       return disputeName(ctx, contest.latest);
     }
     if (!isLive(member)) {
