@@ -1,17 +1,22 @@
 /**
- * Real nodes, each a process of its own, for an hour: they send events, ask queries and change tags,
+ * Real nodes, each a process of its own, for an hour: they send events, ask queries and change tags and services,
  * while two guests come and go, one by leave and one by `kill -9`. Each says twice a minute what it
  * holds: memory (after a collection of its main thread), file descriptors, handles, timers, queues, journal.
  */
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { growthRow } from './support/slope.mjs';
 
 const memberScript = fileURLToPath(new URL('./support/long-member.mjs', import.meta.url));
 const guestEveryMs = 30_000;
+/** A snapshot grows until it is compacted, at 128 KiB. */
+const snapshotBytesMax = 132 * 1024;
 /** Until windows, lists and the journal are as full as they get. */
 const warmUpShare = 0.25;
 /** How much of each figure would be growth: a share of its mean, and some of its unit. */
@@ -23,6 +28,7 @@ const figures = {
   members: { growthMax: 0, slack: 1 },
   timers: { growthMax: 0.05, slack: 5 },
   exchanges: { growthMax: 0, slack: 2 },
+  eventDelayMs: { growthMax: 0.25, slack: 5 },
   queued: { growthMax: 0.05, slack: 10 },
 };
 
@@ -32,31 +38,36 @@ export default {
   async run({ minutes, nodes }) {
     const samples = new Map(Object.keys(figures).map((name) => [name, []]));
     const journals = [];
+    const snapshots = [];
+    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-long-'));
     const startedAt = performance.now();
     const members = [];
     for (let index = 0; index < nodes; index += 1) {
-      const member = await startMember(`long-${index}`, members[0]?.address);
+      const member = await startMember(folder, `long-${index}`, members[0]?.address);
       member.process.on('message', ({ sample }) => {
         if (sample === undefined) return;
         const at = (performance.now() - startedAt) / 3_600_000;
         journals.push(sample.journal);
+        snapshots.push(sample.snapshotBytes);
         for (const name of samples.keys()) samples.get(name).push({ at, value: sample[name] });
       });
       members.push(member);
     }
-    await hostGuests(members, performance.now() + minutes * 60_000);
+    await hostGuests(folder, members, performance.now() + minutes * 60_000);
     const alive = members.filter(({ process: { exitCode } }) => exitCode === null).length;
     for (const member of members) member.process.kill('SIGKILL');
+    rmSync(folder, { recursive: true });
+    const snapshotBytes = Math.max(...snapshots);
     const from = (minutes / 60) * warmUpShare;
     const rows = Object.entries(figures).map(([name, bounds]) => {
       const late = samples.get(name).filter(({ at }) => at >= from);
       return growthRow(`${name}, of a node`, byMinute(late), bounds);
     });
     return {
-      ok: alive === nodes && rows.every(({ ok }) => ok),
+      ok: alive === nodes && snapshotBytes <= snapshotBytesMax && rows.every(({ ok }) => ok),
       lines: [
         `${minutes} minutes of ${nodes} nodes, ${journals.length} samples; ${alive} of ${nodes} ran ` +
-          `to the end; at most ${Math.max(...journals)} facts in a journal`,
+          `to the end; at most ${Math.max(...journals)} facts in a journal, ${snapshotBytes} bytes in a snapshot`,
         ...rows.map(({ line }) => line),
       ],
     };
@@ -74,10 +85,10 @@ function byMinute(samples) {
   return [...minutes].map(([minute, { sum, count }]) => ({ at: minute / 60, value: sum / count }));
 }
 
-async function hostGuests(members, until) {
+async function hostGuests(folder, members, until) {
   for (let turn = 0; performance.now() < until; turn += 1) {
     const host = members[turn % members.length];
-    const guest = await startMember(`guest-${turn % 2}`, host.address);
+    const guest = await startMember(folder, `guest-${turn % 2}`, host.address);
     await sleep(Math.min(guestEveryMs, Math.max(0, until - performance.now())));
     const ended = once(guest.process, 'exit');
     if (turn % 2 === 0) guest.process.send({ leave: true });
@@ -86,8 +97,8 @@ async function hostGuests(members, until) {
   }
 }
 
-async function startMember(name, join) {
-  const args = join === undefined ? [name] : [name, join];
+async function startMember(folder, name, seed) {
+  const args = [name, join(folder, name), ...(seed === undefined ? [] : [seed])];
   const child = fork(memberScript, args, { execArgv: ['--expose-gc'] });
   const [{ address }] = await once(child, 'message');
   return { process: child, address };

@@ -1,31 +1,37 @@
 /** A process of the long run: a node that keeps busy as a user's would, and says what it holds. */
 
-import { readdirSync } from 'node:fs';
-import { createNode } from '../../dist/index.js';
+import { readdirSync, statSync } from 'node:fs';
+import { createNode, createRegistry } from '../../dist/index.js';
 
 const sampleEveryMs = 30_000;
 const eventEveryMs = 5_000;
 const queryEveryMs = 20_000;
+const serviceEveryMs = 40_000;
 const tagsEveryMs = 60_000;
 
-const [name, join] = process.argv.slice(2);
+const [name, snapshot, join] = process.argv.slice(2);
 const node = await createNode({
   name,
   bind: '127.0.0.1:0',
   logger: false,
+  snapshot,
   // Full within minutes: what is bounded must not look like growth.
   journalEntriesMax: 200,
 });
 if (join !== undefined) await node.join([join]);
 let events = 0;
 node.member$.subscribe(() => (events += 1));
-node.event$.subscribe(() => (events += 1));
+const delays = [];
+node.event$.subscribe(({ payload }) => delays.push(Date.now() - Number(Buffer.from(payload))));
+const registry = await createRegistry(node);
+let offered;
 node.answer('who', () => 'here');
 
 let turn = 0;
-setInterval(() => quietly(node.emit('beat', `${(turn += 1)}`)), eventEveryMs);
+setInterval(() => quietly(node.emit('beat', `${Date.now()}`)), eventEveryMs);
 setInterval(() => quietly(ask()), queryEveryMs);
-setInterval(() => quietly(node.setTags({ turn: `${turn}` })), tagsEveryMs);
+setInterval(() => quietly(node.setTags({ turn: `${(turn += 1)}` })), tagsEveryMs);
+setInterval(() => void offerAnew(), serviceEveryMs);
 setInterval(() => void sample(), sampleEveryMs);
 process.on('message', ({ leave }) => leave && void node.leave().then(() => process.exit(0)));
 process.on('disconnect', () => process.exit(0));
@@ -35,8 +41,11 @@ async function sample() {
   globalThis.gc();
   const { rss, heapUsed } = process.memoryUsage();
   const stats = await node.stats();
+  const sorted = delays.splice(0).sort((a, b) => a - b);
   process.send({
     sample: {
+      eventDelayMs: sorted[sorted.length >> 1] ?? 0,
+      snapshotBytes: statSync(snapshot).size,
       rssMb: rss / 1e6,
       heapMb: heapUsed / 1e6,
       descriptors: readdirSync('/proc/self/fd').length,
@@ -48,6 +57,11 @@ async function sample() {
       journal: node.journal.entries.length,
     },
   });
+}
+
+async function offerAnew() {
+  await offered?.deregister();
+  offered = await registry.register('web', { port: 8080, meta: { turn: `${turn}` } });
 }
 
 async function ask() {
