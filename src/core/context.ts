@@ -98,6 +98,8 @@ export class Context implements StepScope {
   onFact: ((fact: Fact) => void) | undefined;
   /** Whether another node claimed this node's name in the current step. */
   isNameDisputed = false;
+  /** Whether the state of another node was ever merged. */
+  hasMerged = false;
 
   readonly memberClock: LamportClock;
   readonly eventClock: LamportClock;

@@ -33,7 +33,13 @@ import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './pac
 import type { Receivers } from './packets.ts';
 import { OwnEvents } from './own-events.ts';
 import { accuse, Prober } from './prober.ts';
-import { localState, mergeQuietly, pushPullTick, earlyPushPull } from './push-pull.ts';
+import {
+  armFirstPushPull,
+  localState,
+  mergeQuietly,
+  pushPullTick,
+  earlyPushPull,
+} from './push-pull.ts';
 import { Queries } from './queries.ts';
 import { reap, reconnect } from './reaper.ts';
 import { Relays } from './relays.ts';
@@ -212,14 +218,10 @@ export class Engine {
     ctx.localState = 'alive';
     const hasResumed = resume(ctx);
     if (!hasResumed) enrolSelf(ctx);
-    const { probeIntervalMs, pushPullIntervalMs } = ctx.options;
     // Staggered, so that nodes started together do not tick together.
-    ctx.arm(ctx.random() * probeIntervalMs, { kind: 'probe' });
+    ctx.arm(ctx.random() * ctx.options.probeIntervalMs, { kind: 'probe' });
     this.#gossipRounds.start(ctx);
-    if (pushPullIntervalMs > 0) {
-      // After a resume, changes that were missed in the meantime are fetched at once.
-      ctx.arm(hasResumed ? 0 : ctx.random() * pushPullIntervalMs, { kind: 'push-pull' });
-    }
+    armFirstPushPull(ctx, hasResumed && ctx.options.resume?.isCurrent !== true);
     ctx.arm(ctx.options.reapIntervalMs, { kind: 'reap' });
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
     this.#catalogue.start();

@@ -70,7 +70,7 @@ export class Joins {
     if (holder !== undefined) return this.#handleNameHolder(ctx, join, holder);
     const failure = emptyStateFailure(ctx, message, join.target);
     if (failure !== undefined) return this.failed(ctx, join, failure);
-    const options = { ignoreOldEvents: running.ignoreOld };
+    const options = { ignoreOldEvents: running.ignoreOld, isEntering: true };
     mergeState(ctx, message, join.target, options, (refusal) => {
       if (refusal !== undefined) return this.failed(ctx, join, refusal);
       running.joined.push(join.target);

@@ -197,6 +197,11 @@ export function announceSelf(
 ): void {
   const { self } = ctx;
   const incarnation = Math.min(Math.max(self.incarnation, seenIncarnation) + 1, incarnationMax);
+  if (incarnation === incarnationMax) {
+    const text =
+      'this node is at the last incarnation, probably by a forged message, and can neither refute nor change its tags: start it under another name';
+    ctx.noteThrottled('error', text, { incarnation });
+  }
   ctx.emit({
     kind: 'node-refreshed',
     name: self.name,

@@ -110,6 +110,8 @@ export interface Clocks {
 /** The state from which an engine resumes the work of another one. */
 export interface Checkpoint extends Clocks {
   readonly members: readonly Member[];
+  /** Whether the whole cluster has this state, so that nothing is announced or fetched. Only a simulation knows that. */
+  readonly isCurrent?: boolean;
 }
 
 export interface EngineOptions extends ProtocolTiming, ProtocolLimits {

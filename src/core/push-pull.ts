@@ -14,8 +14,16 @@ import { applyAlive, applyDead, applySuspect, isStaleAlive } from './nodes.ts';
 import { addressOf } from './prober.ts';
 import { pushPullIntervalMs } from './scaling.ts';
 import { localSerfState, mergeSerfState } from './serf-state.ts';
+import type { MergeOptions } from './serf-state.ts';
 import { versionConflict } from './version-check.ts';
 import { foreignTo, vetMerge } from './vetting.ts';
+
+/** An engine that has missed changes fetches them at once; others begin at a random moment. */
+export function armFirstPushPull(ctx: Context, hasMissedChanges: boolean): void {
+  const intervalMs = pushPullIntervalMs(ctx.options.pushPullIntervalMs, ctx.roster.size);
+  if (intervalMs === 0) return;
+  ctx.arm(hasMissedChanges ? 0 : ctx.random() * intervalMs, { kind: 'push-pull' });
+}
 
 /** The periodic exchange with a random member. */
 export function pushPullTick(ctx: Context): void {
@@ -73,7 +81,7 @@ export function mergeState(
   ctx: Context,
   offered: PushPull,
   from: Address,
-  options: { readonly ignoreOldEvents: boolean },
+  options: MergeOptions,
   done: (refusal: MergeRefusal | undefined) => void,
 ): void {
   const conflict = versionConflict(ctx, offered.nodes);
@@ -89,6 +97,7 @@ export function mergeState(
     const nodes = ctx.roster.size;
     for (const entry of remote.nodes) mergeEntry(ctx, entry, origin);
     if (remote.userState.length > 0) mergeSerfState(ctx, remote.userState, origin, options);
+    ctx.hasMerged = true;
     ctx.earlySync.synced(ctx, ctx.roster.size - nodes);
     return done(undefined);
   });
@@ -96,7 +105,10 @@ export function mergeState(
 
 /** Merges a remote state and only logs a refusal. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  mergeState(ctx, remote, from, { ignoreOldEvents: false }, (refusal) => {
+  // A seed that was restarted joins nobody: the cluster finds it.
+  const isEntering =
+    !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
+  mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {
     if (refusal !== undefined) ctx.noteThrottled('warn', 'refused a remote state', { ...refusal });
   });
 }

@@ -21,8 +21,14 @@ export function resume(ctx: Context): boolean {
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });
-  announceSelf(ctx, 0, { kind: 'command', command: 'create' });
-  broadcastJoinIntent(ctx);
+  // The members are new to this engine, which has no tethers yet.
+  ctx.liveChanges += 1;
+  ctx.hasMerged = members.length > 1;
+  if (ctx.options.resume?.isCurrent === true) ctx.earlySync.synced(ctx, 0);
+  else {
+    announceSelf(ctx, 0, { kind: 'command', command: 'create' });
+    broadcastJoinIntent(ctx);
+  }
   return true;
 }
 

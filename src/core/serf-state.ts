@@ -4,12 +4,19 @@
  */
 
 import type { Uint64 } from '../model/message.ts';
+import { lastLamportTime } from '../model/lamport.ts';
 import type { LamportClock } from '../model/lamport.ts';
 import type { SerfState } from '../model/serf-message.ts';
 import type { Context } from './context.ts';
 import type { Origin } from './held-alive.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
 import { handleUserEvent, receiveUserEvent } from './user-events.ts';
+
+export interface MergeOptions {
+  readonly ignoreOldEvents: boolean;
+  /** Whether this node enters a cluster, whose clocks may be any distance ahead of its own. */
+  readonly isEntering: boolean;
+}
 
 /** This node's Serf state, encoded. */
 export function localSerfState(ctx: Context): Uint8Array {
@@ -41,17 +48,17 @@ export function mergeSerfState(
   ctx: Context,
   bytes: Uint8Array,
   origin: Origin,
-  options: { readonly ignoreOldEvents: boolean },
+  options: MergeOptions,
 ): void {
   const decoded = ctx.codec.decodeSerf(bytes);
   if (!decoded.ok) return ctx.drop(decoded.reason);
   const state = decoded.value;
   if (state.kind !== 'serf-state') return ctx.drop('unknown-type');
-  witnessClock(ctx, ctx.memberClock, state.time);
-  witnessClock(ctx, ctx.eventClock, state.eventTime);
-  witnessClock(ctx, ctx.queryClock, state.queryTime);
+  witnessClock(ctx, ctx.memberClock, state.time, options);
+  witnessClock(ctx, ctx.eventClock, state.eventTime, options);
+  witnessClock(ctx, ctx.queryClock, state.queryTime, options);
   mergeIntents(ctx, state, origin);
-  if (options.ignoreOldEvents && typeof state.eventTime === 'number') {
+  if (options.ignoreOldEvents && ctx.eventClock.accepts(state.eventTime)) {
     ctx.events.ignoreBefore(state.eventTime);
   }
   for (const slot of state.events ?? []) {
@@ -81,8 +88,14 @@ function mergeIntents(ctx: Context, state: SerfState, origin: Origin): void {
 }
 
 /** The remote clock is one ahead of what the remote has seen. */
-function witnessClock(ctx: Context, clock: LamportClock, time: Uint64): void {
+function witnessClock(
+  ctx: Context,
+  clock: LamportClock,
+  time: Uint64,
+  { isEntering }: MergeOptions,
+): void {
   if (time === 0) return;
-  if (clock.accepts(time)) clock.witness(time - 1);
+  if (clock.accepts(time) || (isEntering && time <= lastLamportTime))
+    clock.witness(Number(time) - 1);
   else ctx.drop('bad-time');
 }

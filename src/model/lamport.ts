@@ -10,10 +10,13 @@ export type LamportTime = number & { readonly [lamportTime]?: never };
 
 /**
  * How far a time from the network may be ahead of this node's clock. Otherwise one hostile packet
- * with a time near 2^63 would make every clock useless for good. 2^32 is more events than a cluster
- * makes in years, and leaves 2^21 such jumps before the safe integers end.
+ * with a time near 2^63 would make every clock useless for good. A cluster may count further than
+ * this in its life, so a join takes over its time whatever the distance.
  */
 export const lamportJumpMax = 2 ** 32;
+
+/** Later times are never accepted, so that a clock has room to count on within the safe integers. */
+export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
 /** A clock that only moves forward. Starts at 0, like Serf's. */
 export class LamportClock {
@@ -40,6 +43,8 @@ export class LamportClock {
 
   /** Whether this clock may witness a time from the network. */
   accepts(seen: number | bigint): seen is LamportTime {
-    return typeof seen === 'number' && seen <= this.#time + lamportJumpMax;
+    return (
+      typeof seen === 'number' && seen <= Math.min(this.#time + lamportJumpMax, lastLamportTime)
+    );
   }
 }

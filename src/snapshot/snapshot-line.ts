@@ -5,7 +5,7 @@
 
 import type { Address } from '../model/address.ts';
 import { formatAddress, parseIp } from '../model/address.ts';
-import { lamportJumpMax } from '../model/lamport.ts';
+import { lastLamportTime } from '../model/lamport.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import { portMax } from '../model/default-ports.ts';
 
@@ -47,7 +47,7 @@ export const nameUnitsMax = 4_096;
 export const lineBytesMax = 3 * nameUnitsMax + 128;
 
 /** Later times are rejected, because a clock could not advance further within the safe integers. */
-export const snapshotTimeMax = Number.MAX_SAFE_INTEGER - lamportJumpMax;
+export const snapshotTimeMax = lastLamportTime;
 
 /**
  * Formats a record as a line with its line break; returns `undefined` if the name cannot be written. Names

@@ -80,6 +80,7 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     const seen = members.get(name);
     if (seen === undefined || seen.memberState === 'none')
       return `${node.id} does not know ${name}`;
+    if (seen === self && self.status === 'alive') continue;
     const said = describeDifference(seen, self);
     if (said !== undefined) return `${node.id} sees ${name} ${said}`;
   }

@@ -39,6 +39,7 @@ import { ConvergenceCheck, isLive } from './convergence.ts';
 import type { ConvergenceRules } from './convergence.ts';
 import { Faults } from './faults.ts';
 import type { NodeView } from './node-view.ts';
+import { settledState } from './settled-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import type { RestartOptions, SimulationOptions, StartOptions } from './simulation-options.ts';
 
@@ -125,33 +126,20 @@ export class Simulation {
 
   /** Starts a new node. Throws `ERR_OPTION` if its id or IP is taken. */
   start(options: StartOptions = {}): NodeView {
-    const count = this.#cluster.nodes.size;
-    const id = options.id ?? options.name ?? `n${count + 1}`;
-    if (this.#cluster.nodes.has(id)) throw optionError('id', id, 'is taken');
-    const node = this.#cluster.add({
-      id,
-      security: this.#securityFor(options),
-      clockOffsetMs: options.clockOffsetMs ?? 0,
-      receiveBufferBytes: this.#options.receiveBufferBytes ?? receiveBufferBytesDefault,
-      eventsKept: this.#options.eventsKept ?? 1_000,
-    });
-    const advertise = { ip: options.ip ?? this.#nextIp(), port: options.port ?? gossipPort };
-    this.#boot(node, {
-      ...timingOf(this.#options.profile),
-      ...timingChanges(options.profile),
-      ...defaultLimits,
-      ...this.#options.limits,
-      ...options.limits,
-      packetOverheadBytes: packetOverhead(node.security),
-      name: options.name ?? id,
-      advertise,
-      tags: tagsOf(options.tags),
-      consults: { merge: false, alive: false, timeoutMs: 1_000, acceptOnTimeout: true },
-    });
-    const registry = options.registry ?? this.#options.registry ?? false;
-    if (registry !== false) this.openRegistry(id, registry === true ? {} : registry);
-    if (options.via !== undefined) this.join(id, options.via);
+    const { node, engine } = this.#add(options);
+    this.#boot(node, engine);
+    this.#openRegistryIfWanted(node.id, options);
+    if (options.via !== undefined) this.join(node.id, options.via);
     return node;
+  }
+
+  /** Starts nodes that know each other already. This spares the time and most of the memory that their joins take. */
+  startSettled(count: number): void {
+    const added = Array.from({ length: count }, () => this.#add({}));
+    const engines = added.map(({ engine }) => engine);
+    const resume = settledState(engines, added[0]?.node.clock.read(this.now) ?? 0);
+    for (const { node, engine } of added) this.#boot(node, { ...engine, resume });
+    for (const { node } of added) this.#openRegistryIfWanted(node.id, {});
   }
 
   /**
@@ -368,6 +356,39 @@ export class Simulation {
   /** The scenario as a script, which errors include. */
   set script(script: string) {
     this.#cluster.script = script;
+  }
+
+  /** Adds a machine, and returns it with the options for its engine. */
+  #add(options: StartOptions): { node: SimulatedNode; engine: EngineOptions } {
+    const count = this.#cluster.nodes.size;
+    const id = options.id ?? options.name ?? `n${count + 1}`;
+    if (this.#cluster.nodes.has(id)) throw optionError('id', id, 'is taken');
+    const node = this.#cluster.add({
+      id,
+      security: this.#securityFor(options),
+      clockOffsetMs: options.clockOffsetMs ?? 0,
+      receiveBufferBytes: this.#options.receiveBufferBytes ?? receiveBufferBytesDefault,
+      eventsKept: this.#options.eventsKept ?? 1_000,
+    });
+    const advertise = { ip: options.ip ?? this.#nextIp(), port: options.port ?? gossipPort };
+    const engine = {
+      ...timingOf(this.#options.profile),
+      ...timingChanges(options.profile),
+      ...defaultLimits,
+      ...this.#options.limits,
+      ...options.limits,
+      packetOverheadBytes: packetOverhead(node.security),
+      name: options.name ?? id,
+      advertise,
+      tags: tagsOf(options.tags),
+      consults: { merge: false, alive: false, timeoutMs: 1_000, acceptOnTimeout: true },
+    };
+    return { node, engine };
+  }
+
+  #openRegistryIfWanted(id: string, options: StartOptions): void {
+    const registry = options.registry ?? this.#options.registry ?? false;
+    if (registry !== false) this.openRegistry(id, registry === true ? {} : registry);
   }
 
   /** Nodes without keys share one object, which lets them share decoded packets too. */

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 
+import { createSimulation } from '../../src/testing/index.ts';
 import { Fleet, massEvents } from './mass-events.ts';
 
 it.each(Object.entries(massEvents))('a fleet of forty survives the story "%s"', (_, story) => {
@@ -13,4 +14,29 @@ it.each(Object.entries(massEvents))('a fleet of forty survives the story "%s"', 
 
 it('a change overtakes the services of a fleet that has just started', () => {
   expect(new Fleet(150, 1).start()['a change at all']).toBeLessThanOrEqual(500);
+});
+
+it('a settled fleet has nothing to tell, and knows of a death at once', () => {
+  const sim = createSimulation();
+  sim.startSettled(20);
+  sim.assertConverged();
+  sim.run(2_000);
+  expect(sim.liveNodes.flatMap(({ events }) => events)).toEqual([]);
+  sim.crash('n7');
+  expect(sim.runUntilConverged()).toBeLessThan(500);
+});
+
+it('not every member dials every old address of a fleet that moves', () => {
+  const sim = createSimulation({ checks: 'none', trace: 'off' });
+  sim.startSettled(100);
+  const moved = [...sim.nodes.keys()].slice(30);
+  for (const id of moved) sim.crash(id, { host: true });
+  sim.runUntilConverged();
+  const before = sim.traffic.streams;
+  for (const [index, id] of moved.entries()) {
+    sim.restart(id, { ip: `10.200.0.${index + 1}`, via: ['n1'] });
+    sim.run(100);
+  }
+  sim.runUntilConverged();
+  expect(sim.traffic.streams - before).toBeLessThan(30 * moved.length);
 });

@@ -15,11 +15,12 @@ export class Fleet {
   /** A third of the fleet, and the others, among whom is the seed. */
   readonly zone: readonly string[];
   readonly rest: readonly string[];
+  /** The members with a registry. The others offer and keep no services, like Go agents. */
+  readonly #owners: ReadonlySet<string>;
 
-  constructor(nodes: number, seed: number) {
+  constructor(nodes: number, seed: number, owners = nodes) {
     this.sim = createSimulation({
       seed,
-      registry: true,
       checks: 'none',
       trace: 'off',
       eventsKept: 0,
@@ -27,13 +28,14 @@ export class Fleet {
     this.ids = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.zone = this.ids.filter((_, index) => index % 3 === 2);
     this.rest = this.ids.filter((_, index) => index % 3 !== 2);
+    this.#owners = new Set(this.ids.slice(0, owners));
   }
 
   /** All start within five seconds, each with two services; then one of the first changes a service. */
   start(): Times {
     const { sim, ids } = this;
     for (const id of ids) {
-      sim.start({ id, ...(id !== 'n1' && { via: ['n1'] }) });
+      sim.start({ id, registry: this.#owners.has(id), ...(id !== 'n1' && { via: ['n1'] }) });
       this.offer(id);
       sim.run(startMs / ids.length);
     }
@@ -41,7 +43,18 @@ export class Fleet {
     return { 'a change at all': change, 'all agree': change + this.agree(120_000) };
   }
 
+  /** Starts a fleet whose members know each other already. */
+  startSettled(): Times {
+    this.sim.startSettled(this.ids.length);
+    for (const id of this.#owners) {
+      this.sim.openRegistry(id);
+      this.offer(id);
+    }
+    return { 'all agree': this.agree(120_000) };
+  }
+
   offer(id: string): void {
+    if (!this.#owners.has(id)) return;
     const record = `${id} at ${this.sim.now}`.padEnd(100, '.');
     this.sim.register(id, { web: record, metrics: record });
   }
@@ -52,7 +65,9 @@ export class Fleet {
     this.offer(owner);
     const version = sim.node(owner).catalogue?.self.version;
     const isKnown = () =>
-      sim.liveNodes.every(({ catalogue }) => catalogue?.head(owner)?.version === version);
+      sim.liveNodes.every(
+        ({ id, catalogue }) => !this.#owners.has(id) || catalogue?.head(owner)?.version === version,
+      );
     return sim.runUntil(isKnown, { withinMs, what: `a change of ${owner} known to all` });
   }
 
@@ -84,6 +99,28 @@ export class Fleet {
 
 /** Each story takes a fleet that has started, and leaves it whole. */
 export const massEvents = {
+  /** At one moment five processes die, five machines vanish, five members leave and five change a tag. Then all return. */
+  churn(fleet: Fleet): Times {
+    const { sim, zone, rest } = fleet;
+    const [killed, vanished, leaving] = [zone.slice(0, 5), zone.slice(-5), rest.slice(-5)];
+    const gone = [...killed, ...vanished, ...leaving];
+    return fleet.sparing(
+      fleet.ids.filter((id) => !gone.includes(id)),
+      () => {
+        for (const id of killed) sim.crash(id);
+        for (const id of vanished) sim.crash(id, { host: true });
+        for (const id of leaving) sim.leave(id);
+        for (const id of rest.slice(0, 5)) sim.setTags(id, { role: 'changed' });
+        const lost = fleet.agree(180_000);
+        for (const id of gone) {
+          sim.restart(id, { via: ['n1'] });
+          fleet.offer(id);
+        }
+        return { lost, back: fleet.agree(60_000) };
+      },
+    );
+  },
+
   /** The machines of a zone lose power, come back, and lose it again. */
   zone(fleet: Fleet): Times {
     const { sim, zone, rest } = fleet;

@@ -1,0 +1,36 @@
+/** The state of a cluster in which all have known each other for long. Its nodes share these records. */
+
+import type { EngineOptions } from '../core/options.ts';
+import { evolve } from '../model/evolve.ts';
+import type { Members } from '../model/evolve.ts';
+import { ownVersions } from '../model/versions.ts';
+import { codec } from '../wire/codec.ts';
+
+/** `at` is the time of the nodes' clocks. */
+export function settledState(
+  nodes: readonly EngineOptions[],
+  at: number,
+): NonNullable<EngineOptions['resume']> {
+  const members: Members = new Map();
+  const cause = { kind: 'command', command: 'create' } as const;
+  for (const { name, advertise: address, tags: own } of nodes) {
+    const { bytes: meta, tags } = codec.readMeta(codec.encodeTags(own));
+    const description = { incarnation: 1, address, meta, tags, versions: ownVersions };
+    evolve(members, { kind: 'node-joined', name, at, cause, ...description });
+    evolve(members, {
+      kind: 'member-joined',
+      name,
+      at,
+      cause,
+      memberState: 'alive',
+      statusTime: 1,
+    });
+  }
+  return {
+    members: [...members.values()],
+    memberTime: 2,
+    eventTime: 1,
+    queryTime: 1,
+    isCurrent: true,
+  };
+}
