@@ -1,6 +1,9 @@
 /** Fetches from one other server what this one lacks, from the offset on that it has, until it is stopped. */
 
+import { text } from 'node:stream/consumers';
+
 import { Bell } from './bell.ts';
+import { post } from './post.ts';
 import { bodyLengthMax, parseRecords } from './record.ts';
 import type { LogRecord, Offsets } from './record.ts';
 import type { Peer } from './replicator.ts';
@@ -88,16 +91,12 @@ export class Follower {
   }
 
   async #fetch(request: ReplicateRequest, signal: AbortSignal): Promise<readonly LogRecord[]> {
-    const response = await fetch(`${this.peer.url}/replicate`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(request),
-      signal,
-    });
-    if (!response.ok) throw new Error(`${this.peer.origin} answers ${response.status}`);
-    const length = Number(response.headers.get('content-length') ?? Infinity);
-    if (length > answerBytesMax) throw new Error(`${this.peer.origin} sends ${length} bytes`);
-    return parseRecords(await response.text());
+    const response = await post(`${this.peer.url}/replicate`, JSON.stringify(request), signal);
+    const length = Number(response.headers['content-length'] ?? Infinity);
+    if (response.statusCode === 200 && length <= answerBytesMax)
+      return parseRecords(await text(response));
+    response.destroy();
+    throw new Error(`${this.peer.origin} answers ${response.statusCode} with ${length} bytes`);
   }
 }
 

@@ -1,11 +1,13 @@
 /** A producer: finds the log by its name, and writes one record after the other, whoever dies meanwhile. */
 
 import { randomBytes } from 'node:crypto';
+import { text as readText } from 'node:stream/consumers';
 
 import { formatAddress } from 'folkmoot';
 import type { Registry, ServiceInstance } from 'folkmoot/registry';
 
 import { Bell } from './bell.ts';
+import { post } from './post.ts';
 import { parseObject } from './record.ts';
 
 /** Longer than a server waits for its copies. */
@@ -65,13 +67,12 @@ export class Producer {
     { address, port }: ServiceInstance,
     body: string,
   ): Promise<Pick<Acknowledged, 'origin' | 'offset'> | undefined> {
-    const answer = await fetch(`http://${formatAddress({ ip: address, port })}/records`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body,
-      signal: AbortSignal.timeout(requestTimeoutMs),
-    })
-      .then(async (response) => ({ status: response.status, text: await response.text() }))
+    const url = `http://${formatAddress({ ip: address, port })}/records`;
+    const answer = await post(url, body, AbortSignal.timeout(requestTimeoutMs))
+      .then(async (response) => ({
+        status: response.statusCode ?? 0,
+        text: await readText(response),
+      }))
       .catch(() => undefined);
     if (answer === undefined || answer.status >= 500) return undefined;
     const { origin, offset } = parseObject(answer.text) ?? {};

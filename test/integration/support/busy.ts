@@ -1,9 +1,6 @@
-/** A thread that is really blocked, as by a long computation. */
+/** Blocks a thread. What a thread does to a node while it computes is in `node/busy-main-thread.test.ts`. */
 
-/** Spins for `ms` without letting the event loop turn. */
+/** Keeps the event loop from turning for `ms`, and leaves the processor to other tests. */
 export function blockFor(ms: number): void {
-  const until = performance.now() + ms;
-  while (performance.now() < until) {
-    // Deliberately nothing: this is the load.
-  }
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
