@@ -23,6 +23,9 @@ const builtins = esmExternalRequirePlugin({
   external: builtinModules.flatMap((name) => [name, `node:${name}`]),
 });
 
+/** These modules of Node take long to load, and many runs never call them. They are loaded at the first call. */
+const seldomBuiltins = new Set(['child_process', 'crypto', 'dns/promises', 'v8', 'zlib']);
+
 /**
  * For files that users do not bundle. Importing a module of Node reads all of its exports, and so loads what they
  * would load on first use; `getBuiltinModule` does not.
@@ -35,6 +38,16 @@ const lazyBuiltins = {
       (line, clause, specifier, name) => {
         if (!builtinModules.includes(name)) return line;
         const module = `globalThis.process.getBuiltinModule("${specifier}")`;
+        if (
+          seldomBuiltins.has(name) &&
+          /^\{(?: [a-z]\w*,?)+ \}$/.test(clause) &&
+          !/ (?:as|constants)\b/.test(clause)
+        ) {
+          const calls = clause
+            .match(/\w+/g)
+            .map((call) => `${call} = (...args) => ${module}.${call}(...args)`);
+          return `const ${calls.join(', ')};`;
+        }
         const bindings = clause
           .match(/\{.*\}|[^,\s][^,]*/g)
           .map((binding) =>
@@ -57,6 +70,15 @@ const seldom = {
     filter: { id: /\/(?:one-file|page-files)\.ts$/ },
     handler: (id, importer) =>
       importer === undefined ? null : { id: `./${basename(id, '.ts')}.js`, external: 'relative' },
+  },
+};
+
+/** Pino's transports run in threads from files of its own. They are never used, so their library is left out. */
+const withoutTransports = {
+  name: 'without-transports',
+  load: {
+    filter: { id: /node_modules\/thread-stream\/index\.js$/ },
+    handler: () => 'module.exports = {};',
   },
 };
 
@@ -148,7 +170,7 @@ function bundle(input, { external = [], prefix = '', minify = 'dce-only', plugin
     input,
     external,
     platform: 'node',
-    plugins: [builtins, seldom, threadText, pageFiles, licences, ...plugins],
+    plugins: [builtins, seldom, withoutTransports, threadText, pageFiles, licences, ...plugins],
     transform: { target: 'es2023', define },
     // As ES modules, of which only what is used comes along.
     resolve: { alias: { rxjs: packaged('rxjs/dist/esm/index.js') } },
@@ -189,6 +211,39 @@ function bundle(input, { external = [], prefix = '', minify = 'dce-only', plugin
   };
 }
 
+/** Makes Node read the command as CommonJS, and defers the modules of Node that it seldom calls. */
+const commonJs = {
+  name: 'common-js',
+  buildStart() {
+    this.emitFile({
+      type: 'asset',
+      fileName: 'agent/package.json',
+      source: '{ "type": "commonjs" }\n',
+    });
+  },
+  renderChunk: (code) =>
+    code.replaceAll(/require\("node:([\w/]+)"\)/g, (call, name) =>
+      seldomBuiltins.has(name) ? `new Proxy({}, { get: (_, key) => ${call}[key] })` : call,
+    ),
+};
+
+/** Each subcommand loads only what it uses. It is CommonJS, whose small files Node loads much faster. */
+function command() {
+  const { output, plugins, ...rest } = bundle(sources('agent/main'));
+  return {
+    ...rest,
+    plugins: [...plugins.filter((plugin) => plugin !== builtins), commonJs],
+    transform: { target: 'es2023' },
+    output: {
+      ...output,
+      format: 'cjs',
+      strict: true,
+      chunkFileNames: 'agent-[name].cjs',
+      codeSplitting: true,
+    },
+  };
+}
+
 const clients = ['fastify/index', 'grpc/index', 'http/index', 'undici/index'];
 
 export default defineConfig([
@@ -211,7 +266,7 @@ export default defineConfig([
       external: ['@grpc/grpc-js', '@opentelemetry/api', 'fastify', 'undici'],
     },
   ),
-  bundle(sources('agent/main'), { prefix: 'agent-', plugins: [lazyBuiltins] }),
+  command(),
   bundle(sources('testing/index', 'testing/fast-check'), {
     external: ['fast-check'],
     prefix: 'testing-',
@@ -226,5 +281,8 @@ export default defineConfig([
   bundle({ 'one-file': './src/workers/one-file.ts' }, { minify: dense }),
   bundle({ 'page-files': './src/ui/page-files.ts' }),
   // Piscina's side of the thread, which it looks for under this name.
-  bundle({ worker: packaged('piscina/dist/worker.js') }, { external: ['@napi-rs/nice'] }),
+  bundle(
+    { worker: packaged('piscina/dist/worker.js') },
+    { external: ['@napi-rs/nice'], plugins: [lazyBuiltins] },
+  ),
 ]);

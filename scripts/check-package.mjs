@@ -38,6 +38,7 @@ const needed = [
   'README.md',
   'package.json',
   'dist/THIRD-PARTY-LICENSES.txt',
+  'dist/agent/package.json',
   'dist/http-agent/index.js',
 ];
 /** The only other things that belong into it, besides what is compiled. */
@@ -108,7 +109,7 @@ function look({ files, size, unpackedSize }) {
     'that it lacks',
     needed.filter((path) => !paths.includes(path)),
   );
-  const maps = paths.filter((path) => path.endsWith('.js') && mentionsMap(path));
+  const maps = paths.filter((path) => /\.c?js$/.test(path) && mentionsMap(path));
   refuse('that name a source map', maps);
   if (size > packedBytesMax || unpackedSize > unpackedBytesMax) {
     throw new Error(
@@ -131,7 +132,7 @@ async function weighPage() {
 function belongs(path) {
   if (needed.includes(path) || others.test(path)) return true;
   // What several entries share, and what is loaded late.
-  if (/^dist\/[\w-]+\.js$/.test(path)) return true;
+  if (/^dist\/[\w-]+\.c?js$/.test(path)) return true;
   return path.startsWith('dist/') && hasSource(path.slice('dist/'.length));
 }
 

@@ -183,7 +183,7 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
     {
       seen: 'the thread is lost, and started again',
       bounds: {
-        'workers/worker-host.ts': ['{workerHeapMbMax} MiB of heap'],
+        'workers/thread-pool.ts': ['{workerHeapMbMax} MiB of heap'],
         'workers/supervised-runtime.ts': ['{startTimeoutMs} to start'],
       },
     },

@@ -1,10 +1,12 @@
 /** The subcommands of `folkmoot`, with their flags. */
 
 import { agentSummary } from '../../src/agent/agent-help.ts';
-import { subcommands } from '../../src/agent/commands/subcommands.ts';
+import { loadSubcommands } from '../../src/agent/commands/subcommands.ts';
 import { completionSubcommand } from '../../src/agent/completion/completion.ts';
 import { startSubcommand } from '../../src/agent/start-flags.ts';
 import { code, tableOf } from './markdown.ts';
+
+const subcommands = await loadSubcommands();
 
 export function subcommandsTable(): string {
   const all = [startSubcommand(async () => 0), ...subcommands, completionSubcommand(() => [])];

@@ -5,6 +5,7 @@ import { setTimeout as pauseFor } from 'node:timers/promises';
 
 import { Observable } from 'rxjs';
 
+import type { ThreadPool } from '../workers/thread-pool.ts';
 import type { AgentParts, Environment } from './agent-parts.ts';
 import type { HostNetwork } from './config/resolve-addresses.ts';
 import { systemNetwork } from './config/resolve-addresses.ts';
@@ -27,10 +28,12 @@ export interface AgentHost {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly network: HostNetwork;
   readonly parts: AgentParts;
+  /** The thread for the node, if it was started ahead. */
+  readonly pool?: ThreadPool;
 }
 
 /** An agent host backed by the current process. */
-export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts'>): AgentHost {
+export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'pool'>): AgentHost {
   return {
     ...given,
     signals: processSignals,

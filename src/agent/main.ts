@@ -4,14 +4,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 
-import { fromEvent } from 'rxjs';
-
-import { connectRpc } from '../rpc/client/rpc-client.ts';
 import { argumentBytes } from './argument-bytes.ts';
-import type { Terminal } from './commands/command-context.ts';
 import { compileLater } from './compile-later.ts';
-import { key$ } from './keyboard.ts';
 import { runProgram } from './program.ts';
+import type { ProgramHost } from './program-host.ts';
 import { StandardStream } from './standard-stream.ts';
 
 const { version } = JSON.parse(
@@ -52,16 +48,6 @@ function nameService(): void {
 nameProcess();
 
 const hasColour = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
-/** The size assumed for a terminal that does not report it. */
-const unknownSize = { rows: 24, columns: 80 };
-/** It is made on demand, because reading `process.stdin` loads modules. */
-const terminal = (): Terminal => ({
-  rows: () => process.stdout.rows || unknownSize.rows,
-  columns: () => process.stdout.columns || unknownSize.columns,
-  colour: hasColour,
-  key$: process.stdin.isTTY ? key$ : undefined,
-  resized$: fromEvent(process.stdout, 'resize'),
-});
 
 /** The first Ctrl-C aborts the signal, the second one ends the process. */
 function interrupts(): AbortSignal {
@@ -73,16 +59,15 @@ function interrupts(): AbortSignal {
   return interrupted.signal;
 }
 
-process.exitCode = await runProgram(process.argv.slice(2), {
+const host: Omit<ProgramHost, 'terminal'> = {
   out,
   err,
-  terminal: process.stdout.isTTY ? terminal() : undefined,
   isErrTerminal: process.stderr.isTTY && process.env['TERM'] !== 'dumb',
   environment: process.env,
   argumentBytes,
   version,
   interrupts,
-  connect: connectRpc,
+  connect: async (options) => (await import('../rpc/client/rpc-client.ts')).connectRpc(options),
   // The node is loaded on demand, because other subcommands end in less time than that takes.
   start: async (flags) => {
     nameService();
@@ -108,14 +93,28 @@ process.exitCode = await runProgram(process.argv.slice(2), {
     nameService();
     compileLater();
     stdout.mayLoseText();
-    const [{ parseAgentFlags }, { runAgent }, { processHost }, { systemParts }] = await Promise.all(
-      [
-        import('./config/agent-flags.ts'),
-        import('./run-agent.ts'),
-        import('./agent-host.ts'),
-        import('./system-parts.ts'),
-      ],
-    );
-    return runAgent(parseAgentFlags(args), processHost({ out, err, parts: systemParts }));
+    // The thread loads the engine on another core while this one loads the agent.
+    const { threadCode } = await import('../workers/thread-code.ts');
+    const { createPool } = await import('../workers/thread-pool.ts');
+    const pool = createPool(await threadCode());
+    // A thread that cannot start fails again when the node needs it, and is reported then.
+    pool.on('error', () => {});
+    const { runAgentHere } = await import('./agent-command.ts');
+    try {
+      return await runAgentHere(args, { out, err, pool });
+    } finally {
+      // The agent may have ended before it had a node.
+      void pool.destroy();
+    }
   },
-});
+};
+
+async function main(): Promise<void> {
+  const terminal = process.stdout.isTTY
+    ? (await import('./terminal.ts')).processTerminal(hasColour)
+    : undefined;
+  process.exitCode = await runProgram(process.argv.slice(2), { ...host, terminal });
+}
+
+// The command is bundled as CommonJS, which has no top-level await. A rejection ends the process.
+void main();

@@ -4,13 +4,12 @@ import { nodeExtensions } from '../rpc/extensions/node-extensions.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { openEventHandlers } from './handlers/event-handlers.ts';
 import { openAgentLog } from './log/agent-log.ts';
-import { openDiscovery } from './mdns/discovery.ts';
 import { openMetrics } from './metrics/open-metrics.ts';
 
 export const systemParts: AgentParts = {
   openLog: (options) => openAgentLog(options),
   openHandlers: (options) => openEventHandlers(options),
   openMetrics: (options) => openMetrics(options),
-  openDiscovery: (options) => openDiscovery(options),
+  openDiscovery: async (options) => (await import('./mdns/discovery.ts')).openDiscovery(options),
   rpcExtensions: (context) => nodeExtensions({ ...context, isAgent: true }),
 };

@@ -2,18 +2,22 @@
 
 import type { Runtime, RuntimeListener, RuntimeOptions } from '../workers/runtime.ts';
 import { threadCode } from '../workers/thread-code.ts';
+import type { ThreadPool } from '../workers/thread-pool.ts';
 import { startWorker } from '../workers/worker-host.ts';
 import type { ResolvedOptions } from './options.ts';
 
 /** Starts a runtime; resolves when it listens. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;
 
-/** Returns the function that starts the runtime which the options select. */
-export function runtimeStarter({ runtimeKind, transport }: ResolvedOptions): StartRuntime {
+/** Returns the function that starts the runtime which the options select. `pool`: a thread that was started ahead. */
+export function runtimeStarter(
+  { runtimeKind, transport }: ResolvedOptions,
+  pool?: ThreadPool,
+): StartRuntime {
   switch (runtimeKind) {
     case 'worker':
       return async (options, listener) => {
-        if (options.sharing === undefined) return startWorker(options, listener);
+        if (options.sharing === undefined) return startWorker(options, listener, { pool });
         const { startShared } = await import('../workers/sharing/shared-runtime.ts');
         return startShared(options, listener, options.sharing);
       };

@@ -1,7 +1,5 @@
 /** Runs one engine instance: creates its driver, and connects it to the main thread. */
 
-import { randomInt } from 'node:crypto';
-
 import { processNow } from '../system/process-now.ts';
 import { Engine } from '../core/engine.ts';
 import type { KeyringAccess } from '../core/keyring.ts';
@@ -267,7 +265,7 @@ function engineMaker(
   bounds: RecorderBounds | undefined,
 ): NonNullable<SessionDependencies['createEngine']> {
   return (options, now, keyring) => {
-    const seed = randomInt(2 ** 32);
+    const seed = Math.floor(Math.random() * 2 ** 32);
     const dependencies = { codec, ...(keyring !== undefined && { keyring }) };
     if (bounds !== undefined) {
       return new RecordedEngine({ bounds, seed, options, dependencies, now });

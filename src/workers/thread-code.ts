@@ -32,6 +32,6 @@ function fileBesideThis(): URL | undefined {
   // runs.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
   // The file name is computed, because a bundler that recognised it would copy the file without its imports.
-  const file = new URL(`folkmoot-thread${extname(here)}`, here);
+  const file = new URL(`folkmoot-thread${extname(here).replace('.cjs', '.js')}`, here);
   return existsSync(file) ? file : undefined;
 }

@@ -1,11 +1,8 @@
 /** Runs an engine in its own worker thread, so that it answers probes even while the main thread is blocked. */
 
 import { once } from 'node:events';
-import process from 'node:process';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort, ResourceLimits, Worker } from 'node:worker_threads';
-
-import { Piscina } from 'piscina';
 
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -16,30 +13,15 @@ import type { StartResult, ToEngine } from './port-protocol.ts';
 import { Receipts } from './receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
 import { PortPlaceholder } from './port-placeholder.ts';
-import type { StartTask } from './folkmoot-thread.ts';
 import { startSupervised } from './supervised-runtime.ts';
-import { TextPool } from './text-pool.ts';
-import type { TextPoolOptions } from './text-pool.ts';
 import { threadCode } from './thread-code.ts';
-import type { ThreadCode } from './thread-code.ts';
+import { createPool } from './thread-pool.ts';
+import type { ThreadPool } from './thread-pool.ts';
 import type { Transport } from './transport.ts';
 import { within } from './within.ts';
 
 /** The thread is terminated if closing its sockets takes longer than this. */
 export const closeTimeoutMs = 2_000;
-
-/**
- * Default heap limit of the thread in MiB. 10,000 members take some tens of MiB, and reading the largest
- * push/pull some 150. Without a limit, a leak would take gigabytes of memory and the CPU time of all cores,
- * and might end the whole process instead of the thread.
- */
-export const workerHeapMbMax = 512;
-
-/**
- * Default limit of the heap's young generation in MiB. V8 would let it grow to 48 MiB, and a thread that
- * keeps little of what it allocates would fill that with garbage: some 6 MB among a thousand members.
- */
-export const workerYoungMbMax = 3;
 
 /**
  * Receive buffer of the placeholder socket that keeps the port while there is no thread. Packets sent to it
@@ -54,6 +36,8 @@ export interface WorkerOptions {
   readonly supervision?: Partial<SupervisionOptions>;
   /** The module to run in the thread; by default the one of this package. */
   readonly entry?: URL;
+  /** A pool that was started ahead, in place of one with `entry` and `resourceLimits`. */
+  readonly pool?: ThreadPool | undefined;
 }
 
 /**
@@ -65,9 +49,9 @@ export interface WorkerOptions {
 export async function startWorker(
   options: RuntimeOptions,
   listener: RuntimeListener,
-  { resourceLimits, supervision, entry }: WorkerOptions = {},
+  { resourceLimits, supervision, entry, pool }: WorkerOptions = {},
 ): Promise<Runtime> {
-  const thread = new Thread(entry ?? (await threadCode()), resourceLimits);
+  const thread = new Thread(pool ?? createPool(entry ?? (await threadCode()), resourceLimits));
   const placeholder = new PortPlaceholder(placeholderTransport);
   return startSupervised({
     runtime: options,
@@ -81,18 +65,6 @@ export async function startWorker(
   });
 }
 
-/**
- * The Node.js options for the thread. By default it inherits those of the process, but Node.js refuses
- * `--input-type`, which belongs to a program given on the command line, for a thread that runs a file. In
- * that case only options that load modules are passed on.
- * @returns `undefined` if the thread can inherit all options
- */
-function threadArguments(): string[] | undefined {
-  const args = process.execArgv;
-  if (!args.some((arg) => arg.startsWith('--input-type'))) return undefined;
-  return args.filter((arg) => /^--(?:import|require|loader|conditions)=/.test(arg));
-}
-
 /** Loads the transport only when a thread was lost, because the main thread needs no sockets otherwise. */
 async function placeholderTransport(): Promise<Transport> {
   const { UdpTcpTransport } = await import('./udp-tcp-transport.ts');
@@ -101,19 +73,12 @@ async function placeholderTransport(): Promise<Transport> {
 
 /** A Piscina pool of one thread, which Piscina replaces when it ends. */
 export class Thread {
-  readonly #pool: Piscina<StartTask, StartResult> | TextPool;
+  readonly #pool: ThreadPool;
   #lastError: unknown;
   #ended: Promise<void> | undefined;
 
-  constructor(code: ThreadCode, limits: ResourceLimits | undefined) {
-    const execArgv = threadArguments();
-    const resourceLimits = {
-      maxOldGenerationSizeMb: workerHeapMbMax,
-      maxYoungGenerationSizeMb: workerYoungMbMax,
-      ...limits,
-    };
-    const how = { ...(execArgv !== undefined && { execArgv }), resourceLimits };
-    this.#pool = typeof code === 'string' ? new TextPool(code, how) : filePool(code, how);
+  constructor(pool: ThreadPool) {
+    this.#pool = pool;
     // Remember the error that ended the thread. The end itself is noticed by the `exit` event.
     this.#pool.on('error', (error) => {
       this.#lastError = error;
@@ -145,20 +110,6 @@ export class Thread {
     this.#ended ??= within(closeTimeoutMs, this.#pool.destroy());
     return this.#ended;
   }
-}
-
-function filePool(file: URL, how: TextPoolOptions): Piscina<StartTask, StartResult> {
-  return new Piscina<StartTask, StartResult>({
-    ...how,
-    filename: file.href,
-    minThreads: 1,
-    maxThreads: 1,
-    idleTimeout: Infinity,
-    // By default, the thread would block on `Atomics.wait` once the start task has returned, with its timers
-    // and sockets frozen.
-    atomics: 'disabled',
-    recordTiming: false,
-  });
 }
 
 interface ThreadInstanceParts {

@@ -1,56 +1,40 @@
 /** The subcommands in the order of the help, except `agent`, `start` and `completion`. */
 
-import { compareSubcommand } from './compare.ts';
-import { deregisterSubcommand } from './deregister.ts';
-import { doctorSubcommand } from './doctor.ts';
-import { eventSubcommand } from './event.ts';
-import { forceLeaveSubcommand } from './force-leave.ts';
-import { infoSubcommand } from './info.ts';
-import { joinSubcommand } from './join.ts';
-import { keygenSubcommand } from './keygen.ts';
-import { keysSubcommand } from './keys.ts';
-import { leaveSubcommand } from './leave.ts';
-import { membersSubcommand } from './members.ts';
-import { mirrorSubcommand } from './mirror.ts';
-import { monitorSubcommand } from './monitor.ts';
-import { querySubcommand } from './query.ts';
-import { reachabilitySubcommand } from './reachability.ts';
-import { registerSubcommand } from './register.ts';
-import { reportSubcommand } from './report.ts';
-import { resolveSubcommand } from './resolve.ts';
-import { rttSubcommand } from './rtt.ts';
-import { servicesSubcommand } from './services.ts';
-import { tagsSubcommand } from './tags.ts';
 import type { Subcommand } from './subcommand.ts';
-import { topSubcommand } from './top.ts';
 import { versionSubcommand } from './version.ts';
-import { watchSubcommand } from './watch.ts';
-import { whySubcommand } from './why.ts';
 
-export const subcommands: readonly Subcommand[] = [
-  membersSubcommand,
-  joinSubcommand,
-  leaveSubcommand,
-  forceLeaveSubcommand,
-  eventSubcommand,
-  querySubcommand,
-  monitorSubcommand,
-  tagsSubcommand,
-  keysSubcommand,
-  keygenSubcommand,
-  infoSubcommand,
-  rttSubcommand,
-  reachabilitySubcommand,
-  servicesSubcommand,
-  resolveSubcommand,
-  watchSubcommand,
-  registerSubcommand,
-  deregisterSubcommand,
-  reportSubcommand,
-  compareSubcommand,
-  mirrorSubcommand,
-  topSubcommand,
-  whySubcommand,
-  doctorSubcommand,
-  versionSubcommand,
-];
+const loaders = new Map<string, () => Promise<Subcommand>>([
+  ['members', async () => (await import('./members.ts')).membersSubcommand],
+  ['join', async () => (await import('./join.ts')).joinSubcommand],
+  ['leave', async () => (await import('./leave.ts')).leaveSubcommand],
+  ['force-leave', async () => (await import('./force-leave.ts')).forceLeaveSubcommand],
+  ['event', async () => (await import('./event.ts')).eventSubcommand],
+  ['query', async () => (await import('./query.ts')).querySubcommand],
+  ['monitor', async () => (await import('./monitor.ts')).monitorSubcommand],
+  ['tags', async () => (await import('./tags.ts')).tagsSubcommand],
+  ['keys', async () => (await import('./keys.ts')).keysSubcommand],
+  ['keygen', async () => (await import('./keygen.ts')).keygenSubcommand],
+  ['info', async () => (await import('./info.ts')).infoSubcommand],
+  ['rtt', async () => (await import('./rtt.ts')).rttSubcommand],
+  ['reachability', async () => (await import('./reachability.ts')).reachabilitySubcommand],
+  ['services', async () => (await import('./services.ts')).servicesSubcommand],
+  ['resolve', async () => (await import('./resolve.ts')).resolveSubcommand],
+  ['watch', async () => (await import('./watch.ts')).watchSubcommand],
+  ['register', async () => (await import('./register.ts')).registerSubcommand],
+  ['deregister', async () => (await import('./deregister.ts')).deregisterSubcommand],
+  ['report', async () => (await import('./report.ts')).reportSubcommand],
+  ['compare', async () => (await import('./compare.ts')).compareSubcommand],
+  ['mirror', async () => (await import('./mirror.ts')).mirrorSubcommand],
+  ['top', async () => (await import('./top.ts')).topSubcommand],
+  ['why', async () => (await import('./why.ts')).whySubcommand],
+  ['doctor', async () => (await import('./doctor.ts')).doctorSubcommand],
+  ['version', async () => versionSubcommand],
+]);
+
+export async function loadSubcommand(name: string): Promise<Subcommand | undefined> {
+  return loaders.get(name)?.();
+}
+
+export function loadSubcommands(): Promise<readonly Subcommand[]> {
+  return Promise.all([...loaders.values()].map((load) => load()));
+}

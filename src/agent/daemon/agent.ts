@@ -9,8 +9,10 @@ import type { DnsServer } from '../../dns/dns-server.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { withoutConsulTags } from '../../node/consul-option.ts';
-import { createNode } from '../../node/node.ts';
 import { parseTags } from '../../node/option-values.ts';
+import { resolveOptions } from '../../node/options.ts';
+import { startNode } from '../../node/running-node.ts';
+import { runtimeStarter } from '../../node/start-runtime.ts';
 import { createRegistry } from '../../registry/create-registry.ts';
 import type { Registry } from '../../registry/api.ts';
 import { parseLogLevel } from '../../rpc/log-level.ts';
@@ -91,7 +93,8 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const logger = componentLogger(log.logger, 'serf');
   await demandListenable(resolved.rpc.listen);
   own.info({}, 'Serf agent starting');
-  node = await createNode({ ...resolved.node, tags, logger });
+  const options = resolveOptions({ ...resolved.node, tags, logger });
+  node = await startNode(options, runtimeStarter(options, setting.host.pool));
   const running = node;
   closers.add(async () => {
     own.info({}, 'requesting serf shutdown');

@@ -13,6 +13,7 @@ import type {
 } from '../runtime.ts';
 import { SupervisedRuntime } from '../supervised-runtime.ts';
 import { threadCode } from '../thread-code.ts';
+import { createPool } from '../thread-pool.ts';
 import { Thread } from '../worker-host.ts';
 import { SharedInstance } from './shared-instance.ts';
 
@@ -42,7 +43,7 @@ export async function startShared(
         runtime: resumed,
         sharing: known,
         listener: { ...instanceListener, successors },
-        createThread: () => new Thread(code, undefined),
+        createThread: () => new Thread(createPool(code)),
       }),
     // The port has to stay free for the next primary.
     placeholder: { keep: () => undefined, release: () => Promise.resolve() },

@@ -2,7 +2,7 @@
 
 import type { Terminal } from '../../../../src/agent/commands/command-context.ts';
 import { runProgram } from '../../../../src/agent/program.ts';
-import type { ProgramHost } from '../../../../src/agent/program.ts';
+import type { ProgramHost } from '../../../../src/agent/program-host.ts';
 import { formatAddress } from '../../../../src/model/address.ts';
 import { connectRpc } from '../../../../src/rpc/client/rpc-client.ts';
 import { RpcServer } from '../../../../src/rpc/server/rpc-server.ts';

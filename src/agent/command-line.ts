@@ -1,0 +1,213 @@
+/** Parses the flags of a subcommand and runs it, or prints help. */
+
+import { Command, CommanderError, Option } from 'commander';
+import type { HelpConfiguration } from 'commander';
+
+import { nearestText } from '../model/known-options.ts';
+import type { RpcClientOptions } from '../rpc/client/rpc-options.ts';
+import type { CommandContext } from './commands/command-context.ts';
+import type { Subcommand } from './commands/subcommand.ts';
+import { loadSubcommand, loadSubcommands } from './commands/subcommands.ts';
+import { valueOf, withoutEffect } from './config/variables.ts';
+import { goFlags, isSwitch, opposite } from './go-flags.ts';
+import type { ProgramHost } from './program-host.ts';
+import { startSubcommand } from './start-flags.ts';
+
+/** Serf's exit code for a missing or unknown subcommand. */
+const noCommand = 127;
+
+/** Simplifies commander's help. */
+const helpForm: HelpConfiguration = {
+  subcommandTerm: (command) => command.name(),
+  styleTitle: (title) => (title === 'Options:' ? 'Flags:' : title),
+  optionDescription: ({ description, argChoices, defaultValue, defaultValueDescription }) => {
+    const notes = argChoices === undefined ? [] : [argChoices.join(', ')];
+    const initial: unknown = defaultValueDescription ?? defaultValue;
+    if (typeof initial === 'string' || initial === true) notes.push(`default: ${initial}`);
+    return notes.length === 0 ? description : `${description} (${notes.join('; ')})`;
+  },
+};
+
+export class CommandLine {
+  readonly #host: ProgramHost;
+  readonly #root: Command;
+  #exitCode = 0;
+
+  /** Loads the subcommand of this name; all of them if they may have to be listed. */
+  static async load(host: ProgramHost, name: string | undefined): Promise<CommandLine> {
+    const line = new CommandLine(host);
+    const only = name === 'start' ? startSubcommand(host.start) : await loadSubcommand(name ?? '');
+    if (only === undefined) await line.#addAll();
+    else line.#root.addCommand(line.#command(only));
+    return line;
+  }
+
+  private constructor(host: ProgramHost) {
+    this.#host = host;
+    this.#root = new Command('folkmoot')
+      .description('Servers discovering servers, speaking the gossip protocol of HashiCorp Serf.')
+      .usage('<command> [flags] [arguments]')
+      .helpOption('-h, --help', 'show this, or the flags and examples of a command')
+      .helpCommand(false)
+      .exitOverride()
+      .configureOutput({ writeOut: host.out, writeErr: host.err })
+      .configureHelp(helpForm)
+      .showHelpAfterError('Those that there are: folkmoot --help')
+      .addHelpText('after', '\nfolkmoot <command> --help shows more. Flags have one dash or two.');
+  }
+
+  async #addAll(): Promise<void> {
+    const { agentSummary } = await import('./agent-help.ts');
+    const { completionSubcommand } = await import('./completion/completion.ts');
+    this.#root.addCommand(new Command('agent').description(agentSummary));
+    const all = [
+      startSubcommand(this.#host.start),
+      ...(await loadSubcommands()),
+      completionSubcommand(() => this.#root.commands),
+    ];
+    for (const subcommand of all) this.#root.addCommand(this.#command(subcommand));
+  }
+
+  help(): number {
+    this.#root.outputHelp();
+    return 0;
+  }
+
+  noSubcommand(lead: readonly string[]): number {
+    if (lead[0] !== undefined) this.#host.err(`error: unknown option '${lead[0]}'\n\n`);
+    this.#root.outputHelp({ error: true });
+    return noCommand;
+  }
+
+  async run(name: string, args: readonly string[]): Promise<number> {
+    try {
+      const known = this.#root.commands.find((command) => command.name() === name);
+      // Flags are left out for an unknown subcommand, because commander would respond to `--help`
+      // instead of reporting the error.
+      const flags = known === undefined ? [] : goFlags(args, known.options);
+      await this.#root.parseAsync([name, ...flags], { from: 'user' });
+      return this.#exitCode;
+    } catch (error) {
+      // Commander has already printed the error, or the help that was asked for.
+      if (error instanceof CommanderError) {
+        return error.code === 'commander.unknownCommand' ? noCommand : error.exitCode;
+      }
+      throw error;
+    }
+  }
+
+  #command(subcommand: Subcommand): Command {
+    const command = new Command(subcommand.name)
+      .copyInheritedSettings(this.#root)
+      .showHelpAfterError('Add --help for the flags there are.')
+      .description(descriptionOf(subcommand))
+      .summary(subcommand.summary)
+      .usage(subcommand.usage)
+      .helpOption('-h, --help', 'show this')
+      .addHelpText('after', `\n${examplesText(subcommand)}`);
+    const isStart = subcommand.name === 'start';
+    if (isStart) command.allowExcessArguments(false);
+    else
+      command.argument('[arguments...]').configureHelp({ ...helpForm, visibleArguments: () => [] });
+    const options = [...subcommand.options, ...(subcommand.isRemote ? remoteOptions() : [])];
+    for (const option of options) command.addOption(option);
+    for (const option of options.filter(isSwitch)) {
+      command.addOption(new Option(opposite(option)).hideHelp());
+    }
+    return command.action(async () => {
+      const flags = command.opts<RemoteFlags>();
+      const run = subcommand.run as (context: CommandContext, given: object) => Promise<number>; // `flags` are those of this subcommand.
+      const positionals = command.args;
+      if (positionals.length > 0 && !takesArguments(subcommand)) {
+        this.#host.err(`Ignored: ${positionals.join(' ')}. ${subcommand.name} takes flags only.\n`);
+      }
+      this.#exitCode = await run(this.#context(flags, subcommand), { positionals, flags });
+    });
+  }
+
+  #context({ rpcAddr, rpcAuth }: RemoteFlags, { isRemote }: Subcommand): CommandContext {
+    const { environment, connect, out, err, terminal, isErrTerminal } = this.#host;
+    // A subcommand without an agent ends soon, or handles signals itself.
+    const signal = isRemote ? this.#host.interrupts() : new AbortController().signal;
+    const address = rpcAddr ?? firstSet(environment, ['FOLKMOOT_RPC_ADDR', 'SERF_RPC_ADDR']);
+    const authKey = rpcAuth ?? firstSet(environment, ['FOLKMOOT_RPC_AUTH', 'SERF_RPC_AUTH']);
+    if (isRemote) for (const text of unknownRpcVariables(environment)) err(`${text}\n`);
+    const options: RpcClientOptions = {
+      ...(address !== undefined && { address }),
+      ...(authKey !== undefined && { authKey }),
+      responseTimeoutMs,
+      signal,
+    };
+    return {
+      out,
+      err,
+      terminal,
+      isErrTerminal,
+      argumentBytes: this.#host.argumentBytes,
+      version: this.#host.version,
+      environment,
+      signal,
+      connect: (more) => connect({ ...options, ...more }),
+    };
+  }
+}
+
+/**
+ * Time limit for an answer. An agent takes this long to join through many addresses that do not
+ * respond.
+ */
+const responseTimeoutMs = 600_000;
+
+interface RemoteFlags {
+  readonly rpcAddr?: string;
+  readonly rpcAuth?: string;
+}
+
+function remoteOptions(): Option[] {
+  return [
+    new Option(
+      '--rpc-addr <host:port>',
+      'RPC port of the agent (default: $FOLKMOOT_RPC_ADDR, $SERF_RPC_ADDR or 127.0.0.1:7373)',
+    ),
+    new Option(
+      '--rpc-auth <key>',
+      'its auth key (default: $FOLKMOOT_RPC_AUTH, $SERF_RPC_AUTH or none)',
+    ),
+  ];
+}
+
+/** An empty variable counts as not set, as in Serf. */
+function firstSet(
+  environment: ProgramHost['environment'],
+  names: readonly string[],
+): string | undefined {
+  return names.map((name) => valueOf(environment, name)).find((value) => value !== undefined);
+}
+
+/**
+ * Warns about misspelt variables, which would make the subcommand ask another agent than the
+ * intended one.
+ */
+function unknownRpcVariables(environment: ProgramHost['environment']): readonly string[] {
+  const prefix = 'FOLKMOOT_RPC_';
+  const known = [`${prefix}ADDR`, `${prefix}AUTH`];
+  return withoutEffect(environment, {
+    prefix,
+    known,
+    meant: (rest) => nearestText(`${prefix}${rest}`, known),
+  });
+}
+
+function takesArguments({ usage }: Subcommand): boolean {
+  return usage.replace('[flags]', '').trim() !== '';
+}
+
+function descriptionOf({ summary, details, failure }: Subcommand): string {
+  const exit = failure === undefined ? undefined : `Exit code 1 if ${failure}.`;
+  return [summary, details, exit].filter((line) => line !== undefined).join('\n');
+}
+
+function examplesText({ examples }: Subcommand): string {
+  const lines = examples.map(([line, effect]) => `  ${line}\n      ${effect}`);
+  return ['Examples:', ...lines].join('\n');
+}

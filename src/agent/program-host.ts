@@ -1,0 +1,24 @@
+/** What the command line needs from its process. Tests replace it. */
+
+import type { RpcClient } from '../rpc/client/rpc-client.ts';
+import type { RpcClientOptions } from '../rpc/client/rpc-options.ts';
+import type { Terminal } from './commands/command-context.ts';
+import type { StartFlags } from './start-flags.ts';
+
+export interface ProgramHost {
+  readonly out: (text: string | Uint8Array) => void;
+  readonly err: (text: string) => void;
+  /** Standard output, if it is a terminal. */
+  readonly terminal: Terminal | undefined;
+  readonly isErrTerminal: boolean;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** The original bytes of an argument, which may be invalid UTF-8. */
+  readonly argumentBytes: (argument: string) => Uint8Array;
+  readonly version: string;
+  /** Once this is called, Ctrl-C aborts the returned signal instead of ending the process. */
+  readonly interrupts: () => AbortSignal;
+  readonly connect: (options: RpcClientOptions) => Promise<RpcClient>;
+  readonly start: (flags: StartFlags) => Promise<number>;
+  /** Parses its flags itself. */
+  readonly agent: (args: readonly string[]) => Promise<number>;
+}

@@ -1,0 +1,65 @@
+/** Starts the thread that an engine will run in. This module imports little, so that an agent can load it first. */
+
+import process from 'node:process';
+import type { ResourceLimits } from 'node:worker_threads';
+
+import { Piscina } from 'piscina';
+
+import type { StartTask } from './folkmoot-thread.ts';
+import type { StartResult } from './port-protocol.ts';
+import { TextPool } from './text-pool.ts';
+import type { TextPoolOptions } from './text-pool.ts';
+import type { ThreadCode } from './thread-code.ts';
+
+/**
+ * Default heap limit of the thread in MiB. 10,000 members take some tens of MiB, and reading the largest
+ * push/pull some 150. Without a limit, a leak would take gigabytes of memory and the CPU time of all cores,
+ * and might end the whole process instead of the thread.
+ */
+export const workerHeapMbMax = 512;
+
+/**
+ * Default limit of the heap's young generation in MiB. V8 would let it grow to 48 MiB, and a thread that
+ * keeps little of what it allocates would fill that with garbage: some 6 MB among a thousand members.
+ */
+export const workerYoungMbMax = 3;
+
+/** A pool of one thread. */
+export type ThreadPool = Piscina<StartTask, StartResult> | TextPool;
+
+export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPool {
+  const execArgv = threadArguments();
+  const resourceLimits = {
+    maxOldGenerationSizeMb: workerHeapMbMax,
+    maxYoungGenerationSizeMb: workerYoungMbMax,
+    ...limits,
+  };
+  const how = { ...(execArgv !== undefined && { execArgv }), resourceLimits };
+  return typeof code === 'string' ? new TextPool(code, how) : filePool(code, how);
+}
+
+function filePool(file: URL, how: TextPoolOptions): Piscina<StartTask, StartResult> {
+  return new Piscina<StartTask, StartResult>({
+    ...how,
+    filename: file.href,
+    minThreads: 1,
+    maxThreads: 1,
+    idleTimeout: Infinity,
+    // By default, the thread would block on `Atomics.wait` once the start task has returned, with its timers
+    // and sockets frozen.
+    atomics: 'disabled',
+    recordTiming: false,
+  });
+}
+
+/**
+ * The Node.js options for the thread. By default it inherits those of the process, but Node.js refuses
+ * `--input-type`, which belongs to a program given on the command line, for a thread that runs a file. In
+ * that case only options that load modules are passed on.
+ * @returns `undefined` if the thread can inherit all options
+ */
+function threadArguments(): string[] | undefined {
+  const args = process.execArgv;
+  if (!args.some((arg) => arg.startsWith('--input-type'))) return undefined;
+  return args.filter((arg) => /^--(?:import|require|loader|conditions)=/.test(arg));
+}
