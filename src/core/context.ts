@@ -20,6 +20,7 @@ import type { Codec, DropReason } from './codec.ts';
 import { DelegateCalls } from './delegate-calls.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
 import { Exchanges } from './exchanges.ts';
+import { FinalSync } from './final-sync.ts';
 import { HeldEvents } from './held-events.ts';
 import type { KeyringAccess } from './keyring.ts';
 import type { EngineOptions } from './options.ts';
@@ -61,6 +62,7 @@ export class Context implements StepScope {
   readonly roster = new Roster();
   readonly #ring = new Ring();
   readonly earlySync = new EarlySync();
+  readonly finalSync = new FinalSync();
   readonly heldEvents = new HeldEvents();
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();

@@ -1,51 +1,50 @@
 /** A queue of timers, in the order of their deadlines. */
 
-interface Entry<T> {
-  readonly at: number;
-  readonly order: number;
-  readonly timer: T;
-}
-
 /**
  * A binary heap, ordered by deadline and then by the order of arming. Timers are never cancelled:
  * each carries the data to recognise that it is stale when it fires.
  */
 export class DeadlineQueue<T> {
-  readonly #heap: Entry<T>[] = [];
+  // The heap is three parallel arrays, because a mass failure arms thousands of timers.
+  readonly #deadlines: number[] = [];
+  readonly #orders: number[] = [];
+  readonly #timers: T[] = [];
   #armed = 0;
 
   get size(): number {
-    return this.#heap.length;
+    return this.#timers.length;
   }
 
   /** The earliest deadline, `Infinity` when empty. */
   get next(): number {
-    return this.#heap[0]?.at ?? Infinity;
+    return this.#deadlines[0] ?? Infinity;
   }
 
   arm(at: number, timer: T): void {
-    this.#heap.push({ at, order: this.#armed, timer });
+    this.#deadlines.push(at);
+    this.#orders.push(this.#armed);
+    this.#timers.push(timer);
     this.#armed += 1;
-    this.#rise(this.#heap.length - 1);
+    this.#rise(this.size - 1);
   }
 
   /** Removes and returns the earliest timer that is due at `now`, or `undefined`. */
   takeDue(now: number): T | undefined {
-    const first = this.#heap[0];
-    if (first === undefined || first.at > now) return undefined;
-    const last = this.#heap.pop() as Entry<T>;
-    if (this.#heap.length > 0) {
-      this.#heap[0] = last;
-      this.#sink(0);
-    }
-    return first.timer;
+    if (this.size === 0 || this.next > now) return undefined;
+    this.#swap(0, this.size - 1);
+    this.#deadlines.pop();
+    this.#orders.pop();
+    const timer = this.#timers.pop();
+    this.#sink(0);
+    return timer;
   }
 
   #rise(from: number): void {
     let index = from;
     while (index > 0) {
       const parent = (index - 1) >> 1;
-      if (!this.#swapIfBefore(index, parent)) return;
+      if (!this.#isBefore(index, parent)) return;
+      this.#swap(index, parent);
       index = parent;
     }
   }
@@ -54,25 +53,31 @@ export class DeadlineQueue<T> {
     let index = from;
     for (;;) {
       const left = 2 * index + 1;
-      if (left >= this.#heap.length) return;
+      if (left >= this.size) return;
       const right = left + 1;
-      const child = right < this.#heap.length && this.#isBefore(right, left) ? right : left;
-      if (!this.#swapIfBefore(child, index)) return;
+      const child = right < this.size && this.#isBefore(right, left) ? right : left;
+      if (!this.#isBefore(child, index)) return;
+      this.#swap(child, index);
       index = child;
     }
   }
 
   #isBefore(a: number, b: number): boolean {
-    const one = this.#heap[a] as Entry<T>;
-    const other = this.#heap[b] as Entry<T>;
-    return one.at < other.at || (one.at === other.at && one.order < other.order);
+    const one = this.#deadlines[a] as number;
+    const other = this.#deadlines[b] as number;
+    return one === other ? (this.#orders[a] as number) < (this.#orders[b] as number) : one < other;
   }
 
-  #swapIfBefore(child: number, parent: number): boolean {
-    if (!this.#isBefore(child, parent)) return false;
-    const entry = this.#heap[child] as Entry<T>;
-    this.#heap[child] = this.#heap[parent] as Entry<T>;
-    this.#heap[parent] = entry;
-    return true;
+  /** One helper for all three arrays would make V8 store each deadline as an object. */
+  #swap(a: number, b: number): void {
+    const at = this.#deadlines[a] as number;
+    this.#deadlines[a] = this.#deadlines[b] as number;
+    this.#deadlines[b] = at;
+    const order = this.#orders[a] as number;
+    this.#orders[a] = this.#orders[b] as number;
+    this.#orders[b] = order;
+    const timer = this.#timers[a] as T;
+    this.#timers[a] = this.#timers[b] as T;
+    this.#timers[b] = timer;
   }
 }

@@ -39,6 +39,7 @@ import {
   mergeQuietly,
   pushPullTick,
   earlyPushPull,
+  finalPushPull,
 } from './push-pull.ts';
 import { Queries } from './queries.ts';
 import { reap, reconnect } from './reaper.ts';
@@ -111,6 +112,7 @@ export class Engine {
     }
     this.#nameContests.consider(ctx);
     ctx.earlySync.consider(ctx);
+    ctx.finalSync.consider(ctx);
     this.#leaving.consider(ctx);
     this.#announcements.consider(ctx);
     this.#catalogue.consider();
@@ -271,6 +273,8 @@ export class Engine {
         return pushPullTick(ctx);
       case 'early-sync':
         return earlyPushPull(ctx);
+      case 'final-sync':
+        return finalPushPull(ctx);
       case 'reap':
         return reap(ctx);
       case 'reconnect':

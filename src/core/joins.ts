@@ -31,6 +31,9 @@ interface Join {
 const againMsMin = 100;
 const againMsMax = 1_000;
 
+/** A silent machine takes long to be declared failed, and each attempt costs the target its whole member list. */
+const againMsPerNode = 3;
+
 export class Joins {
   readonly #running = new Map<number, Join>();
   readonly #addressChecks: AddressChecks;
@@ -67,7 +70,8 @@ export class Joins {
     if (running === undefined) return;
     if (message.kind !== 'push-pull') return this.failed(ctx, join, unexpectedReply(message));
     const holder = nameHolder(ctx, message);
-    if (holder !== undefined) return this.#handleNameHolder(ctx, join, holder);
+    if (holder !== undefined)
+      return this.#handleNameHolder(ctx, join, holder, message.nodes.length);
     const failure = emptyStateFailure(ctx, message, join.target);
     if (failure !== undefined) return this.failed(ctx, join, failure);
     const options = { ignoreOldEvents: running.ignoreOld, isEntering: true };
@@ -103,6 +107,7 @@ export class Joins {
     ctx: Context,
     join: { readonly command: number; readonly target: JoinTarget },
     holder: Address,
+    nodes: number,
   ): void {
     const { name, advertise, streamTimeoutMs } = ctx.options;
     const taken = (text: string): void => {
@@ -116,7 +121,9 @@ export class Joins {
       if (outcome === 'answers') return taken(`the name ${name} belongs to a live member at ${at}`);
       const waitedMs = ctx.now - running.startedAt;
       if (waitedMs < streamTimeoutMs) {
-        const delayMs = Math.min(Math.max(waitedMs, againMsMin), againMsMax);
+        const bySizeMs =
+          outcome === 'silent' ? Math.min(nodes * againMsPerNode, streamTimeoutMs - waitedMs) : 0;
+        const delayMs = Math.max(Math.min(waitedMs, againMsMax), againMsMin, bySizeMs);
         const { command, target } = join;
         return ctx.arm(delayMs, { kind: 'join-again', command, target });
       }

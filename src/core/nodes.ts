@@ -108,10 +108,11 @@ export function moveNode(ctx: Context, contested: ContestedAlive): void {
   const { name, incarnation } = ctx.members.get(contested.alive.node) as Member;
   const from = ctx.options.name;
   const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
+  const isDeathQueued = ctx.nodeBroadcasts.has(name);
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
   // The alive message replaced the dead message in the queue. The latter is added again under
   // another key, because nodes that have not heard of the death would reject the new address.
-  ctx.nodeBroadcasts.add(dead, `\0${name}`);
+  if (isDeathQueued) ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
 function stepAlive(
@@ -126,7 +127,7 @@ function stepAlive(
     address,
   });
   if (taken.includes('name-conflicted') && ctx.isSelf(alive.node)) ctx.isNameDisputed = true;
-  if (!changesState(taken)) return;
+  if (!changesState(taken) || origin.isCommonKnowledge === true) return;
   broadcastMessage(ctx, alive.port === address.port ? alive : { ...alive, port: address.port });
 }
 

@@ -10,6 +10,7 @@ import type { Context } from './context.ts';
 import type { Origin } from './held-alive.ts';
 import { causeOf } from './context.ts';
 import type { ExchangePurpose } from './exchanges.ts';
+import { smallClusterNodes } from './final-sync.ts';
 import { applyAlive, applyDead, applySuspect, isStaleAlive } from './nodes.ts';
 import { addressOf } from './prober.ts';
 import { pushPullIntervalMs } from './scaling.ts';
@@ -35,6 +36,11 @@ export function pushPullTick(ctx: Context): void {
 /** An extra exchange, if there is still a reason for it ({@link ./early-sync.ts}). */
 export function earlyPushPull(ctx: Context): void {
   if (ctx.earlySync.isDue(ctx)) pushPullWithAnyone(ctx);
+}
+
+/** An extra exchange in a large cluster ({@link ./final-sync.ts}). */
+export function finalPushPull(ctx: Context): void {
+  if (ctx.finalSync.isDue(ctx)) pushPullWithAnyone(ctx);
 }
 
 function pushPullWithAnyone(ctx: Context): void {
@@ -93,10 +99,14 @@ export function mergeState(
   if (foreign !== undefined) return done({ reason: 'foreign-pool', text: foreign });
   vetMerge(ctx, offered, from, (verdict, remote) => {
     if (!verdict.accept) return done({ reason: 'vetoed', text: verdict.reason });
-    const origin: Origin = { kind: 'push-pull', from };
+    // The members in a newcomer's first state are new only to it. Thousands of them would fill its packets for minutes.
+    const isCommonKnowledge = !ctx.hasMerged && remote.nodes.length > smallClusterNodes;
+    const origin: Origin = { kind: 'push-pull', from, isCommonKnowledge };
     const nodes = ctx.roster.size;
+    const { liveChanges } = ctx;
     for (const entry of remote.nodes) mergeEntry(ctx, entry, origin);
-    if (remote.userState.length > 0) mergeSerfState(ctx, remote.userState, origin, options);
+    if (remote.userState.length > 0) mergeSerfState(ctx, remote, origin, options);
+    ctx.finalSync.synced(ctx, ctx.liveChanges - liveChanges, !ctx.hasMerged);
     ctx.hasMerged = true;
     ctx.earlySync.synced(ctx, ctx.roster.size - nodes);
     return done(undefined);

@@ -3,7 +3,8 @@
  * replay.
  */
 
-import type { Uint64 } from '../model/message.ts';
+import { nodeStateNumbers } from '../model/member.ts';
+import type { NodeEntry, PushPull, Uint64 } from '../model/message.ts';
 import { lastLamportTime } from '../model/lamport.ts';
 import type { LamportClock } from '../model/lamport.ts';
 import type { SerfState } from '../model/serf-message.ts';
@@ -46,18 +47,18 @@ export function localSerfState(ctx: Context): Uint8Array {
  */
 export function mergeSerfState(
   ctx: Context,
-  bytes: Uint8Array,
+  { userState, nodes }: PushPull,
   origin: Origin,
   options: MergeOptions,
 ): void {
-  const decoded = ctx.codec.decodeSerf(bytes);
+  const decoded = ctx.codec.decodeSerf(userState);
   if (!decoded.ok) return ctx.drop(decoded.reason);
   const state = decoded.value;
   if (state.kind !== 'serf-state') return ctx.drop('unknown-type');
   witnessClock(ctx, ctx.memberClock, state.time, options);
   witnessClock(ctx, ctx.eventClock, state.eventTime, options);
   witnessClock(ctx, ctx.queryClock, state.queryTime, options);
-  mergeIntents(ctx, state, origin);
+  mergeIntents(ctx, state, origin, returnedOf(ctx, nodes));
   if (options.ignoreOldEvents && ctx.eventClock.accepts(state.eventTime)) {
     ctx.events.ignoreBefore(state.eventTime);
   }
@@ -71,10 +72,27 @@ export function mergeSerfState(
   }
 }
 
-function mergeIntents(ctx: Context, state: SerfState, origin: Origin): void {
+/** The names that are gone in a remote state, but have come back since with a higher incarnation. */
+function returnedOf(ctx: Context, nodes: readonly NodeEntry[]): ReadonlySet<string> {
+  const returned = nodes.filter(({ name, state, incarnation }) => {
+    if (state < nodeStateNumbers.failed || ctx.isSelf(name)) return false;
+    const member = ctx.members.get(name);
+    return member?.nodeState === 'alive' && member.incarnation > incarnation;
+  });
+  return new Set(returned.map(({ name }) => name));
+}
+
+function mergeIntents(
+  ctx: Context,
+  state: SerfState,
+  origin: Origin,
+  returned: ReadonlySet<string>,
+): void {
   const statusTimes = state.statusTimes ?? new Map<string, Uint64>();
   const left = new Set(state.leftMembers);
   for (const node of left) {
+    // Each push/pull raises the time of a leave, which can thus overtake the join of the next process.
+    if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');
     // One later than the status time there, so that the leave also counts if this node has the same

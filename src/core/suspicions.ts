@@ -9,11 +9,13 @@ export interface Suspicion {
   readonly incarnation: number;
   /** How many further accusers shorten the timeout to its minimum. */
   readonly wanted: number;
-  readonly range: { readonly minMs: number; readonly maxMs: number };
+  /** The timeout with all wanted accusers, and without any. */
+  readonly minMs: number;
+  readonly maxMs: number;
   /** The first accuser started the suspicion and does not count as a confirmation. */
-  readonly accusers: readonly string[];
-  readonly startedAt: number;
-  readonly token: number;
+  accusers: readonly string[];
+  startedAt: number;
+  token: number;
 }
 
 export class Suspicions {
@@ -34,13 +36,13 @@ export class Suspicions {
     // With too few other nodes, waiting for confirmations would only take time.
     const wanted = nodes - 2 < suspicionMult - 2 ? 0 : suspicionMult - 2;
     const minMs = suspicionTimeoutMs(suspicionMult, nodes, probeIntervalMs);
-    const range = { minMs, maxMs: minMs * suspicionMaxTimeoutMult };
     const { name, incarnation, from } = accusation;
     this.#arm(ctx, {
       name,
       incarnation,
       wanted,
-      range,
+      minMs,
+      maxMs: minMs * suspicionMaxTimeoutMult,
       accusers: [from],
       startedAt: ctx.now,
       token: 0,
@@ -60,7 +62,7 @@ export class Suspicions {
     const suspicion = this.#running.get(timer.name);
     if (suspicion?.incarnation !== timer.incarnation) return undefined;
     if (suspicion.accusers.length > suspicion.wanted) return undefined;
-    ctx.deadlines.arm(ctx.now + suspicion.range.minMs, timer);
+    ctx.deadlines.arm(ctx.now + suspicion.minMs, timer);
     return suspicion;
   }
 
@@ -75,7 +77,8 @@ export class Suspicions {
   confirm(ctx: StepScope, name: string, from: string): void {
     const suspicion = this.#running.get(name);
     if (suspicion === undefined) return;
-    this.#arm(ctx, { ...suspicion, accusers: [...suspicion.accusers, from] });
+    suspicion.accusers = suspicion.accusers.concat(from);
+    this.#arm(ctx, suspicion);
   }
 
   /** Ends the suspicion of `name`, if there is one. */
@@ -91,18 +94,19 @@ export class Suspicions {
 
   /** Extends every suspicion by `byMs`, in which this process could not receive a refutation. */
   postpone(ctx: StepScope, byMs: number): void {
-    // A copy, because arming changes the map.
-    for (const suspicion of Array.from(this.#running.values())) {
-      this.#arm(ctx, { ...suspicion, startedAt: suspicion.startedAt + byMs });
+    for (const suspicion of this.#running.values()) {
+      suspicion.startedAt += byMs;
+      this.#arm(ctx, suspicion);
     }
   }
 
   #arm(ctx: StepScope, suspicion: Suspicion): void {
     this.#tokens += 1;
     const token = this.#tokens;
-    this.#running.set(suspicion.name, { ...suspicion, token });
-    const { accusers, wanted, range, startedAt, name } = suspicion;
-    const lengthMs = suspicionLengthMs(accusers.length - 1, wanted, range);
+    suspicion.token = token;
+    this.#running.set(suspicion.name, suspicion);
+    const { accusers, wanted, startedAt, name } = suspicion;
+    const lengthMs = suspicionLengthMs(accusers.length - 1, wanted, suspicion);
     ctx.deadlines.arm(Math.max(ctx.now, startedAt + lengthMs), { kind: 'suspicion', name, token });
   }
 }

@@ -37,6 +37,7 @@ export type Timer =
   | { readonly kind: 'push-pull' }
   /** An extra push/pull, because the cluster grows fast. */
   | { readonly kind: 'early-sync' }
+  | { readonly kind: 'final-sync' }
   | { readonly kind: 'reap' }
   | { readonly kind: 'reconnect' }
   /** The broadcast of a command timed out. */

@@ -40,3 +40,17 @@ it('not every member dials every old address of a fleet that moves', () => {
   sim.runUntilConverged();
   expect(sim.traffic.streams - before).toBeLessThan(30 * moved.length);
 });
+
+it('a newcomer to a large fleet gossips only itself, and soon fetches what it has missed', () => {
+  const sim = createSimulation({ checks: 'none', profile: { pushPullIntervalMs: 3_600_000 } });
+  sim.startSettled(70);
+  const newcomer = sim.start({ id: 'new', via: ['n1'] });
+  sim.run(10);
+  expect(newcomer.stats()).toMatchObject({ members: 71, nodeQueue: 1 });
+  sim.faults.isolate(['new']);
+  sim.setTags('n2', { role: 'missed' });
+  sim.run(1_500);
+  sim.faults.heal();
+  expect(newcomer.members.get('n2')?.tags.size).toBe(0);
+  sim.runUntilConverged({ withinMs: 3_000 });
+});

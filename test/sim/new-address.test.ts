@@ -43,6 +43,15 @@ describe('a process that is started again under its name, at another address', (
 });
 
 describe('a member that lives', () => {
+  it('draws no newcomer of its name into the cluster by its gossip', () => {
+    const simulation = settled(3, 5);
+    simulation.setTags('n3', { news: 'yes' });
+    const join = startAgain(simulation);
+    simulation.run(2_000);
+    expect(join.result).toMatchObject({ value: { failures: [{ reason: 'name-taken' }] } });
+    expect([...simulation.node('again').members.keys()]).toEqual(['n2']);
+  });
+
   it('keeps its name though the newcomer cannot reach it', () => {
     const simulation = settled(10, 5);
     const events = eventsAbout(simulation, 'n2');

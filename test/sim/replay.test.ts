@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 6a66553f216253c7",
-        "seed 20260801: a5ebfcbfaf7c1620",
-        "seed 4294967295: 4023ac67066ccd60",
+        "seed 1: 70c560223bcdaa90",
+        "seed 20260801: 56ea69315601f959",
+        "seed 4294967295: 42c73aa49ac36872",
       ]
     `);
   });

@@ -22,6 +22,20 @@ export interface Entry {
   readonly ip: string;
 }
 
+/** Ours alone: a push/pull that knows only of the end of an earlier incarnation cannot make a member leave. */
+export function hasReturned(
+  name: string,
+  known: { readonly state: string; readonly incarnation: number } | undefined,
+  entries: readonly Entry[],
+): boolean {
+  const ends = entries.filter(
+    (entry) => entry.name === name && ['failed', 'left'].includes(entry.state),
+  );
+  return (
+    known?.state === 'alive' && ends.some(({ incarnation }) => incarnation < known.incarnation)
+  );
+}
+
 /** One node's view, by Serf's rules. Nothing in it takes time. */
 export class ReferenceSerf {
   readonly self: string;
@@ -110,7 +124,10 @@ export class ReferenceSerf {
       else this.suspect(name, incarnation);
     }
     if (serf.time > 0) this.#witness(serf.time - 1);
-    for (const name of serf.left) this.leaveIntent(name, (serf.statusTimes.get(name) ?? 0) + 1);
+    for (const name of serf.left) {
+      if (name !== this.self && hasReturned(name, this.nodes.get(name), entries)) continue;
+      this.leaveIntent(name, (serf.statusTimes.get(name) ?? 0) + 1);
+    }
     for (const [name, time] of serf.statusTimes) {
       if (serf.left.includes(name)) continue;
       if (name === this.self) this.#sayThatWeAreHere(time);

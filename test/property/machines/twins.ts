@@ -11,6 +11,7 @@ import type { LifecycleContext, LifecycleEvent } from '../../../src/machines/ind
 import type { Fact } from '../../../src/model/fact.ts';
 import { names, newEngine, startedAt } from '../cluster/one-engine.ts';
 import type { Claim, Said } from '../cluster/one-engine.ts';
+import { hasReturned } from '../cluster/reference-serf.ts';
 
 /** Of one member, as the engine or the machine has it. */
 export interface Standing extends Pick<
@@ -172,13 +173,20 @@ export class Twins {
         // Nobody is dead on hearsay.
         return { kind: 'suspect', name, incarnation };
       }),
-      ...left.map((name): Said => {
-        return { kind: 'leave', name, time: (statusTimes.get(name) ?? 0) + 1 };
-      }),
+      ...left
+        .filter((name) => !hasReturned(name, this.#nodeOf(name), entries))
+        .map((name): Said => {
+          return { kind: 'leave', name, time: (statusTimes.get(name) ?? 0) + 1 };
+        }),
       ...[...statusTimes]
         .filter(([name]) => !left.includes(name))
         .map(([name, time]): Said => ({ kind: 'join', name, time })),
     ];
+  }
+
+  #nodeOf(name: string) {
+    const standing = this.decided.get(name);
+    return standing && { state: standing.node, incarnation: standing.incarnation };
   }
 
   #isReclaimable(name: string): boolean {

@@ -1,0 +1,61 @@
+/**
+ * One extra push/pull in a large cluster, where gossip is likely to have missed this node: after it has
+ * entered, because the others did not count it as a target yet, and when a mass event is over. Among
+ * thousands, the next regular push/pull is minutes away.
+ */
+
+import type { StepScope } from './step-scope.ts';
+
+/** Up to this many nodes, regular push/pulls are at most two intervals apart. */
+export const smallClusterNodes = 64;
+
+/** A mass event is one in which this share of the nodes has come or gone. */
+const massShare = 0.05;
+
+/** The longest delay for each known node. It spreads the push/pulls of all nodes over time. */
+const delayMsPerNode = 4;
+const shortestDelayMs = 2_000;
+
+interface Scope extends StepScope {
+  /** How often any node came up or went down. */
+  readonly liveChanges: number;
+}
+
+export class FinalSync {
+  #changesAtSync = 0;
+  /** The count of changes when the timer was armed; `undefined`: it is not armed. */
+  #changesAtArming: number | undefined;
+  #hasEntered = false;
+
+  /** Called after each push/pull, with the number of changes that it has revealed. */
+  synced(ctx: Scope, revealed: number, isFirst: boolean): void {
+    if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
+    // If the push/pull has brought news, the event may not be over.
+    if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
+  }
+
+  /** Arms the timer if there is a reason. */
+  consider(ctx: Scope): void {
+    if (this.#changesAtArming !== undefined || !this.#hasReason(ctx)) return;
+    this.#changesAtArming = ctx.liveChanges;
+    ctx.arm(shortestDelayMs + ctx.random() * delayMsPerNode * ctx.roster.size, {
+      kind: 'final-sync',
+    });
+  }
+
+  /** Called when the timer fires; returns whether to make the push/pull now. */
+  isDue(ctx: Scope): boolean {
+    const isQuiet = this.#changesAtArming === ctx.liveChanges;
+    this.#changesAtArming = undefined;
+    if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
+    // A push/pull that fails is not repeated.
+    this.#hasEntered = false;
+    if (isQuiet) this.#changesAtSync = ctx.liveChanges;
+    return true;
+  }
+
+  #hasReason({ roster: { size }, options, liveChanges }: Scope): boolean {
+    if (size <= smallClusterNodes || options.pushPullIntervalMs === 0) return false;
+    return this.#hasEntered || liveChanges - this.#changesAtSync >= size * massShare;
+  }
+}
