@@ -6,8 +6,6 @@ interface Limits {
   readonly timeoutMs: number;
   readonly globalSetup?: string;
   readonly setupFiles?: string;
-  /** Whether it spends most of its time in the modules of `src`. */
-  readonly isHeavy?: boolean;
   readonly execArgv?: string[];
   /** Whether each file has modules of its own, which are loaded anew for it. */
   readonly isolate?: boolean;
@@ -37,8 +35,8 @@ const compiledSource: Plugin = {
 };
 const isCompiled = process.env['FOLKMOOT_TEST_COMPILED'] === 'true';
 
-const project = (name: string, { timeoutMs, isHeavy = false, ...rest }: Limits) => ({
-  plugins: isHeavy && isCompiled ? [compiledSource] : [],
+const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
+  plugins: isCompiled ? [compiledSource] : [],
   test: {
     server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
     name,
@@ -67,7 +65,6 @@ export default defineConfig({
       }),
       project('property', {
         timeoutMs: 480_000,
-        isHeavy: true,
         setupFiles: properties,
         isolate: false,
         execArgv: computing,
@@ -75,7 +72,6 @@ export default defineConfig({
       // Whole clusters in one heap: a larger nursery spares a third of the time.
       project('sim', {
         timeoutMs: 900_000,
-        isHeavy: true,
         isolate: false,
         execArgv: [...computing, '--max-semi-space-size=256'],
       }),

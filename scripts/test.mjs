@@ -13,13 +13,14 @@ import { build } from './packages.mjs';
 import { root, show } from './run.mjs';
 
 const projects = ['unit', 'property', 'sim', 'integration', 'interop'];
-const computing = { names: ['unit', 'sim', 'property'], isShownAtEnd: true };
-/** These run one after the other: the clusters of both at once would wait for the processor. */
-const waiting = { names: ['integration', 'interop'], isShownAtEnd: false };
+/** Tracks run beside each other, and the projects of a track one after the other. */
+const tracks = [
+  { names: ['unit', 'sim', 'property'], isShownAtEnd: true },
+  { names: ['integration'], isShownAtEnd: false },
+  { names: ['interop'], isShownAtEnd: true },
+];
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
 const niceness = { sim: 5, property: 10 };
-/** Clusters mostly wait, so more files can run at once than there are cores. */
-const workers = { integration: 3, interop: 3 };
 /** Against tests that hang. The longest project takes a third of it, or half on a slow machine. */
 const projectTimeoutMs = 20 * 60_000;
 const reports = join(root, '.cache', 'test');
@@ -40,7 +41,7 @@ if (unknown.length > 0) {
   console.error(`No such project: ${unknown.join(', ')}. There are ${projects.join(', ')}.`);
   finish([{ name: 'arguments', passed: 0, failed: 1, skipped: 0, seconds: 0 }]);
 } else if (setUp()) {
-  finish((await Promise.all([computing, waiting].map(runTrack))).flat());
+  finish((await Promise.all(tracks.map(runTrack))).flat());
 } else {
   finish([{ name: 'set-up', passed: 0, failed: 1, skipped: 0, seconds: 0 }]);
 }
@@ -71,7 +72,6 @@ async function runProject(name, how) {
   rmSync(report, { force: true });
   const startedAt = Date.now();
   const args = ['--project', name, '--reporter=default', '--reporter=./scripts/sum-reporter.mjs'];
-  if (name in workers) args.push(`--maxWorkers=${workers[name]}`);
   const ok = await runVitest(args, { ...how, nice: niceness[name], report });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };

@@ -5,7 +5,7 @@ import { setTimeout as pauseFor } from 'node:timers/promises';
 
 import { Observable } from 'rxjs';
 
-import type { ThreadPool } from '../workers/thread-pool.ts';
+import type { ThreadPool } from '../node/early-thread.ts';
 import type { AgentParts, Environment } from './agent-parts.ts';
 import type { HostNetwork } from './config/resolve-addresses.ts';
 import { systemNetwork } from './config/resolve-addresses.ts';

@@ -93,19 +93,11 @@ const host: Omit<ProgramHost, 'terminal'> = {
     nameService();
     compileLater();
     stdout.mayLoseText();
-    // The thread loads the engine on another core while this one loads the agent.
-    const { threadCode } = await import('../workers/thread-code.ts');
-    const { createPool } = await import('../workers/thread-pool.ts');
-    const pool = createPool(await threadCode());
-    // A thread that cannot start fails again when the node needs it, and is reported then.
-    pool.on('error', () => {});
-    const { runAgentHere } = await import('./agent-command.ts');
-    try {
-      return await runAgentHere(args, { out, err, pool });
-    } finally {
-      // The agent may have ended before it had a node.
-      void pool.destroy();
-    }
+    const { withEarlyThread } = await import('../node/early-thread.ts');
+    return withEarlyThread(async (pool) => {
+      const { runAgentHere } = await import('./agent-command.ts');
+      return runAgentHere(args, { out, err, pool });
+    });
   },
 };
 

@@ -17,13 +17,16 @@ beforeEach(() => {
   vi.spyOn(console, 'log').mockReturnValue();
 });
 
-it.skipIf(!hasPeer)('members that get the processor in bursts are failed by nobody', async () => {
-  const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'ours' };
-  const { ok, lines } = await starvation.run({ ...starvation.options, ...small });
-  expect(ok, lines.join('\n')).toBe(true);
-});
+it.concurrent.skipIf(!hasPeer)(
+  'members that get the processor in bursts are failed by nobody',
+  async () => {
+    const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'ours' };
+    const { ok, lines } = await starvation.run({ ...starvation.options, ...small });
+    expect(ok, lines.join('\n')).toBe(true);
+  },
+);
 
-it.skipIf(!hasPeer)(
+it.concurrent.skipIf(!hasPeer)(
   'a network that loses, doubles and reorders packets costs nobody his place, and doubles no event',
   async () => {
     const small = { nodes: 4, seconds: 8, weathers: '0.1/0.2/100', kinds: 'mixed' };
@@ -32,7 +35,7 @@ it.skipIf(!hasPeer)(
   },
 );
 
-it.skipIf(!hasPeer)(
+it.concurrent.skipIf(!hasPeer)(
   'events get to all members of both kinds, and all answers come back',
   async () => {
     const { ok, lines } = await news.run({ nodes: 4, count: 20, kind: 'mixed' });
@@ -40,14 +43,20 @@ it.skipIf(!hasPeer)(
   },
 );
 
-it.skipIf(!hasPeer)('members that are killed and come back are all there in the end', async () => {
-  const small = { nodes: 5, untouched: 2, minutes: 0.2, everyMs: 1_000, profile: 'local' };
-  const { ok, lines } = await kills.run({ ...kills.options, ...small });
-  expect(ok, lines.join('\n')).toBe(true);
-});
+it.concurrent.skipIf(!hasPeer)(
+  'members that are killed and come back are all there in the end',
+  async () => {
+    const small = { nodes: 5, untouched: 2, minutes: 0.2, everyMs: 1_000, profile: 'local' };
+    const { ok, lines } = await kills.run({ ...kills.options, ...small });
+    expect(ok, lines.join('\n')).toBe(true);
+  },
+);
 
-it.skipIf(!hasPeer || !hasNamespaces)('all see all after each break of the network', async () => {
-  const small = { nodes: 4, minutes: 0.2, breakMsMax: 8_000 };
-  const { ok, lines } = await partitions.run({ ...partitions.options, ...small });
-  expect(ok, lines.join('\n')).toBe(true);
-});
+it.concurrent.skipIf(!hasPeer || !hasNamespaces)(
+  'all see all after each break of the network',
+  async () => {
+    const small = { nodes: 4, minutes: 0.2, breakMsMax: 8_000 };
+    const { ok, lines } = await partitions.run({ ...partitions.options, ...small });
+    expect(ok, lines.join('\n')).toBe(true);
+  },
+);
