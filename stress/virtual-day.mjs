@@ -19,19 +19,25 @@ const figures = {
   'exchanges of all nodes': { growthMax: 0.05, slack: 20 },
   'queued broadcasts of all nodes': { growthMax: 0.05, slack: 200 },
   'members, sum of all views': { growthMax: 0.001, slack: 10 },
+  'a new tag at all, ms': { growthMax: 0.25, slack: 5 },
 };
 
 export default {
   about: 'virtual hours of a simulated cluster with churn: what grows?',
-  options: { hours: 24, nodes: 100, seed: 1 },
-  async run({ hours, nodes, seed }) {
-    const sim = createSimulation({ seed, nodes, checks: 'sampled', trace: 'off', eventsKept: 100 });
+  options: { hours: 24, nodes: 100, services: 0, seed: 1 },
+  async run({ hours, nodes, services, seed }) {
+    const registry = services > 0;
+    // The checks keep every state that services ever had, which would look like growth.
+    const checks = registry ? 'none' : 'sampled';
+    const sim = createSimulation({ seed, nodes, registry, checks, trace: 'off', eventsKept: 100 });
     sim.runUntilConverged();
-    const churn = churner(sim, nodes);
+    const churn = churner(sim, nodes, services);
     const samples = Object.fromEntries(Object.keys(figures).map((name) => [name, []]));
     const startedAt = performance.now();
     for (let hour = 0; hour <= hours; hour += 1) {
-      for (const [name, value] of Object.entries(measure(sim))) {
+      const measured = measure(sim);
+      console.log(`${hour} h: ${JSON.stringify(measured)}`);
+      for (const [name, value] of Object.entries(measured)) {
         samples[name].push({ at: hour, value });
       }
       if (hour === hours) break;
@@ -39,9 +45,9 @@ export default {
         churn();
         sim.run(churnEveryMs);
       }
-      console.log(`${hour + 1} h: ${JSON.stringify(measure(sim))}`);
     }
     sim.runUntilConverged({ withinMs: 600_000 });
+    sim.runUntilCataloguesConverged();
     sim.checkAll();
     const wallS = (performance.now() - startedAt) / 1_000;
     // The first hour fills windows and lists that are bounded.
@@ -61,7 +67,7 @@ export default {
 };
 
 /** Has the next node crash, or leave; it comes back with no memory of before. The first stays. */
-function churner(sim, nodes) {
+function churner(sim, nodes, services) {
   let turn = 0;
   return () => {
     turn += 1;
@@ -70,6 +76,8 @@ function churner(sim, nodes) {
     else sim.leave(id);
     sim.at(awayMs, () => {
       if (!sim.node(id).isUp) sim.restart(id, { via: ['n1'] });
+      for (let count = 0; count < services; count += 1)
+        sim.register(id, { [`${turn}-${count}`]: id });
     });
   };
 }
@@ -86,5 +94,11 @@ function measure(sim) {
       (stats) => stats.nodeQueue + stats.intentQueue + stats.eventQueue + stats.queryQueue,
     ),
     'members, sum of all views': sum(({ members }) => members),
+    'a new tag at all, ms': tagDelayMs(sim),
   };
+}
+
+function tagDelayMs(sim) {
+  sim.setTags('n1', { at: `${sim.now}` });
+  return sim.runUntilConverged({ everyMs: 1 });
 }

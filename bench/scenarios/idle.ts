@@ -15,10 +15,11 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    'Over 30 s, half a minute after all have joined. Proportional memory divides pages that processes share, such as the binary of Node or Serf, among them.',
+    'Over 30 s, half a minute after all have joined; the first minute begins at that join. Proportional memory divides pages that processes share, such as the binary of Node or Serf, among them.',
   kinds: ['go', 'ours'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },
+    'CPU in the first minute': { unit: 'ms', better: 'lower' },
     'resident memory': { unit: 'MB', better: 'lower' },
     'proportional memory': { unit: 'MB', better: 'lower' },
   },
@@ -29,8 +30,9 @@ export const idle: Scenario = {
   run: (context) =>
     withCluster({ ...context, ...context.case }, async (cluster) => {
       await cluster.knit();
-      await pause(context.isQuick ? 200 : settleMs);
       const pids = cluster.agents.map(({ child }) => child.process.pid ?? 0);
+      const atJoinMs = sum(pids.map(cpuMs));
+      await pause(context.isQuick ? 200 : settleMs);
       const startedAtMs = performance.now();
       const before = pids.map(cpuMs);
       await pause(context.isQuick ? 500 : measuredMs);
@@ -39,6 +41,7 @@ export const idle: Scenario = {
       const memory = pids.map(memoryOf);
       return {
         'CPU per agent and minute': sum(used) / pids.length / minutes,
+        'CPU in the first minute': (sum(before) + sum(used) - atJoinMs) / pids.length,
         'resident memory': median(memory.map(({ residentMb }) => residentMb)),
         'proportional memory': median(memory.map(({ proportionalMb }) => proportionalMb)),
       };

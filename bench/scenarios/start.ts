@@ -1,5 +1,7 @@
 /** From the start of the process until its RPC port answers, and until the cluster has it. */
 
+import { fileURLToPath } from 'node:url';
+import { Child } from '../../test/support/child.ts';
 import { launch, whenReady } from '../agent.ts';
 import { withCluster } from '../cluster.ts';
 import { embeddedRuns, launchEmbedded } from '../embedded.ts';
@@ -9,6 +11,7 @@ import type { RunContext, Scenario } from '../scenario.ts';
 import { cpuMs } from '../usage.ts';
 import type { Watcher } from '../watcher.ts';
 
+const ownProgram = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 const deadlineMs = 30_000;
 const onlyCase = { label: 'one process', nodes: 1, profile: 'lan' } as const;
 
@@ -22,6 +25,8 @@ export const start: Scenario = {
     'RPC ready': { unit: 'ms', better: 'lower' },
     'CPU time until then': { unit: 'ms', better: 'lower' },
     'joined, seen by the seed': { unit: 'ms', better: 'lower', ceiling: deadlineMs },
+    'the command `version`': { unit: 'ms', better: 'lower' },
+    'the command `members`': { unit: 'ms', better: 'lower' },
     '`createNode` to joined': { unit: 'ms', better: 'lower' },
   },
   cases: [onlyCase],
@@ -62,14 +67,28 @@ async function agentStarts(
     const usedMs = cpuMs(agent.child.process.pid ?? 0);
     const joinedAtMs = await seenBy(seed, name, startedAtMs);
     await client.close();
+    const program = kind === 'go' ? [peer.binary] : [process.execPath, ownProgram];
     return {
       'RPC ready': readyAtMs - startedAtMs,
       'CPU time until then': usedMs,
       'joined, seen by the seed': joinedAtMs - startedAtMs,
+      'the command `version`': await runMs([...program, 'version']),
+      'the command `members`': await runMs([
+        ...program,
+        'members',
+        `-rpc-addr=${agent.rpcAddress}`,
+      ]),
     };
   } finally {
     await agent[Symbol.asyncDispose]();
   }
+}
+
+async function runMs([command = '', ...args]: readonly string[]): Promise<number> {
+  const child = new Child({ command, args });
+  await child.ended;
+  if (child.process.exitCode !== 0) throw new Error(child.text());
+  return performance.now() - child.startedAtMs;
 }
 
 async function embeddedStarts(
