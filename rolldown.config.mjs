@@ -23,41 +23,27 @@ const builtins = esmExternalRequirePlugin({
   external: builtinModules.flatMap((name) => [name, `node:${name}`]),
 });
 
-/** These modules of Node take long to load, and many runs never call them. They are loaded at the first call. */
-const seldomBuiltins = new Set(['child_process', 'crypto', 'dns/promises', 'v8', 'zlib']);
+/** These modules of Node take long to load, and many runs never use them. */
+const seldomBuiltins =
+  /require\("node:(?:child_process|crypto|dns\/promises|fs\/promises|module|v8)"\)/g;
 
-/**
- * For files that users do not bundle. Importing a module of Node reads all of its exports, and so loads what they
- * would load on first use; `getBuiltinModule` does not.
- */
+/** Loads them at their first use. */
 const lazyBuiltins = {
   name: 'lazy-builtins',
   renderChunk: (code) =>
     code.replaceAll(
-      /^import (.+) from "((?:node:)?([a-z_/\d]+))";$/gm,
-      (line, clause, specifier, name) => {
-        if (!builtinModules.includes(name)) return line;
-        const module = `globalThis.process.getBuiltinModule("${specifier}")`;
-        if (
-          seldomBuiltins.has(name) &&
-          /^\{(?: [a-z]\w*,?)+ \}$/.test(clause) &&
-          !/ (?:as|constants)\b/.test(clause)
-        ) {
-          const calls = clause
-            .match(/\w+/g)
-            .map((call) => `${call} = (...args) => ${module}.${call}(...args)`);
-          return `const ${calls.join(', ')};`;
-        }
-        const bindings = clause
-          .match(/\{.*\}|[^,\s][^,]*/g)
-          .map((binding) =>
-            binding.startsWith('* as ')
-              ? `${binding.slice('* as '.length)} = Object.create(${module}, { default: { value: ${module} } })`
-              : `${binding.replaceAll(' as ', ': ')} = ${module}`,
-          );
-        return `const ${bindings.join(', ')};`;
-      },
+      seldomBuiltins,
+      'new Proxy(Object.create(null), { get: (kept, key) => (kept[key] ??= $&[key]) })',
     ),
+};
+
+/** Piscina looks for its side of the thread by name. */
+const piscinaWorker = {
+  name: 'piscina-worker',
+  transform: {
+    filter: { id: /piscina\/dist\/index\.js$/ },
+    handler: (code) => code.replace("'worker.js'", "'worker.cjs'"),
+  },
 };
 
 /** Without indentation; names stay, for stack traces. */
@@ -170,14 +156,23 @@ function bundle(input, { external = [], prefix = '', minify = 'dce-only', plugin
     input,
     external,
     platform: 'node',
-    plugins: [builtins, seldom, withoutTransports, threadText, pageFiles, licences, ...plugins],
+    plugins: [
+      builtins,
+      seldom,
+      withoutTransports,
+      piscinaWorker,
+      threadText,
+      pageFiles,
+      licences,
+      ...plugins,
+    ],
     transform: { target: 'es2023', define },
     // As ES modules, of which only what is used comes along.
     resolve: { alias: { rxjs: packaged('rxjs/dist/esm/index.js') } },
     output: {
       dir: 'dist',
       entryFileNames: '[name].js',
-      // Beside `folkmoot-thread.js`, which is looked for from there.
+      // Beside `folkmoot-thread.cjs`, which is looked for from there.
       chunkFileNames: `${prefix}[name].js`,
       codeSplitting: {
         groups: [
@@ -211,9 +206,31 @@ function bundle(input, { external = [], prefix = '', minify = 'dce-only', plugin
   };
 }
 
-/** Makes Node read the command as CommonJS, and defers the modules of Node that it seldom calls. */
-const commonJs = {
-  name: 'common-js',
+/**
+ * For files that users neither import nor bundle. Node starts faster without its loader of ES modules, and
+ * small CommonJS files cost so little that each part can load just what it uses.
+ */
+function commonJs(input, { prefix = '', extension = 'cjs', ...options }) {
+  const { output, plugins, ...rest } = bundle(input, options);
+  return {
+    ...rest,
+    plugins: [...plugins.filter((plugin) => plugin !== builtins), lazyBuiltins],
+    transform: { target: 'es2023' },
+    output: {
+      ...output,
+      format: 'cjs',
+      strict: true,
+      exports: 'named',
+      entryFileNames: `[name].${extension}`,
+      chunkFileNames: `${prefix}[name].cjs`,
+      codeSplitting: true,
+    },
+  };
+}
+
+/** The command keeps its released name, which ends in `.js`, so its folder says that it is CommonJS. */
+const commandFolder = {
+  name: 'command-folder',
   buildStart() {
     this.emitFile({
       type: 'asset',
@@ -221,28 +238,7 @@ const commonJs = {
       source: '{ "type": "commonjs" }\n',
     });
   },
-  renderChunk: (code) =>
-    code.replaceAll(/require\("node:([\w/]+)"\)/g, (call, name) =>
-      seldomBuiltins.has(name) ? `new Proxy({}, { get: (_, key) => ${call}[key] })` : call,
-    ),
 };
-
-/** Each subcommand loads only what it uses. It is CommonJS, whose small files Node loads much faster. */
-function command() {
-  const { output, plugins, ...rest } = bundle(sources('agent/main'));
-  return {
-    ...rest,
-    plugins: [...plugins.filter((plugin) => plugin !== builtins), commonJs],
-    transform: { target: 'es2023' },
-    output: {
-      ...output,
-      format: 'cjs',
-      strict: true,
-      chunkFileNames: 'agent-[name].cjs',
-      codeSplitting: true,
-    },
-  };
-}
 
 const clients = ['fastify/index', 'grpc/index', 'http/index', 'undici/index'];
 
@@ -266,7 +262,7 @@ export default defineConfig([
       external: ['@grpc/grpc-js', '@opentelemetry/api', 'fastify', 'undici'],
     },
   ),
-  command(),
+  commonJs(sources('agent/main'), { prefix: 'agent-', extension: 'js', plugins: [commandFolder] }),
   bundle(sources('testing/index', 'testing/fast-check'), {
     external: ['fast-check'],
     prefix: 'testing-',
@@ -274,15 +270,8 @@ export default defineConfig([
   }),
   // Machines are for actors of the user's own XState.
   bundle(sources('machines/index'), { external: ['xstate'] }),
-  bundle(
-    { 'folkmoot-thread': './src/workers/folkmoot-thread.ts' },
-    { prefix: 'thread-', plugins: [lazyBuiltins] },
-  ),
+  commonJs({ 'folkmoot-thread': './src/workers/folkmoot-thread.ts' }, { prefix: 'thread-' }),
   bundle({ 'one-file': './src/workers/one-file.ts' }, { minify: dense }),
   bundle({ 'page-files': './src/ui/page-files.ts' }),
-  // Piscina's side of the thread, which it looks for under this name.
-  bundle(
-    { worker: packaged('piscina/dist/worker.js') },
-    { external: ['@napi-rs/nice'], plugins: [lazyBuiltins] },
-  ),
+  commonJs({ worker: packaged('piscina/dist/worker.js') }, { external: ['@napi-rs/nice'] }),
 ]);

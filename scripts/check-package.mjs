@@ -132,7 +132,7 @@ async function weighPage() {
 function belongs(path) {
   if (needed.includes(path) || others.test(path)) return true;
   // What several entries share, and what is loaded late.
-  if (/^dist\/[\w-]+\.c?js$/.test(path)) return true;
+  if (/^dist\/[\w.-]+\.c?js$/.test(path)) return true;
   return path.startsWith('dist/') && hasSource(path.slice('dist/'.length));
 }
 

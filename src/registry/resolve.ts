@@ -38,7 +38,8 @@ export function resolve<T extends ServiceInstance<unknown>>(
   // `flatMap` would take a hundred times as long as `concat`.
   const ordered = (levels: readonly (readonly T[])[]): T[] =>
     new Array<T>().concat(...levels.map((level) => inOrder(request.strategy, level, context)));
-  const resolved = ordered(fit);
+  const only = fit.length === 1 ? fit[0] : undefined;
+  const resolved = only === undefined ? ordered(fit) : inOrder(request.strategy, only, context);
   return missing <= 0 ? resolved : resolved.concat(ordered(others).slice(0, missing));
 }
 

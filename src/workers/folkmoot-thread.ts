@@ -4,7 +4,6 @@
  * through the main thread, which may be blocked.
  */
 
-import process from 'node:process';
 import type { MessagePort } from 'node:worker_threads';
 
 import { FolkmootError } from '../model/error.ts';

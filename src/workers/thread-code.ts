@@ -32,6 +32,7 @@ function fileBesideThis(): URL | undefined {
   // runs.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
   // The file name is computed, because a bundler that recognised it would copy the file without its imports.
-  const file = new URL(`folkmoot-thread${extname(here).replace('.cjs', '.js')}`, here);
-  return existsSync(file) ? file : undefined;
+  // It is CommonJS in the package, and of this module's kind where the modules are not bundled.
+  const files = ['.cjs', extname(here)].map((end) => new URL(`folkmoot-thread${end}`, here));
+  return files.find((file) => existsSync(file));
 }

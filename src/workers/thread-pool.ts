@@ -1,6 +1,5 @@
 /** Starts the thread that an engine will run in. This module imports little, so that an agent can load it first. */
 
-import process from 'node:process';
 import type { ResourceLimits } from 'node:worker_threads';
 
 import { Piscina } from 'piscina';

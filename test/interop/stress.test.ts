@@ -17,7 +17,7 @@ beforeEach(() => {
   vi.spyOn(console, 'log').mockReturnValue();
 });
 
-it.concurrent.skipIf(!hasPeer)(
+it.skipIf(!hasPeer).concurrent(
   'members that get the processor in bursts are failed by nobody',
   async () => {
     const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'ours' };
@@ -26,7 +26,7 @@ it.concurrent.skipIf(!hasPeer)(
   },
 );
 
-it.concurrent.skipIf(!hasPeer)(
+it.skipIf(!hasPeer).concurrent(
   'a network that loses, doubles and reorders packets costs nobody his place, and doubles no event',
   async () => {
     const small = { nodes: 4, seconds: 8, weathers: '0.1/0.2/100', kinds: 'mixed' };
@@ -35,7 +35,7 @@ it.concurrent.skipIf(!hasPeer)(
   },
 );
 
-it.concurrent.skipIf(!hasPeer)(
+it.skipIf(!hasPeer).concurrent(
   'events get to all members of both kinds, and all answers come back',
   async () => {
     const { ok, lines } = await news.run({ nodes: 4, count: 20, kind: 'mixed' });
@@ -43,7 +43,7 @@ it.concurrent.skipIf(!hasPeer)(
   },
 );
 
-it.concurrent.skipIf(!hasPeer)(
+it.skipIf(!hasPeer).concurrent(
   'members that are killed and come back are all there in the end',
   async () => {
     const small = { nodes: 5, untouched: 2, minutes: 0.2, everyMs: 1_000, profile: 'local' };
@@ -52,7 +52,7 @@ it.concurrent.skipIf(!hasPeer)(
   },
 );
 
-it.concurrent.skipIf(!hasPeer || !hasNamespaces)(
+it.skipIf(!hasPeer || !hasNamespaces).concurrent(
   'all see all after each break of the network',
   async () => {
     const small = { nodes: 4, minutes: 0.2, breakMsMax: 8_000 };

@@ -7,7 +7,7 @@ import type * as Re2 from 're2js';
 
 import { FolkmootError } from '../../model/error.ts';
 
-const load = createRequire(import.meta.url);
+const load = (name: string): unknown => createRequire(import.meta.url)(name);
 
 /** The flag `-format`. Each subcommand checks the value itself, with Serf's error message. */
 export function formatOption(): Option {

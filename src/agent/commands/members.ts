@@ -14,7 +14,6 @@ import {
   tagsOf,
 } from './flags.ts';
 import { byMemberName, membersJson, membersTable, membersText } from './members-view.ts';
-import { followMembers } from './members-watch.ts';
 import { fail } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { reasonOf, withAgent } from './with-agent.ts';
@@ -101,7 +100,10 @@ async function list(
       : membersTable(members, flags.detailed, terminal);
   };
   try {
-    if (flags.watch) return await followMembers(context, client, { ask, show });
+    if (flags.watch) {
+      const { followMembers } = await import('./members-watch.ts');
+      return await followMembers(context, client, { ask, show });
+    }
     context.out(`${show(await ask())}\n`);
     return 0;
   } catch (error) {

@@ -13,7 +13,6 @@ import { parseTags } from '../../node/option-values.ts';
 import { resolveOptions } from '../../node/options.ts';
 import { startNode } from '../../node/running-node.ts';
 import { runtimeStarter } from '../../node/start-runtime.ts';
-import { createRegistry } from '../../registry/create-registry.ts';
 import type { Registry } from '../../registry/api.ts';
 import { parseLogLevel } from '../../rpc/log-level.ts';
 import { demandListenable } from '../../rpc/server/listening.ts';
@@ -171,6 +170,7 @@ async function openServices(
   { registry: plan }: ResolvedAgent,
 ): Promise<Pick<Agent, 'registry' | 'services'>> {
   if (plan === undefined) return { registry: undefined, services: undefined };
+  const { createRegistry } = await import('../../registry/create-registry.ts');
   // The registry closes together with its node.
   const registry = await createRegistry(node, { zone: plan.zone });
   const services = new DeclaredServices(registry, plan.zone);
