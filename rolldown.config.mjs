@@ -240,6 +240,12 @@ const commandFolder = {
   },
 };
 
+/** The command always runs the engine in a thread, so it needs no second copy of it. */
+const withoutInlineEngine = {
+  name: 'without-inline-engine',
+  load: { filter: { id: /workers\/inline-host\.ts$/ }, handler: () => 'export let startInline;' },
+};
+
 const clients = ['fastify/index', 'grpc/index', 'http/index', 'undici/index'];
 
 export default defineConfig([
@@ -262,7 +268,11 @@ export default defineConfig([
       external: ['@grpc/grpc-js', '@opentelemetry/api', 'fastify', 'undici'],
     },
   ),
-  commonJs(sources('agent/main'), { prefix: 'agent-', extension: 'js', plugins: [commandFolder] }),
+  commonJs(sources('agent/main'), {
+    prefix: 'agent-',
+    extension: 'js',
+    plugins: [commandFolder, withoutInlineEngine],
+  }),
   bundle(sources('testing/index', 'testing/fast-check'), {
     external: ['fast-check'],
     prefix: 'testing-',

@@ -1,7 +1,8 @@
 /** A process of the long run: a node that keeps busy as a user's would, and says what it holds. */
 
 import { readdirSync, statSync } from 'node:fs';
-import { createNode, createRegistry } from '../../dist/index.js';
+import { createNode } from '../../dist/index.js';
+import { createRegistry } from '../../dist/registry/index.js';
 
 const sampleEveryMs = 30_000;
 const eventEveryMs = 5_000;
