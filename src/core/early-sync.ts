@@ -44,7 +44,7 @@ export class EarlySync {
 
   /** Arms an extra push/pull if there is a reason for one. */
   consider(ctx: StepScope): void {
-    if (this.#isArmed || !this.#hasReason(ctx)) return;
+    if (this.#isArmed || !this.isGrowing(ctx)) return;
     const { pushPullIntervalMs } = ctx.options;
     if (pushPullIntervalMs === 0) return;
     if (ctx.now - this.#lastAt > pushPullIntervalMs) this.#delayMs = delayMsMin;
@@ -60,14 +60,15 @@ export class EarlySync {
   isDue(ctx: StepScope): boolean {
     this.#isArmed = false;
     this.#lastAt = ctx.now;
-    const isDue = this.#hasReason(ctx);
+    const isDue = this.isGrowing(ctx);
     // Continues until a push/pull reveals no new node, because gossip takes longest to deliver the
     // last few.
     this.#isIncomplete = isDue;
     return isDue;
   }
 
-  #hasReason(ctx: StepScope): boolean {
+  /** Whether the cluster grows fast, which is the reason for an extra push/pull. */
+  isGrowing(ctx: StepScope): boolean {
     return this.#isIncomplete || this.#hasGrown(ctx);
   }
 

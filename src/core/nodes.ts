@@ -127,7 +127,8 @@ function stepAlive(
     address,
   });
   if (taken.includes('name-conflicted') && ctx.isSelf(alive.node)) ctx.isNameDisputed = true;
-  if (!changesState(taken) || origin.isCommonKnowledge === true) return;
+  if (!changesState(taken)) return;
+  if (origin.isCommonKnowledge === true && taken.includes('node-joined')) return;
   broadcastMessage(ctx, alive.port === address.port ? alive : { ...alive, port: address.port });
 }
 

@@ -99,9 +99,11 @@ export function mergeState(
   if (foreign !== undefined) return done({ reason: 'foreign-pool', text: foreign });
   vetMerge(ctx, offered, from, (verdict, remote) => {
     if (!verdict.accept) return done({ reason: 'vetoed', text: verdict.reason });
-    // The members in a newcomer's first state are new only to it. Thousands of them would fill its packets for minutes.
-    const isCommonKnowledge = !ctx.hasMerged && remote.nodes.length > smallClusterNodes;
-    const origin: Origin = { kind: 'push-pull', from, isCommonKnowledge };
+    const origin: Origin = {
+      kind: 'push-pull',
+      from,
+      isCommonKnowledge: isCommonKnowledge(ctx, remote),
+    };
     const nodes = ctx.roster.size;
     const { liveChanges } = ctx;
     for (const entry of remote.nodes) mergeEntry(ctx, entry, origin);
@@ -111,6 +113,15 @@ export function mergeState(
     ctx.earlySync.synced(ctx, ctx.roster.size - nodes);
     return done(undefined);
   });
+}
+
+/**
+ * Whether the nodes that a large state reveals need no gossip, with which thousands of them would fill all packets
+ * for minutes. They are new only to a newcomer; and while a fleet starts, all others fetch them by push/pull too.
+ */
+function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
+  if (nodes.length <= smallClusterNodes) return false;
+  return !ctx.hasMerged || (!join && ctx.earlySync.isGrowing(ctx));
 }
 
 /** Merges a remote state and only logs a refusal. */
