@@ -22,11 +22,14 @@ const timeColumn = 12;
 const nodeColumn = 8;
 const actionColumn = 9;
 
+/** An event, which is formatted only if somebody reads it. */
+type Line = readonly [time: number, node: string, action: string, detail: string];
+
 export class Trace {
   readonly mode: TraceMode;
   readonly #hash = new Fnv1a64();
   readonly #linesMax: number;
-  readonly #lines: string[] = [];
+  readonly #lines: Line[] = [];
   #next = 0;
   #count = 0;
 
@@ -47,16 +50,14 @@ export class Trace {
   /** Adds an event. Callers build `detail` only when the trace {@link isOn}. */
   add(time: number, node: string, action: string, detail: string): void {
     if (this.mode === 'off') return;
-    const line = format(time, node, action, detail);
-    this.#hash.update(line);
-    this.#hash.update('\n');
+    this.#hash.update(`${Math.round(time * 1_000)} ${node} ${action} ${detail}\n`);
     this.#count += 1;
-    this.#keep(line);
+    this.#keep([time, node, action, detail]);
   }
 
   /** Adds a line that is not part of the hash. */
   remark(time: number, node: string, text: string): void {
-    if (this.mode !== 'off') this.#keep(format(time, node, 'note', text));
+    if (this.mode !== 'off') this.#keep([time, node, 'note', text]);
   }
 
   /** The hash of everything traced so far: 16 hexadecimal digits. */
@@ -71,22 +72,16 @@ export class Trace {
       lines.length < this.#linesMax
         ? lines
         : [...lines.slice(this.#next), ...lines.slice(0, this.#next)];
-    return last >= ordered.length ? [...ordered] : ordered.slice(-last);
+    return ordered.slice(-last).map(format);
   }
 
-  #keep(line: string): void {
+  #keep(line: Line): void {
     this.#lines[this.#next] = line;
     this.#next = (this.#next + 1) % this.#linesMax;
   }
 }
 
-/** Does what `toFixed(3)` does, which would take a large share of a simulation's time. */
-function timeText(time: number): string {
-  const digits = `${Math.round(time * 1_000)}`.padStart(4, '0');
-  return `${digits.slice(0, -3)}.${digits.slice(-3)}`;
-}
-
-function format(time: number, node: string, action: string, detail: string): string {
-  const head = `${timeText(time).padStart(timeColumn)}  ${node.padEnd(nodeColumn)}`;
+function format([time, node, action, detail]: Line): string {
+  const head = `${time.toFixed(3).padStart(timeColumn)}  ${node.padEnd(nodeColumn)}`;
   return `${head} ${action.padEnd(actionColumn)} ${detail}`;
 }

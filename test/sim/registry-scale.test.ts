@@ -69,6 +69,7 @@ function cluster(options: SimulationOptions = {}): Simulation {
     nodes,
     registry: true,
     checks: 'sampled',
+    trace: 'off',
     eventsKept: 0,
     // Measured is the catalogue: nobody dies here.
     limits: { tethers: false },

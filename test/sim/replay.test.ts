@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 70c560223bcdaa90",
-        "seed 20260801: 56ea69315601f959",
-        "seed 4294967295: 42c73aa49ac36872",
+        "seed 1: 15df10b688cb16c8",
+        "seed 20260801: 76f835e3d75e73cd",
+        "seed 4294967295: 235749ac89b545aa",
       ]
     `);
   });
