@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Plugin } from 'vitest/config';
+import { LongestFirst } from './test/support/longest-first.ts';
 
 interface Limits {
   readonly timeoutMs: number;
@@ -55,6 +56,7 @@ export default defineConfig({
     // clusters at a time. They mostly wait.
     maxWorkers: 2,
     maxConcurrency: 4,
+    sequence: { sequencer: LongestFirst },
     projects: [
       // Most of their time would go to loading the same modules two hundred times.
       project('unit', {

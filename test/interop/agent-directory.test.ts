@@ -1,6 +1,6 @@
 /** A configuration directory that a Go agent has run for days, run by ours, and by the Go agent again. */
 
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -143,6 +143,9 @@ describeWithPeers('a directory that is days old', (peer) => {
     expect(await ours.exitCode()).toBe(1);
     expect(await readFile(join(folder, 'snapshot'), 'utf8')).toContain('event-clock: 900\n');
 
+    // The first Go agent has written its own entry on to the torn line. The next one might rejoin by that entry,
+    // which is itself, and stay alone.
+    await appendFile(join(folder, 'snapshot'), 'not-alive: torn 127.0alive: moved\n');
     const again = crew.add(await startGoAgent({ peer, ...place }));
     expect(await whatItIs(again.rpcAddress)).toEqual(asGo);
   });

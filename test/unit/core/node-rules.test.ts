@@ -258,6 +258,8 @@ describe('a declaration of death', () => {
     const node = new Harness();
     node.hear('b', alive('b'), dead('a', 0xffff_ffff));
     expect(node.member('a')?.incarnation).toBe(0xffff_ffff);
+    const note = { level: 'error', text: expect.stringContaining('last incarnation') };
+    expect(node.outputs).toContainEqual({ kind: 'note', note: expect.objectContaining(note) });
   });
 });
 
