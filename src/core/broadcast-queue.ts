@@ -61,10 +61,6 @@ export class BroadcastQueue {
     return this.#unsent;
   }
 
-  has(key: string): boolean {
-    return this.#byKey.has(key);
-  }
-
   /**
    * Queues a message. It replaces the earlier one with the same `key`, because newer information
    * about a node makes older information pointless. `onFinished` is called once, when the message

@@ -67,6 +67,8 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
+  /** Answers to the outdated accusations of the packet that is being read, which are sent together. */
+  readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
   /** Alive messages of the current step that use a known name from another address. */

@@ -94,6 +94,22 @@ export function sendParts(
   ctx.outputs.push({ kind: 'send', to: { ip: to.ip, port: to.port }, message, checksum });
 }
 
+/** Sends messages in their order, in as many packets as they need. */
+export function sendInPackets(ctx: Context, to: Address, messages: readonly Uint8Array[]): void {
+  const packets: Uint8Array[][] = [];
+  let free = 0;
+  for (const message of messages) {
+    const bytes = message.length + compoundPartBytes;
+    if (bytes > free || packets.at(-1)?.length === compoundPartsMax) {
+      packets.push([]);
+      free = packetBudget(ctx);
+    }
+    packets.at(-1)?.push(message);
+    free -= bytes;
+  }
+  for (const parts of packets) sendParts(ctx, to, parts, false);
+}
+
 /** The largest Serf message that a gossip packet can carry. */
 export function gossipBytesMax(ctx: Context): number {
   return packetBudget(ctx) - compoundPartBytes - 1;

@@ -31,6 +31,9 @@ import { vetAlive } from './vetting.ts';
 /** Incarnations are unsigned 32-bit numbers; beyond this one nothing can be refuted. */
 export const incarnationMax = 0xffff_ffff;
 
+/** After this many gossip intervals, a death counts as known to all. */
+const spreadIntervals = 10;
+
 /** Length of a version vector. */
 const versionBytes = 6;
 
@@ -105,14 +108,14 @@ export function disputeName(ctx: Context, contested: ContestedAlive): void {
 
 /** Accepts a node at its new address, after its earlier process has died. */
 export function moveNode(ctx: Context, contested: ContestedAlive): void {
-  const { name, incarnation } = ctx.members.get(contested.alive.node) as Member;
+  const { name, incarnation, nodeStateSince } = ctx.members.get(contested.alive.node) as Member;
   const from = ctx.options.name;
   const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
-  const isDeathQueued = ctx.nodeBroadcasts.has(name);
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
+  if (ctx.now - nodeStateSince > spreadIntervals * ctx.options.gossipIntervalMs) return;
   // The alive message replaced the dead message in the queue. The latter is added again under
   // another key, because nodes that have not heard of the death would reject the new address.
-  if (isDeathQueued) ctx.nodeBroadcasts.add(dead, `\0${name}`);
+  ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
 function stepAlive(

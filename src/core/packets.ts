@@ -11,7 +11,13 @@ import type { Context } from './context.ts';
 import type { Origin } from './held-alive.ts';
 import { causeOf } from './context.ts';
 import type { DeathChecks } from './death-checks.ts';
-import { gossipBytesMax, sendParts, sendWithBroadcasts, wrapUserMessage } from './gossip.ts';
+import {
+  gossipBytesMax,
+  sendInPackets,
+  sendParts,
+  sendWithBroadcasts,
+  wrapUserMessage,
+} from './gossip.ts';
 import type { AddressChecks } from './address-checks.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
 import { aliveOf, applyAlive, applyDead, applySuspect } from './nodes.ts';
@@ -52,6 +58,7 @@ export function receivePacket(
   for (const message of messages) {
     if (message.kind === 'dead') receive(ctx, receivers, message, origin);
   }
+  if (ctx.staleAnswers.length > 0) sendInPackets(ctx, from, ctx.staleAnswers.splice(0));
 }
 
 function receive(ctx: Context, receivers: Receivers, message: PacketMessage, origin: Origin): void {
@@ -228,7 +235,7 @@ function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): v
   if (ctx.now - last < ctx.options.gossipIntervalMs) return;
   if (ctx.staleAnsweredAt.size >= staleNamesMax) ctx.staleAnsweredAt.clear();
   ctx.staleAnsweredAt.set(about, ctx.now);
-  sendParts(ctx, from, [ctx.codec.encode(aliveOf(ctx, member))], false);
+  ctx.staleAnswers.push(ctx.codec.encode(aliveOf(ctx, member)));
 }
 
 function forwardRelayed(ctx: Context, relay: Relay): void {

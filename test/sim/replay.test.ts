@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 15df10b688cb16c8",
-        "seed 20260801: 76f835e3d75e73cd",
-        "seed 4294967295: 235749ac89b545aa",
+        "seed 1: 628ff78e3327eeb0",
+        "seed 20260801: 0afbc00304791c2d",
+        "seed 4294967295: fb358f46ea7e3f87",
       ]
     `);
   });

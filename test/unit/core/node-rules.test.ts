@@ -285,3 +285,19 @@ describe('a node gone for long', () => {
     expect(node.sent.some(({ to }) => to.ip === addressOf('b').ip)).toBe(false);
   });
 });
+
+it('the answers to the outdated accusations of one packet share packets, within their size', () => {
+  const node = new Harness({ gossipAtOnce: false });
+  const names = Array.from({ length: 40 }, (_, index) => `m${index}`);
+  node.hear('b', ...names.map((name) => alive(name, 2)));
+  node.clear();
+  const outputs = node.hear('b', ...names.map((name) => dead(name, 1)));
+  const sizes = outputs.flatMap((output) =>
+    output.kind === 'send' ? [output.message.length] : [],
+  );
+  expect(sizes).toHaveLength(2);
+  expect(Math.max(...sizes)).toBeLessThanOrEqual(1_400);
+  expect(node.sent.map(({ message }) => message)).toMatchObject(
+    names.map((name) => ({ kind: 'alive', node: name })),
+  );
+});
