@@ -86,17 +86,23 @@ describe('an event in a quiet cluster', () => {
   });
 
   it('is never worse off under loss', () => {
-    const lossy = (gossipAtOnce: boolean): Spread => {
-      const sim = settled(3, 30, gossipAtOnce);
+    const lossy = (seed: number, gossipAtOnce: boolean): Spread => {
+      const sim = settled(seed, 30, gossipAtOnce);
       sim.faults.network({ lossRate: 0.3 });
       return spread(sim, 60);
     };
-    const now = lossy(true);
-    const before = lossy(false);
-    expect(now.lost).toBeLessThanOrEqual(before.lost);
-    for (const share of [0.5, 0.9, 0.98]) {
-      expect(quantile(now.delaysMs, share)).toBeLessThan(quantile(before.delaysMs, share));
+    // One seed loses too few events to tell the two apart, so the losses of all seeds are added up.
+    const lost = { now: 0, before: 0 };
+    for (const seed of seeds) {
+      const now = lossy(seed, true);
+      const before = lossy(seed, false);
+      lost.now += now.lost;
+      lost.before += before.lost;
+      for (const share of [0.5, 0.9, 0.98]) {
+        expect(quantile(now.delaysMs, share)).toBeLessThan(quantile(before.delaysMs, share));
+      }
     }
+    expect(lost.now).toBeLessThan(lost.before);
   });
 });
 
