@@ -1,7 +1,7 @@
 /**
  * Alive messages for a known name from another address. Usually the process was restarted
  * elsewhere: the new address is accepted as soon as the earlier process is known or found to be
- * dead. A member that still answers keeps its name.
+ * dead. A member that still answers keeps its name, except in a mass move.
  */
 
 import { sameAddress } from '../model/address.ts';
