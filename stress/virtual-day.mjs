@@ -27,9 +27,17 @@ export default {
   options: { hours: 24, nodes: 100, services: 0, seed: 1 },
   async run({ hours, nodes, services, seed }) {
     const registry = services > 0;
-    // The checks keep every state that services ever had, which would look like growth.
+    // The checks and the shared wire keep past states of services, which would look like growth.
     const checks = registry ? 'none' : 'sampled';
-    const sim = createSimulation({ seed, nodes, registry, checks, trace: 'off', eventsKept: 100 });
+    const sim = createSimulation({
+      seed,
+      nodes,
+      registry,
+      checks,
+      bytes: registry,
+      trace: 'off',
+      eventsKept: 100,
+    });
     sim.runUntilConverged();
     const churn = churner(sim, nodes, services);
     const samples = Object.fromEntries(Object.keys(figures).map((name) => [name, []]));
