@@ -44,7 +44,8 @@ export class AddressChecks {
     this.#running.set(sequence, { startedAt: ctx.now, done, isRefused: false });
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
-    // An ack in a packet carries gossip, which would draw a node into the cluster that has its name already.
+    // A node checks the holder of its own name by stream only. An ack in a packet carries gossip,
+    // which would draw this node into the cluster.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
     const timeoutMs = ctx.options.probeTimeoutMs;
     ctx.outputs.push({

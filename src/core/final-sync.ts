@@ -1,7 +1,6 @@
 /**
- * One extra push/pull in a large cluster, where gossip is likely to have missed this node: after it has
- * entered, because the others did not count it as a target yet, and when a mass event is over. Among
- * thousands, the next regular push/pull is minutes away.
+ * Schedules an extra push/pull after this node has joined a large cluster, and after a mass event.
+ * Gossip often misses a node at these times, and the next regular push/pull is minutes away.
  */
 
 import type { StepScope } from './step-scope.ts';

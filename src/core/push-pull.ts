@@ -116,8 +116,9 @@ export function mergeState(
 }
 
 /**
- * Whether the nodes that a large state reveals need no gossip, with which thousands of them would fill all packets
- * for minutes. They are new only to a newcomer; and while a fleet starts, all others fetch them by push/pull too.
+ * Whether the new nodes in a large state need no gossip. A newcomer learns only what the cluster knows
+ * already, and in a starting fleet every node fetches them itself. Gossip about thousands of nodes
+ * would fill all packets for minutes.
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
   if (nodes.length <= smallClusterNodes) return false;
