@@ -43,8 +43,8 @@ export interface ReplayOptions {
 export interface ReplayResult {
   /**
    * `engine`: a fresh engine has processed all inputs from its start. `facts`: the recording no
-   * longer has the start, so the recorded facts were applied to the members known at its first
-   * input.
+   * longer has the start, or this version decides differently, so the recorded facts were applied to
+   * the members known at its first input.
    */
   readonly by: 'engine' | 'facts';
   /** All facts, in order. */
@@ -63,13 +63,20 @@ export interface ReplayResult {
 
 /**
  * Replays a recording (`node.recording()`). The version of this package that made the recording
- * behaves identically. Another version may not, and the result says where it differs.
+ * behaves identically. Another version may not: the result then has the recorded facts, and says
+ * where this version differs.
  *
  * @throws FolkmootError `ERR_OPTION` for bytes that are no recording.
  */
 export function replay(recording: Uint8Array, options: ReplayOptions = {}): ReplayResult {
   const read = readRecording(recording);
-  return read.dropped === 0 ? byEngine(read, options) : byFacts(read, options);
+  if (read.dropped > 0) return byFacts(read, options);
+  const trial = byEngine(read, {});
+  const { mismatchAt, mismatch } = trial;
+  // Later inputs answer what the recorded engine has sent, so this engine would derive facts that never were.
+  if (mismatch === 'facts' || mismatch === 'outputs')
+    return { ...byFacts(read, options), mismatchAt, mismatch };
+  return options.onStep === undefined ? trial : byEngine(read, options);
 }
 
 function byEngine({ start, steps }: Recording, { onStep }: ReplayOptions): ReplayResult {

@@ -3,9 +3,11 @@
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
+import { replay } from 'folkmoot/testing';
 import { pack, unpack } from 'msgpackr';
 import { describe, expect, it } from 'vitest';
 import { decodeServiceRecord, encodeServiceRecord } from '../../src/wire/service-record.ts';
+import { Crew } from '../support/crew.ts';
 import { peerRecords } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -39,6 +41,32 @@ async function startMember(version: typeof present, name: string) {
 describe.skipIf(record?.status !== 'ready')(
   `a cluster of the released version (${record?.version}) and this one`,
   () => {
+    it('replays a recording of the released version with the facts that it has recorded', async () => {
+      await using crew = new Crew();
+      const old = await released();
+      const options = {
+        bind: '127.0.0.1:0',
+        runtime: 'inline',
+        recorder: true,
+        logger: false,
+      } as const;
+      const seed = crew.add(await old.createNode({ ...options, name: 'seed' }));
+      const others = await Promise.all(
+        ['a', 'b', 'c', 'd', 'e', 'f'].map(async (name) =>
+          crew.add(await old.createNode({ ...options, name })),
+        ),
+      );
+      await Promise.all(others.map((node) => node.join([`127.0.0.1:${seed.address.port}`])));
+      const recording = await seed.recording();
+      const { facts, members } = (await load('dist/testing/index.js')).replay(recording);
+      expect(members.size).toBe(7);
+      // This version says more about causes.
+      const withoutCause = (fact: object) => structuredClone({ ...fact, cause: undefined });
+      const result = replay(recording);
+      expect(result.facts.map(withoutCause)).toEqual(facts.map(withoutCause));
+      expect([...result.members.keys()]).toEqual([...members.keys()]);
+    });
+
     it.each(['the released version', 'this version'])(
       'is one registry, when %s joins the other: each sees, changes and loses services of the other',
       async (joiner) => {
