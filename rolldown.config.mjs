@@ -25,7 +25,7 @@ const builtins = esmExternalRequirePlugin({
 
 /** These modules of Node take long to load, and many runs never use them. */
 const seldomBuiltins =
-  /require\("node:(?:child_process|crypto|dns\/promises|fs\/promises|module|v8)"\)/g;
+  /(?<== )require\("node:(?:child_process|crypto|dns\/promises|fs\/promises|module|v8)"\)/g;
 
 /** Loads them at their first use. */
 const lazyBuiltins = {
@@ -220,6 +220,8 @@ function commonJs(input, { prefix = '', extension = 'cjs', ...options }) {
       ...output,
       format: 'cjs',
       strict: true,
+      // A script that is run from cached code cannot call `import()`.
+      dynamicImportInCjs: false,
       exports: 'named',
       entryFileNames: `[name].${extension}`,
       chunkFileNames: `${prefix}[name].cjs`,
@@ -268,11 +270,14 @@ export default defineConfig([
       external: ['@grpc/grpc-js', '@opentelemetry/api', 'fastify', 'undici'],
     },
   ),
-  commonJs(sources('agent/main'), {
-    prefix: 'agent-',
-    extension: 'js',
-    plugins: [commandFolder, withoutInlineEngine],
-  }),
+  commonJs(
+    { 'agent/main': './src/loader/command-entry.ts' },
+    { extension: 'js', plugins: [commandFolder] },
+  ),
+  commonJs(
+    { 'agent/command': './src/agent/main.ts' },
+    { prefix: 'agent-', plugins: [withoutInlineEngine] },
+  ),
   bundle(sources('testing/index', 'testing/fast-check'), {
     external: ['fast-check'],
     prefix: 'testing-',
@@ -280,7 +285,8 @@ export default defineConfig([
   }),
   // Machines are for actors of the user's own XState.
   bundle(sources('machines/index'), { external: ['xstate'] }),
-  commonJs({ 'folkmoot-thread': './src/workers/folkmoot-thread.ts' }, { prefix: 'thread-' }),
+  commonJs({ 'folkmoot-thread': './src/loader/thread-entry.ts' }, {}),
+  commonJs({ thread: './src/workers/folkmoot-thread.ts' }, { prefix: 'thread-' }),
   bundle({ 'one-file': './src/workers/one-file.ts' }, { minify: dense }),
   bundle({ 'page-files': './src/ui/page-files.ts' }),
   commonJs({ worker: packaged('piscina/dist/worker.js') }, { external: ['@napi-rs/nice'] }),

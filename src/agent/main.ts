@@ -1,9 +1,9 @@
-#!/usr/bin/env node
 /** The `folkmoot` command. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 
+import { cacheFolderKey, commandCacheFolder } from '../loader/cache-folder.ts';
 import { argumentBytes } from './argument-bytes.ts';
 import { compileLater } from './compile-later.ts';
 import { runProgram } from './program.ts';
@@ -45,6 +45,15 @@ function nameService(): void {
   nameProcess(); // Setting the title has changed the name.
 }
 
+/** Prepares the process for running a node. */
+function becomeService(): void {
+  nameService();
+  compileLater();
+  stdout.mayLoseText();
+  const { setEnvironmentData } = process.getBuiltinModule('node:worker_threads');
+  setEnvironmentData(cacheFolderKey, commandCacheFolder(process.env));
+}
+
 nameProcess();
 
 const hasColour = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
@@ -70,9 +79,7 @@ const host: Omit<ProgramHost, 'terminal'> = {
   connect: async (options) => (await import('../rpc/client/rpc-client.ts')).connectRpc(options),
   // The node is loaded on demand, because other subcommands end in less time than that takes.
   start: async (flags) => {
-    nameService();
-    compileLater();
-    stdout.mayLoseText();
+    becomeService();
     const [{ start }, { processSignals }] = await Promise.all([
       import('./start.ts'),
       import('./signals.ts'),
@@ -90,9 +97,7 @@ const host: Omit<ProgramHost, 'terminal'> = {
     });
   },
   agent: async (args) => {
-    nameService();
-    compileLater();
-    stdout.mayLoseText();
+    becomeService();
     const { withEarlyThread } = await import('../node/early-thread.ts');
     return withEarlyThread(async (pool) => {
       const { runAgentHere } = await import('./agent-command.ts');

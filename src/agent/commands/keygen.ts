@@ -1,5 +1,7 @@
 /** `folkmoot keygen`: generates an encryption key for the gossip of a cluster. */
 
+import { randomBytes } from 'node:crypto';
+
 import type { SubcommandSpec } from './subcommand.ts';
 
 const keyBytes = 32;
@@ -15,8 +17,6 @@ export const keygenSubcommand: SubcommandSpec<object> = {
   options: [],
   isRemote: false,
   run: async (context) => {
-    // Loaded here, so that other subcommands start sooner.
-    const { randomBytes } = await import('node:crypto');
     context.out(`${randomBytes(keyBytes).toString('base64')}\n`);
     return 0;
   },

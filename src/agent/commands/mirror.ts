@@ -1,5 +1,7 @@
 /** `folkmoot mirror`: keeps the services of one registry in another. */
 
+import { randomBytes } from 'node:crypto';
+
 import { Option } from 'commander';
 import { fromEvent, of } from 'rxjs';
 
@@ -60,7 +62,6 @@ export const mirrorSubcommand: SubcommandSpec<MirrorFlags> = {
       if (text !== shown) out(`${text}\n`);
       shown = text;
     };
-    const { randomBytes } = await import('node:crypto');
     const name = randomBytes(3).toString('hex');
     try {
       await using sides = await openSides(context, names, services);

@@ -24,6 +24,7 @@ const onTop = [
 const layers: Readonly<Record<string, readonly string[]>> = {
   model: [],
   system: [],
+  loader: [],
   coordinates: ['model'],
   machines: ['model'],
   catalogue: ['model'],
@@ -39,6 +40,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   node: onTop,
   index: [...onTop, 'node'],
   agent: [
+    'loader',
     'system',
     'model',
     'coordinates',
