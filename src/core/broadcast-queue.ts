@@ -80,6 +80,16 @@ export class BroadcastQueue {
     if (this.#size > this.#sizeMax) this.#dropMostSent();
   }
 
+  has(key: string): boolean {
+    return this.#byKey.has(key);
+  }
+
+  /** Ends the retransmissions of a message. One that was never sent stays. */
+  retire(key: string): void {
+    const broadcast = this.#byKey.get(key);
+    if (broadcast !== undefined && broadcast.transmits > 0) this.#drop(broadcast);
+  }
+
   /**
    * Takes messages for one packet, as long as they fit into `bytesFree`, each with `overhead` bytes
    * added. Appends them to `parts` (up to `partsMax` in all) and returns the bytes still free.
@@ -181,13 +191,14 @@ export class BroadcastQueue {
     for (let transmits = this.#tiers.length - 1; transmits >= 0; transmits -= 1) {
       const tier = this.#tiers[transmits] as Tier;
       const shelf = tier.at(-1);
-      if (shelf === undefined) continue;
-      const dropped = shelf.broadcasts[0] as Broadcast;
-      this.#remove(dropped);
-      this.#forgetKey(dropped);
-      dropped.onFinished?.();
-      return;
+      if (shelf !== undefined) return this.#drop(shelf.broadcasts[0] as Broadcast);
     }
+  }
+
+  #drop(broadcast: Broadcast): void {
+    this.#remove(broadcast);
+    this.#forgetKey(broadcast);
+    broadcast.onFinished?.();
   }
 }
 

@@ -20,6 +20,11 @@ export class DeadlineQueue<T> {
     return this.#deadlines[0] ?? Infinity;
   }
 
+  /** The timer with the earliest deadline. */
+  get first(): T | undefined {
+    return this.#timers[0];
+  }
+
   arm(at: number, timer: T): void {
     this.#deadlines.push(at);
     this.#orders.push(this.#armed);

@@ -19,8 +19,9 @@ import { DeathChecks } from './death-checks.ts';
 import { engineStats, queueSizes } from './engine-stats.ts';
 import type { EngineStats, QueueSizes } from './engine-stats.ts';
 import { FirstGossip } from './first-gossip.ts';
-import { GossipRounds } from './gossip-rounds.ts';
+import { gossip, hasBroadcasts } from './gossip.ts';
 import type { ExchangeFailure, Input } from './input.ts';
+import { JoinBatch } from './join-batch.ts';
 import { Joins } from './joins.ts';
 import { Leaving } from './leaving.ts';
 import { AddressChecks } from './address-checks.ts';
@@ -47,6 +48,7 @@ import { Relays } from './relays.ts';
 import { resume } from './resume.ts';
 import { ignoredBefore } from './start-times.ts';
 import { Tethers } from './tethers.ts';
+import { Ticker } from './ticker.ts';
 import type { Timer } from './timer.ts';
 import { UserPings } from './user-pings.ts';
 
@@ -66,7 +68,8 @@ export class Engine {
   readonly #queries: Queries;
   readonly #conflict = new NameVote();
   readonly #joins = new Joins(this.#addressChecks);
-  readonly #gossipRounds = new GossipRounds();
+  readonly #joinBatch = new JoinBatch();
+  readonly #gossipRounds = new Ticker({ kind: 'gossip' });
   readonly #firstGossip = new FirstGossip();
   readonly #ownEvents = new OwnEvents();
   readonly #leaving = new Leaving();
@@ -122,7 +125,9 @@ export class Engine {
     if (this.#ownEvents.consider(ctx, () => wrongState(ctx, 'user-event'))) {
       this.#firstGossip.consider(ctx);
     }
-    this.#gossipRounds.consider(ctx);
+    if (ctx.roster.size > 1 && hasBroadcasts(ctx)) this.#gossipRounds.arm(ctx);
+    // Nearly every probe is answered, and its timers need not wake the process then.
+    while (this.#prober.isStale(ctx.deadlines.first)) ctx.deadlines.takeDue(Infinity);
     return ctx.outputs;
   }
 
@@ -266,7 +271,8 @@ export class Engine {
         return;
       }
       case 'gossip':
-        return this.#gossipRounds.due(ctx);
+        this.#gossipRounds.fired();
+        return gossip(ctx);
       case 'first-gossip':
         return this.#firstGossip.due();
       case 'push-pull':
@@ -292,6 +298,8 @@ export class Engine {
         return this.#addressChecks.due(timer.sequence);
       case 'name-contest':
         return this.#nameContests.due(ctx, timer.name, timer.token);
+      case 'join-batch':
+        return this.#joinBatch.due(ctx);
       case 'join-again':
         return this.#joins.again(ctx, timer);
       case 'delegate-deadline':
@@ -318,6 +326,7 @@ export class Engine {
         return;
       }
       case 'push-pull': {
+        if (this.#joinBatch.add(ctx, { stream, message, from })) return;
         // Replies before merging the remote state, as memberlist does. A refusal is therefore only
         // logged here.
         reply(localState(ctx, message.join));

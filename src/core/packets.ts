@@ -137,10 +137,10 @@ export function receiveSerfStream(
 }
 
 /** Rebroadcasts a message byte for byte, as Serf does. */
-function rebroadcast(ctx: Context, queue: BroadcastQueue, payload: Uint8Array): void {
+function rebroadcast(ctx: Context, queue: BroadcastQueue, payload: Uint8Array, key?: string): void {
   // A message that fits into no packet would stay in the queue forever.
   if (payload.length > gossipBytesMax(ctx)) ctx.drop('too-large');
-  else queue.add(payload);
+  else queue.add(payload, key);
 }
 
 function takeSerf(
@@ -155,7 +155,9 @@ function takeSerf(
   const { message, payload, origin } = taken;
   switch (message.kind) {
     case 'join-intent':
-      if (handleJoinIntent(ctx, message, origin)) rebroadcast(ctx, ctx.intentBroadcasts, payload);
+      if (handleJoinIntent(ctx, message, origin)) {
+        rebroadcast(ctx, ctx.intentBroadcasts, payload, message.node);
+      }
       return;
     case 'leave-intent':
       if (handleLeaveIntent(ctx, message, origin)) rebroadcast(ctx, ctx.intentBroadcasts, payload);

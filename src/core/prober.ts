@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../model/address.ts';
-import { ipToBytes, sameAddress, unmapIp } from '../model/address.ts';
+import { sameAddress, unmapIp } from '../model/address.ts';
 import type { ProbeReport } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
 import type { Ack, Ping } from '../model/message.ts';
@@ -14,6 +14,7 @@ import { isLive } from './context.ts';
 import { sendMessages, sendWithBroadcasts } from './gossip.ts';
 import { applySuspect, forgetNode } from './nodes.ts';
 import { takeAckPayload } from './ping-payload.ts';
+import type { Timer } from './timer.ts';
 
 /** memberlist protocol versions from which a node answers stream pings, and sends nacks. */
 const streamPingProtocol = 3;
@@ -136,6 +137,12 @@ export class Prober {
     if (this.#cycle !== undefined) this.#finish(ctx);
   }
 
+  /** Whether a timer belongs to a probe that has ended. */
+  isStale(timer: Timer | undefined): boolean {
+    const isOfProbe = timer?.kind === 'probe-timeout' || timer?.kind === 'probe-deadline';
+    return isOfProbe && timer.sequence !== this.#cycle?.sequence;
+  }
+
   #start(ctx: Context): void {
     const target = nextTarget(ctx);
     if (target === undefined) return;
@@ -244,7 +251,7 @@ function askRelays(ctx: Context, cycle: Cycle): void {
     const request = ctx.codec.encode({
       ...pingFor(ctx, target, sequence),
       kind: 'indirect-ping',
-      target: ipToBytes(target.ip),
+      target: ctx.codec.ipBytes(target.ip),
       port: target.port,
       nack: sendsNacks,
     });

@@ -6,6 +6,7 @@ import type { Member } from '../model/member.ts';
 import type { NodeEntry, PushPull } from '../model/message.ts';
 import { sample } from '../model/random.ts';
 import { versionsToBytes } from '../model/versions.ts';
+import { retireKnownAlives } from './backlog.ts';
 import type { Context } from './context.ts';
 import type { Origin } from './held-alive.ts';
 import { causeOf } from './context.ts';
@@ -106,6 +107,7 @@ export function mergeState(
     };
     const nodes = ctx.roster.size;
     const { liveChanges } = ctx;
+    retireKnownAlives(ctx, remote.nodes);
     for (const entry of remote.nodes) mergeEntry(ctx, entry, origin);
     if (remote.userState.length > 0) mergeSerfState(ctx, remote, origin, options);
     ctx.finalSync.synced(ctx, ctx.liveChanges - liveChanges, !ctx.hasMerged);

@@ -8,6 +8,7 @@ import type { NodeEntry, PushPull, Uint64 } from '../model/message.ts';
 import { lastLamportTime } from '../model/lamport.ts';
 import type { LamportClock } from '../model/lamport.ts';
 import type { SerfState } from '../model/serf-message.ts';
+import { retireKnownJoins } from './backlog.ts';
 import type { Context } from './context.ts';
 import type { Origin } from './held-alive.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
@@ -89,6 +90,7 @@ function mergeIntents(
   returned: ReadonlySet<string>,
 ): void {
   const statusTimes = state.statusTimes ?? new Map<string, Uint64>();
+  retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
     // Each push/pull raises the time of a leave, which can thus overtake the join of the next process.

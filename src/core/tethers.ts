@@ -99,7 +99,7 @@ export class Tethers {
     for (const [tether, { name }] of this.#held) {
       if (hasLeft || !isLive(ctx.members.get(name))) this.#release(ctx, tether);
     }
-    if (!hasLeft) this.#reviewSoon(ctx);
+    if (!hasLeft && ctx.hasPeers) this.#reviewSoon(ctx);
   }
 
   /**

@@ -65,5 +65,7 @@ export type Timer =
    * known there.
    */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
+  /** Joins that wait for their reply may be due. */
+  | { readonly kind: 'join-batch' }
   /** The time of a query is over. */
   | { readonly kind: 'query-deadline'; readonly query: number };

@@ -3,6 +3,7 @@
 import type { DropReason } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
 import type { Output } from '../core/output.ts';
+import type { StreamMessage } from '../model/message.ts';
 import { limits } from '../wire/limits.ts';
 import type { Security } from '../wire/security.ts';
 import { StreamReader } from '../wire/stream.ts';
@@ -39,6 +40,8 @@ export class StreamServer {
   readonly #streams = new Map<number, Stream>();
   /** A small request can decompress to a large one, so reading is limited per event loop tick. */
   readonly #budget: TickBudget;
+  /** A batch of joins gets one reply, which is encoded once. */
+  readonly #sealedReplies = new WeakMap<StreamMessage, Uint8Array>();
   #nextStream = 1;
   #requestBytes = 0;
 
@@ -89,10 +92,15 @@ export class StreamServer {
     }
     if (message !== null) {
       const { security, compressedBytesMin, tally } = this.#options;
-      const bytes = sealed(message, { security, compressedBytesMin, isDialer: false });
+      const bytes =
+        this.#sealedReplies.get(message) ??
+        sealed(message, { security, compressedBytesMin, isDialer: false });
       if (bytes === undefined) this.#options.countDrop('too-large');
       else {
-        if (message.kind === 'push-pull') tally.stateBytesSent.add(bytes.length);
+        if (message.kind === 'push-pull') {
+          tally.stateBytesSent.add(bytes.length);
+          if (message.join) this.#sealedReplies.set(message, bytes);
+        }
         stream.connection.write(bytes);
       }
     }

@@ -19,7 +19,13 @@ interface Spread {
 }
 
 function settled(seed: number, nodes: number, gossipAtOnce: boolean): Simulation {
-  const sim = createSimulation({ seed, nodes, limits: { gossipAtOnce }, checks: 'sampled' });
+  const sim = createSimulation({
+    seed,
+    nodes,
+    limits: { gossipAtOnce },
+    checks: 'sampled',
+    trace: 'off',
+  });
   sim.runUntilConverged();
   sim.run(quietMs);
   return sim;
@@ -109,7 +115,7 @@ describe('an event in a quiet cluster', () => {
 describe('many that join one seed at once', () => {
   it.each([10, 30, 60])('see each other within half a second: %i nodes, twenty times', (nodes) => {
     for (let seed = 1; seed <= 20; seed += 1) {
-      const sim = createSimulation({ seed, nodes, checks: 'sampled' });
+      const sim = createSimulation({ seed, nodes, checks: 'sampled', trace: 'off' });
       expect(sim.runUntilConverged(), `seed ${seed}`).toBeLessThanOrEqual(500);
     }
   });

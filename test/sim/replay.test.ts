@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 628ff78e3327eeb0",
-        "seed 20260801: 0afbc00304791c2d",
-        "seed 4294967295: fb358f46ea7e3f87",
+        "seed 1: 377f28a72723a3e3",
+        "seed 20260801: bfe55bd205609a67",
+        "seed 4294967295: 51879e8deb058ce8",
       ]
     `);
   });

@@ -1,6 +1,8 @@
 /** Clusters that are a few seconds old: deaths are known at once there too, and who comes back is back for all. */
 
 import { describe, expect, it } from 'vitest';
+import { Engine } from '../../src/core/engine.ts';
+import type { Input } from '../../src/core/input.ts';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../src/testing/index.ts';
 
@@ -71,19 +73,24 @@ describe('a process that is started again under its name and address', () => {
 
 it('has each node dial four times while it boots, two of them to move to its neighbours', () => {
   const nodes = 200;
-  const boot = (tethers: boolean): Simulation => {
-    const simulation = createSimulation({
-      nodes,
-      seed: 1,
-      checks: 'sampled',
-      limits: { tethers },
-    });
-    simulation.run(10_000);
-    return simulation;
-  };
-  const simulation = boot(true);
-  const streams = simulation.traffic.streams - boot(false).traffic.streams;
-  expect(streams).toBeLessThanOrEqual(4 * nodes);
+  let dials = 0;
+  class CountingEngine extends Engine {
+    override step(input: Input, now: number) {
+      const outputs = super.step(input, now);
+      dials += outputs.filter(
+        (output) => output.kind === 'exchange' && output.tether !== undefined,
+      ).length;
+      return outputs;
+    }
+  }
+  const simulation = createSimulation({
+    nodes,
+    seed: 1,
+    checks: 'sampled',
+    createEngine: (...args) => new CountingEngine(...args),
+  });
+  simulation.run(10_000);
+  expect(dials).toBeLessThanOrEqual(4 * nodes);
   const held = simulation.liveNodes.map((node) => node.stats().tethers);
   expect(new Set(held)).toEqual(new Set([4]));
 });

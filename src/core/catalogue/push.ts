@@ -8,6 +8,7 @@
  */
 
 import type { EncodedPush, PendingPush } from '../../catalogue/pending-pushes.ts';
+import { Ticker } from '../ticker.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
@@ -22,6 +23,7 @@ const bulkMax = 64;
 
 export class CataloguePush {
   readonly #state: CatalogueState;
+  readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
   /**
    * Whether the changes of other owners come first. Alternates while own changes fill most of a
@@ -34,28 +36,29 @@ export class CataloguePush {
   }
 
   start(): void {
-    const { ctx } = this.#state;
-    this.#state.arm(ctx.random() * ctx.options.gossipIntervalMs, 'push');
+    this.#rounds.start(this.#state.ctx);
   }
 
   /** Starts to push the changes of an owner after version `from` (0: its complete state). */
   spread(owner: string, from: number): void {
     const state = this.#state;
     state.pendingPushes.add(owner, from);
+    this.#rounds.arm(state.ctx);
     if (this.#isFirstPushArmed) return;
     this.#isFirstPushArmed = true;
     state.arm(state.ctx.random() * firstPushMsMax, 'first-push');
   }
 
-  /** Called at each gossip interval. */
+  /** Called at each gossip interval while changes wait. */
   tick(): void {
     const state = this.#state;
-    state.arm(state.ctx.options.gossipIntervalMs, 'push');
+    this.#rounds.fired();
     if (state.pendingPushes.size > bulkMax) {
       const bulk = state.pendingPushes.inOrder((push) => this.#isBulk(push));
       for (const { owner } of bulk.slice(bulkMax)) state.pendingPushes.drop(owner);
     }
     this.#round(() => true);
+    if (state.pendingPushes.size > 0) this.#rounds.arm(state.ctx);
   }
 
   /** Called soon after a change: a round with only the changes that were never sent. */

@@ -1,0 +1,33 @@
+/**
+ * Shortens the gossip after a mass event, whose retransmissions would fill all packets for minutes. What the
+ * random partner of a push/pull knows already has probably reached most nodes, and the rest get it from
+ * their own extra push/pulls ({@link ./final-sync.ts}). So a node with a backlog stops repeating it.
+ */
+
+import { nodeStateNumbers } from '../model/member.ts';
+import type { NodeEntry, Uint64 } from '../model/message.ts';
+import type { BroadcastQueue } from './broadcast-queue.ts';
+import type { Context } from './context.ts';
+import { smallClusterNodes } from './final-sync.ts';
+
+/** Call it before the merge. Suspicions and deaths stay queued, because a push/pull cannot replace them. */
+export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
+  if (!hasBacklog(ctx, ctx.nodeBroadcasts)) return;
+  for (const { name, state, incarnation } of nodes) {
+    if (state !== nodeStateNumbers.alive || !ctx.nodeBroadcasts.has(name) || ctx.isSelf(name)) continue;
+    const member = ctx.members.get(name);
+    if (member?.nodeState === 'alive' && member.incarnation === incarnation) ctx.nodeBroadcasts.retire(name);
+  }
+}
+
+/** Call it before the merge. Of the intents, only the joins of other nodes are queued by name. */
+export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, Uint64>): void {
+  if (!hasBacklog(ctx, ctx.intentBroadcasts)) return;
+  for (const [name, time] of statusTimes) {
+    if (ctx.intentBroadcasts.has(name) && ctx.members.get(name)?.statusTime === time) ctx.intentBroadcasts.retire(name);
+  }
+}
+
+function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
+  return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
+}

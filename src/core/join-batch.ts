@@ -1,0 +1,84 @@
+/**
+ * Answers a burst of joins together, so that each newcomer finds all the others in its reply. Otherwise
+ * the early ones learn of the later ones by gossip and further push/pulls, which costs several times as much.
+ */
+
+import type { Address } from '../model/address.ts';
+import type { PushPull } from '../model/message.ts';
+import type { Context } from './context.ts';
+import { localState, mergeQuietly } from './push-pull.ts';
+
+/** Joins belong to one burst while they are less than this far apart. */
+const gapMs = 50;
+
+/** The first joins of a burst are answered at once, so that a small cluster never waits. */
+const promptJoins = 4;
+
+/** A quarter of the shortest stream timeout of Serf's profiles. */
+const waitMsMax = 250;
+
+/** Half of the streams that a node accepts at once. */
+const batchJoinsMax = 128;
+
+/** A request with a larger Serf state is answered at once instead of being kept. */
+const stateBytesMax = 4_096;
+
+interface JoinRequest {
+  readonly stream: number;
+  readonly message: PushPull;
+  readonly from: Address;
+}
+
+export class JoinBatch {
+  readonly #waiting: JoinRequest[] = [];
+  #joinsInBurst = 0;
+  #lastJoinAt = -Infinity;
+  #answerBy = Infinity;
+  #isArmed = false;
+
+  /** Returns whether the request has become part of a batch. If not, the caller answers it. */
+  add(ctx: Context, { stream, message, from }: JoinRequest): boolean {
+    if (ctx.localState !== 'alive' || !isFromNewcomer(ctx, message)) return false;
+    this.#joinsInBurst = ctx.now - this.#lastJoinAt < gapMs ? this.#joinsInBurst + 1 : 1;
+    this.#lastJoinAt = ctx.now;
+    if (this.#waiting.length === 0) {
+      if (this.#joinsInBurst <= promptJoins) return false;
+      this.#answerBy = ctx.now + Math.min(waitMsMax, ctx.options.streamTimeoutMs / 4);
+    }
+    // The state is copied, because the receive buffer is reused.
+    const userState = new Uint8Array(message.userState);
+    this.#waiting.push({ stream, message: { ...message, userState }, from });
+    this.#proceed(ctx);
+    return true;
+  }
+
+  /** Called when the timer fires. */
+  due(ctx: Context): void {
+    this.#isArmed = false;
+    if (this.#waiting.length > 0) this.#proceed(ctx);
+  }
+
+  #proceed(ctx: Context): void {
+    const dueAt = Math.min(this.#lastJoinAt + gapMs, this.#answerBy);
+    if (ctx.now >= dueAt || this.#waiting.length === batchJoinsMax) return this.#answer(ctx);
+    if (!this.#isArmed) ctx.deadlines.arm(dueAt, { kind: 'join-batch' });
+    this.#isArmed = true;
+  }
+
+  #answer(ctx: Context): void {
+    const requests = this.#waiting.splice(0);
+    for (const { message, from } of requests) mergeQuietly(ctx, message, from);
+    const message = localState(ctx, true);
+    for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
+  }
+}
+
+/** A known name needs the state from before the merge, to refute what is said about its earlier process. */
+function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boolean {
+  return (
+    join &&
+    nodes.length === 1 &&
+    userState.length <= stateBytesMax &&
+    nodes.every(({ name }) => !ctx.members.has(name))
+  );
+}

@@ -1,0 +1,42 @@
+/**
+ * A periodic timer that is armed only while there is work. A process that sleeps through quiet times costs
+ * less than half as much.
+ */
+
+import type { Context } from './context.ts';
+import type { Timer } from './timer.ts';
+
+/** Ticks once per gossip interval. */
+export class Ticker {
+  readonly #timer: Timer;
+  /** Ticks keep a random offset, so that nodes that started together do not send at the same moments. */
+  #nextAt = 0;
+  #isArmed = false;
+
+  constructor(timer: Timer) {
+    this.#timer = timer;
+  }
+
+  start(ctx: Context): void {
+    this.#nextAt = ctx.now + ctx.random() * ctx.options.gossipIntervalMs;
+  }
+
+  /** Arms the next tick, unless it is armed already. */
+  arm(ctx: Context): void {
+    if (this.#isArmed) return;
+    const { gossipIntervalMs } = ctx.options;
+    if (this.#nextAt <= ctx.now) {
+      const missed = Math.floor((ctx.now - this.#nextAt) / gossipIntervalMs);
+      this.#nextAt += missed * gossipIntervalMs;
+      // Corrects rounding errors of the line above.
+      while (this.#nextAt <= ctx.now) this.#nextAt += gossipIntervalMs;
+    }
+    this.#isArmed = true;
+    ctx.deadlines.arm(this.#nextAt, this.#timer);
+  }
+
+  /** Called when the timer fires. */
+  fired(): void {
+    this.#isArmed = false;
+  }
+}

@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest';
+
+import type { PushPull } from '../../../src/model/message.ts';
+import { Harness, alive } from './harness.ts';
+
+/** A node never retires the message about itself. */
+const ownAlive = 1;
+
+/** A node that has heard of so many joins by gossip. */
+function afterJoins(count: number, gossipMs = 400): Harness {
+  const node = new Harness({ gossipAtOnce: gossipMs > 0, probeIntervalMs: 1e9 });
+  for (let index = 0; index < count; index += 1) {
+    node.hear('n', alive(`n${index}`));
+    node.hearSerf('n', { kind: 'join-intent', time: 5, node: `n${index}` });
+  }
+  node.advance(gossipMs);
+  return node;
+}
+
+function stateOf(node: Harness): PushPull {
+  return node.pushPullReply({
+    kind: 'push-pull',
+    join: false,
+    nodes: [],
+    userState: new Uint8Array(),
+  });
+}
+
+it('stops repeating the joins that the partner of a push/pull knows', () => {
+  const node = afterJoins(100);
+  node.pushPullReply(stateOf(afterJoins(80)));
+  expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 20 + ownAlive, intentQueue: 20 });
+});
+
+it('goes on with newer messages, suspicions, deaths and leaves', () => {
+  const node = afterJoins(100);
+  const before = stateOf(node);
+  node.hear('n', alive('n1', 2));
+  node.hear('n', { kind: 'suspect', incarnation: 1, node: 'n2', from: 'n9' });
+  node.hear('n', { kind: 'dead', incarnation: 1, node: 'n3', from: 'n9' });
+  node.hearSerf('n', { kind: 'join-intent', time: 6, node: 'n4' });
+  node.hearSerf('n', { kind: 'leave-intent', time: 6, node: 'n5', prune: false });
+  node.advance(100);
+  node.pushPullReply(before);
+  // The join of n5 stays too, because the two nodes disagree about it.
+  expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 3 + ownAlive, intentQueue: 3 });
+});
+
+it.each([
+  { what: 'were never sent', count: 100, gossipMs: 0 },
+  { what: 'are few', count: 60, gossipMs: 400 },
+])('keeps messages that $what', ({ count, gossipMs }) => {
+  const node = afterJoins(count, gossipMs);
+  const { queueSizes } = node.engine;
+  expect(queueSizes.intentQueue).toBeGreaterThan(50);
+  node.pushPullReply(stateOf(node));
+  expect(node.engine.queueSizes).toEqual(queueSizes);
+});
