@@ -60,7 +60,7 @@ export class CatalogueChecker {
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
   /** The epoch of each tag that was parsed. */
-  readonly #epochs = new Map<string, number | undefined>();
+  readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;
 
@@ -193,10 +193,10 @@ export class CatalogueChecker {
   }
 
   #checkMembership({ owner, epoch }: OwnerHead): void {
-    const tagged = this.#epochOf(owner);
+    const member = this.#node.members.get(owner);
+    const tagged = this.#epochOf(member);
     const isSelf = owner === this.#node.name;
-    if (!isSelf && !this.#mayBeKept(owner)) {
-      const member = this.#node.members.get(owner);
+    if (!isSelf && (!isKept(member) || tagged === undefined)) {
       const status = member === undefined ? 'unknown' : `${member.memberState}/${member.status}`;
       this.#fail(`keeps services of ${owner}, which is ${status} and tagged ${tagged}`);
     }
@@ -212,18 +212,17 @@ export class CatalogueChecker {
    */
   #mayBeKept(owner: string): boolean {
     const member = this.#node.members.get(owner);
-    if (member === undefined || member.memberState === 'none') return false;
-    return member.status !== 'left' && this.#epochOf(owner) !== undefined;
+    return isKept(member) && this.#epochOf(member) !== undefined;
   }
 
   /** The epoch in a member's tag. */
-  #epochOf(name: string): number | undefined {
-    const tag = this.#node.members.get(name)?.tags.get(capabilityTag);
+  #epochOf(member: Member | undefined): number | undefined {
+    const tag = member?.tags.get(capabilityTag);
     if (tag === undefined) return undefined;
-    if (!this.#epochs.has(tag)) {
-      const [, epoch] = tag.split(':');
-      this.#epochs.set(tag, epoch === undefined ? undefined : Number.parseInt(epoch, 36));
-    }
+    const known = this.#epochs.get(tag);
+    if (known !== undefined) return known;
+    const [, epoch] = tag.split(':');
+    if (epoch !== undefined) this.#epochs.set(tag, Number.parseInt(epoch, 36));
     return this.#epochs.get(tag);
   }
 
@@ -277,6 +276,10 @@ function apply(services: Map<string, Uint8Array>, changes: PutServices): void {
     if (body === null) services.delete(id);
     else services.set(id, body);
   }
+}
+
+function isKept(member: Member | undefined): boolean {
+  return member !== undefined && member.memberState !== 'none' && member.status !== 'left';
 }
 
 function isNothing(head: OwnerHead | undefined): boolean {

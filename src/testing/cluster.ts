@@ -201,7 +201,7 @@ export class Cluster implements World<SimulatedNode> {
     const { security, networkRandom } = node;
     const { message, checksum } = output;
     const { id: sender, address: from } = node;
-    const parts = this.sharedWire?.partsOf(message);
+    const parts = this.sharedWire?.partsOf(message) ?? (node.sharedWire && [message]);
     if (parts !== undefined) {
       const size = plainPacketBytes(message, checksum);
       return { sender, from, size, bytes: message, parts, checksum, opened: undefined };

@@ -11,18 +11,17 @@ export class Fnv1a64 {
 
   /** Adds the low eight bits of every UTF-16 unit of `text`, which is exact for ASCII. */
   update(text: string): void {
-    let high = this.#high;
-    let low = this.#low;
+    let high = this.#high | 0;
+    let low = this.#low | 0;
     for (let index = 0; index < text.length; index += 1) {
-      low = (low ^ (text.charCodeAt(index) & 0xff)) >>> 0;
-      // The prime is 2^40 + 0x1b3. It is split into a small product and a shift, which both stay
-      // within the safe integers.
-      const product = low * prime;
-      high = (Math.imul(high, prime) + Math.floor(product / 2 ** 32) + (low << 8)) >>> 0;
-      low = product >>> 0;
+      low ^= text.charCodeAt(index) & 0xff;
+      // The prime is 2^40 + 0x1b3. The product is computed in parts that fit into 32 bits.
+      const carry = ((low >>> 16) * prime + (((low & 0xffff) * prime) >>> 16)) >>> 16;
+      high = (Math.imul(high, prime) + carry + (low << 8)) | 0;
+      low = Math.imul(low, prime);
     }
-    this.#high = high;
-    this.#low = low;
+    this.#high = high >>> 0;
+    this.#low = low >>> 0;
   }
 
   /** The hash as sixteen hexadecimal digits. */

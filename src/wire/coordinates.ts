@@ -33,7 +33,7 @@ export function encodeCoordinate({ vec, error, adjustment, height }: Coordinate)
   writer.plain(vecKey);
   writer.list(vec.length);
   for (const component of vec) writer.float(component);
-  return writer.finish();
+  return writer.finishMessage();
 }
 
 /**

@@ -12,7 +12,7 @@ import { wireErrors } from './wire-error.ts';
 
 const nilTag = 0xc0;
 /** Byte strings up to this length are copied in a loop, longer ones by `set`. */
-const copyByHandMax = 12;
+const copyByHandMax = 64;
 const uint32Size = 2 ** 32;
 
 /**

@@ -2,6 +2,7 @@
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import { limits } from './limits.ts';
+import { copyBytes } from './msgpack-reader.ts';
 import { textBytes, writeText } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
@@ -45,8 +46,7 @@ export class MsgpackWriter {
 
   /** The bytes written since the last call. */
   finish(): Bytes {
-    const bytes = new Uint8Array(this.#position);
-    bytes.set(this.#bytes.subarray(0, this.#position));
+    const bytes = copyBytes(this.#bytes, 0, this.#position);
     this.#position = 0;
     if (this.#bytes.length > limits.scratchBytesMax) this.#bytes = new Uint8Array(initialBytes);
     return bytes;
