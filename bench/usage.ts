@@ -4,12 +4,16 @@ import { readFileSync, readdirSync } from 'node:fs';
 
 /** CPU time of a process so far, all threads, in milliseconds; to the microsecond, unlike `/proc/…/stat`. */
 export function cpuMs(pid: number): number {
-  let totalNs = 0;
-  for (const task of readdirSync(`/proc/${pid}/task`)) {
-    const [onCpuNs = '0'] = readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ');
-    totalNs += Number(onCpuNs);
-  }
-  return totalNs / 1e6;
+  return readdirSync(`/proc/${pid}/task`).reduce(
+    (sum, task) => sum + threadCpuMs(pid, Number(task)),
+    0,
+  );
+}
+
+/** As {@link cpuMs}, for one thread; by default the main thread. */
+export function threadCpuMs(pid: number, task = pid): number {
+  const [onCpuNs = '0'] = readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ');
+  return Number(onCpuNs) / 1e6;
 }
 
 export interface Memory {

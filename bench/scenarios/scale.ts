@@ -1,8 +1,9 @@
 /** How the cost of changes grows with the cluster. */
 
+import { changeBytes } from '../../test/unit/core/change-bytes.ts';
 import type { Case, Samples, Scenario } from '../scenario.ts';
 import { Swarm } from '../swarm/swarm.ts';
-import { cpuMs } from '../usage.ts';
+import { cpuMs, threadCpuMs } from '../usage.ts';
 
 const microseconds = { unit: 'µs', better: 'lower' } as const;
 const changes = ['join', 'services', 'tags', 'failure'] as const;
@@ -11,10 +12,14 @@ export const scale: Scenario = {
   name: 'scale',
   title: 'Changes among thousands',
   about:
-    'One real process among members that are there by name only. All join at once, offer five of fifty services, and change a tag; then 30 % fail. CPU time is that of all threads for one member. Blocked: the longest stretch of the main thread. The service that is watched and resolved is on every tenth member.',
+    'One real process among members that are there by name only. All join at once, offer five of fifty services, and change a tag; then 30 % fail. CPU time is that of all threads for one member. Blocked: the longest stretch of the main thread. Sent: to pass a single change on, in virtual time. The service that is watched and resolved is on every tenth member.',
   kinds: ['embedded'],
   figures: {
     ...Object.fromEntries(changes.map((change) => [`${change}, CPU time`, microseconds])),
+    ...Object.fromEntries(changes.map((change) => [`${change}, main thread`, microseconds])),
+    ...Object.fromEntries(
+      changes.map((change) => [`${change}, sent`, { unit: 'B', better: 'lower' }]),
+    ),
     ...Object.fromEntries(
       changes.map((change) => [`${change}, blocked`, { unit: 'ms', better: 'lower' }]),
     ),
@@ -34,9 +39,11 @@ export const scale: Scenario = {
     ): Promise<Samples> => {
       await swarm.ask('monitor');
       const beforeMs = cpuMs(swarm.pid);
+      const mainBeforeMs = threadCpuMs(swarm.pid);
       await make();
       return {
         [`${change}, CPU time`]: ((cpuMs(swarm.pid) - beforeMs) * 1_000) / members,
+        [`${change}, main thread`]: ((threadCpuMs(swarm.pid) - mainBeforeMs) * 1_000) / members,
         [`${change}, blocked`]: await swarm.ask('blockedMs'),
       };
     };
@@ -48,6 +55,9 @@ export const scale: Scenario = {
         '`pick`': await swarm.ask('pickUs'),
         '`resolve`': await swarm.ask('resolveUs'),
         ...(await measure('failure', failing, () => swarm.fail(failing))),
+        ...Object.fromEntries(
+          changes.map((change) => [`${change}, sent`, changeBytes(change, nodes)]),
+        ),
       };
     } finally {
       await swarm[Symbol.asyncDispose]();
