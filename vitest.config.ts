@@ -6,15 +6,23 @@ import { LongestFirst } from './test/support/longest-first.ts';
 interface Limits {
   readonly timeoutMs: number;
   readonly globalSetup?: string;
-  readonly setupFiles?: string;
+  readonly setupFiles?: string[];
   readonly execArgv?: string[];
   /** Whether each file has modules of its own, which are loaded anew for it. */
   readonly isolate?: boolean;
 }
 
-const properties = 'test/support/set-up-properties.ts';
+const properties = ['test/support/set-up-properties.ts', 'test/support/set-up-equality.ts'];
 /** For what computes: all cores are busy, so that helper threads of the garbage collector only cost time. */
 const computing = ['--single-threaded-gc'];
+/** For whole clusters in one heap, where a larger nursery spares a third of the time. */
+const simulating = [...computing, '--max-semi-space-size=256'];
+/** For tests that do not mind long pauses. */
+const pausing = [
+  '--no-incremental-marking',
+  '--no-concurrent-recompilation',
+  '--initial-old-space-size=1500',
+];
 const names = ['unit', 'property', 'sim', 'integration', 'interop'];
 
 const [source, compiled] = [`${import.meta.dirname}/src/`, `${import.meta.dirname}/build/`];
@@ -69,13 +77,12 @@ export default defineConfig({
         timeoutMs: 480_000,
         setupFiles: properties,
         isolate: false,
-        execArgv: computing,
+        execArgv: simulating,
       }),
-      // Whole clusters in one heap: a larger nursery spares a third of the time.
       project('sim', {
         timeoutMs: 900_000,
         isolate: false,
-        execArgv: [...computing, '--max-semi-space-size=256'],
+        execArgv: [...simulating, ...pausing],
       }),
       project('integration', { timeoutMs: 120_000, isolate: false }),
       project('interop', {

@@ -12,6 +12,9 @@ import {
 import { join } from 'node:path';
 import { capture, root, show } from './run.mjs';
 
+/** A build writes this file last. */
+const lastBuilt = join(root, 'build', 'workers', 'folkmoot-thread.cjs');
+
 /** Installs the npm packages if one of the lock file is missing or of another version. */
 export function ensurePackages() {
   if (arePackagesInstalled()) return;
@@ -42,6 +45,13 @@ export function build() {
     if (!result.ok) throw new Error(`the build failed\n${result.stdout}${result.stderr}`);
   }
   keepReleasedFile();
+  shareThread();
+}
+
+/** The compiled modules run the bundled thread too, which starts in a fraction of the time. */
+function shareThread() {
+  const text = "module.exports = require('../../dist/folkmoot-thread.cjs');\n";
+  writeFileSync(lastBuilt, text);
 }
 
 /** Programs that name the file of `folkmoot/http` itself find it where commit 4aefce7 had it. */
@@ -94,14 +104,20 @@ function packagesOf(lockFile) {
 }
 
 function isBuilt() {
-  const built = join(root, 'dist', 'index.js');
-  if (!existsSync(built)) return false;
-  const sources = ['src', 'ui']
-    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name));
+  if (!existsSync(lastBuilt) || !existsSync(join(root, 'dist', 'index.js'))) return false;
+  // Folders count too, because only their time shows that a file was removed.
+  const sources = ['src', 'ui'].flatMap((folder) =>
+    ['', ...readdirSync(join(root, folder), { recursive: true })].map((path) =>
+      join(root, folder, path),
+    ),
+  );
   // The packages that are used are inside.
-  const others = ['package-lock.json', 'rolldown.config.mjs', 'tsconfig.build.json'];
+  const others = [
+    'package-lock.json',
+    'rolldown.config.mjs',
+    'tsconfig.build.json',
+    'tsconfig.json',
+  ];
   const files = [...sources, ...others.map((name) => join(root, name))];
-  return files.every((file) => statSync(file).mtimeMs <= statSync(built).mtimeMs);
+  return files.every((file) => statSync(file).mtimeMs <= statSync(lastBuilt).mtimeMs);
 }

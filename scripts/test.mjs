@@ -9,14 +9,14 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
-import { build } from './packages.mjs';
+import { ensureBuilt } from './packages.mjs';
 import { root, show } from './run.mjs';
 
 const projects = ['unit', 'property', 'sim', 'integration', 'interop'];
 /** Tracks run beside each other, and the projects of a track one after the other. */
 const tracks = [
-  { names: ['unit', 'sim', 'property'], isShownAtEnd: true },
-  { names: ['integration'], isShownAtEnd: false },
+  { names: ['unit', 'sim'], isShownAtEnd: true },
+  { names: ['integration', 'property'], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
 ];
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
@@ -49,7 +49,7 @@ if (unknown.length > 0) {
 function setUp() {
   if (!show(process.execPath, ['scripts/setup.mjs'])) return false;
   try {
-    build();
+    ensureBuilt();
     return true;
   } catch (error) {
     console.error(error.message);
@@ -86,6 +86,8 @@ async function runVitest(args, { nice, isShownAtEnd, report }) {
       ...process.env,
       // Tests bring their own certificates; reading further ones would slow down the start of every process.
       NODE_EXTRA_CA_CERTS: undefined,
+      // Some thousand processes and threads run the same code.
+      NODE_COMPILE_CACHE: reports,
       FOLKMOOT_TEST_COMPILED: 'true',
       FOLKMOOT_TEST_REPORT: report,
     },

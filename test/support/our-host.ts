@@ -82,7 +82,7 @@ export async function startHost(options: HostOptions = {}): Promise<OurHost> {
 }
 
 const program = fileURLToPath(new URL('our-host-process.mjs', import.meta.url));
-const killer = new URL('worker-killer.mjs', import.meta.url).href;
+const killer = fileURLToPath(new URL('worker-killer.cjs', import.meta.url));
 const clockSetter = new URL('clock-setter.mjs', import.meta.url).href;
 
 /** Orders that may wait for their answer at once. */
@@ -94,8 +94,7 @@ export class OurHost implements AsyncDisposable {
   #serial = 0;
 
   constructor({ prefix = [], hasOwnClock = false }: HostOptions) {
-    const preloaded = [killer, ...(hasOwnClock ? [clockSetter] : [])];
-    const args = [...preloaded.flatMap((module) => ['--import', module]), program];
+    const args = ['--require', killer, ...(hasOwnClock ? ['--import', clockSetter] : []), program];
     this.#child = new Child({ command: process.execPath, args, prefix, ipc: true });
     this.#child.process.on('message', (answer: Answer) => {
       this.#waiting.get(answer.id)?.(answer);

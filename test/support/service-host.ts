@@ -48,7 +48,7 @@ type Answer =
   | { readonly id: number; readonly ok: false; readonly error: string };
 
 const program = fileURLToPath(new URL('service-host-process.mjs', import.meta.url));
-const killer = new URL('worker-killer.mjs', import.meta.url).href;
+const killer = fileURLToPath(new URL('worker-killer.cjs', import.meta.url));
 
 /** Orders that may wait for their answer at once. */
 const ordersMax = 1_000;
@@ -108,7 +108,7 @@ export class RegistryHost implements AsyncDisposable {
 
   constructor(name: string) {
     this.name = name;
-    const args = ['--import', killer, program];
+    const args = ['--require', killer, program];
     this.#child = new Child({ command: process.execPath, args, ipc: true });
     this.#ready = this.#answerTo(0);
     this.#child.process.on('message', (answer: Answer) => {

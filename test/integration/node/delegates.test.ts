@@ -92,7 +92,9 @@ describe('a delegate whose thread is blocked', () => {
     'does not hold up the protocol: %s holds after the deadline',
     async (onTimeout, status) => {
       await using crew = new Crew();
+      let wasAsked = false;
       const alive = (): boolean => {
+        wasAsked = true;
         blockFor(1_500);
         return onTimeout === 'refuse';
       };
@@ -100,6 +102,8 @@ describe('a delegate whose thread is blocked', () => {
       const a = crew.add(await embed('a', { runtime: 'worker', delegates }));
       const b = crew.add(await embed('b', { runtime: 'worker' }));
       await b.join([at(a)]);
+      // The join is answered before the delegate is asked.
+      await waitFor(() => wasAsked);
       await waitFor(async () => (await a.stats()).members >= 1, { describe: 'a answers again' });
       expect(a.members.get('b')?.status ?? 'none').toBe(status);
     },

@@ -5,11 +5,10 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { ReceivedEvent } from '../../../src/core/output.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import { builtWorkerHost } from '../support/built.ts';
+import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
 import { waitFor } from '../../support/wait-for.ts';
-
-const faultyThread = new URL('../support/faulty-thread.mjs', import.meta.url);
 
 class EventRecorder extends RuntimeRecorder {
   readonly heard: string[] = [];

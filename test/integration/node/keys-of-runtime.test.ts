@@ -10,11 +10,11 @@ import type { KeyOperation } from '../../../src/core/keyring.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import { builtWorkerHost } from '../support/built.ts';
+import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
-const faultyThread = new URL('../support/faulty-thread.mjs', import.meta.url);
 const [first, second] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];
 const text = (key: Uint8Array): string => Buffer.from(key).toString('base64');
 

@@ -29,7 +29,7 @@ export interface ProgramEvent {
 type Message =
   ProgramEvent | { readonly id: number; readonly value?: unknown; readonly error?: string };
 
-const killer = new URL('../../support/worker-killer.mjs', import.meta.url).href;
+const killer = fileURLToPath(new URL('../../support/worker-killer.cjs', import.meta.url));
 const program = fileURLToPath(new URL('registry-plumbing-program.mjs', import.meta.url));
 
 export class PlumbedProgram extends Child {
@@ -38,7 +38,7 @@ export class PlumbedProgram extends Child {
   #orders = 0;
 
   constructor() {
-    const args = ['--import', killer, program];
+    const args = ['--require', killer, program];
     super({ command: process.execPath, args, ipc: true });
     this.process.on('message', (message) => {
       const told = message as Message; // Of our own program.

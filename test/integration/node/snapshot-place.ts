@@ -81,7 +81,7 @@ export function listening(): { readonly notes: readonly string[]; readonly logge
   return { notes, logger: { debug: () => undefined, info: keep, warn: keep, error: keep } };
 }
 
-const killer = new URL('../../support/worker-killer.mjs', import.meta.url).href;
+const killer = fileURLToPath(new URL('../../support/worker-killer.cjs', import.meta.url));
 const program = fileURLToPath(new URL('snapshot-program.mjs', import.meta.url));
 
 export interface ProgramOptions {
@@ -96,7 +96,7 @@ export class Program extends Child {
   constructor(options: NodeOptions, { join: others = [], onSignal }: ProgramOptions = {}) {
     const limits = { leavePropagateDelayMs: 300, ...options.limits };
     const orders = [{ profile: quick, ...options, limits }, others, onSignal];
-    const args = ['--import', killer, program, JSON.stringify(orders)];
+    const args = ['--require', killer, program, JSON.stringify(orders)];
     super({ command: process.execPath, args });
   }
 

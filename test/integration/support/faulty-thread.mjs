@@ -1,6 +1,6 @@
 /**
  * A worker thread whose engine is the real one until it is told, by a tag named `fault`, to die or to
- * talk a lot. Plain JavaScript: threads load it as it is, beside the compiled modules.
+ * talk a lot.
  */
 
 import { codec } from '../../../build/wire/codec.js';

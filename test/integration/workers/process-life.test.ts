@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 
 import { modulesUrl } from '../support/built.ts';
+import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 
 const { engine, ...rest } = runtimeOptions({ name: 'a' });
@@ -89,7 +90,7 @@ describe.each(['startWorker', 'startInline'])('a process with a runtime (%s)', (
 
 describe('a process with a worker that dies', () => {
   it('stays alive until it is back', async () => {
-    const entry = new URL('../support/faulty-thread.mjs', import.meta.url).href;
+    const entry = faultyThread.href;
     const program = `
       listener.supervision = (event) => say(event.kind);
       const runtime = await startWorker(options, listener, { entry: new URL('${entry}') });
@@ -102,7 +103,7 @@ describe('a process with a worker that dies', () => {
 
   it('gives up on threads that end before they take their task, and does not wait for them', async () => {
     const doom = new URL('../support/doomed-thread.mjs', import.meta.url);
-    const entry = new URL('../support/faulty-thread.mjs', import.meta.url).href;
+    const entry = faultyThread.href;
     const program = `
       listener.supervision = (event) => say(JSON.stringify(event));
       const supervision = { backoffMsMin: 1, backoffMsMax: 2 };

@@ -8,12 +8,12 @@ import type { Runtime } from '../../../src/workers/runtime.ts';
 import type { WorkerOptions } from '../../../src/workers/worker-host.ts';
 import { blockFor } from '../support/busy.ts';
 import { builtWorkerHost } from '../support/built.ts';
+import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import type { TestRuntimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
-const faultyThread = new URL('../support/faulty-thread.mjs', import.meta.url);
 const quickRestarts = { backoffMsMin: 1, backoffMsMax: 20 };
 
 describe('an engine in a worker thread', () => {

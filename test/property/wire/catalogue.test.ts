@@ -37,7 +37,7 @@ function sizeAnnounced(message: CatalogueMessage): number | undefined {
 
 /** Overwrites, cuts, or doubles some of the bytes. */
 function mutated(seed: Uint8Array, random: () => number): Uint8Array {
-  const bytes = Uint8Array.from(seed);
+  const bytes = new Uint8Array(seed);
   const changes = 1 + Math.floor(random() * 4);
   for (let change = 0; change < changes; change += 1) {
     const value = random() < 0.5 ? 0xc0 + random() * 0x20 : random() * 256;
@@ -45,7 +45,7 @@ function mutated(seed: Uint8Array, random: () => number): Uint8Array {
   }
   const kind = random();
   if (kind < 0.2) return bytes.subarray(0, Math.floor(random() * bytes.length));
-  if (kind < 0.3) return Uint8Array.from([...bytes, ...bytes]);
+  if (kind < 0.3) return new Uint8Array(Buffer.concat([bytes, bytes]));
   return bytes;
 }
 

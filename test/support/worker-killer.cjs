@@ -1,6 +1,6 @@
 /** Preloaded into every thread of our host process: lets a worker thread end itself, in one of two ways. */
 
-import { isMainThread } from 'node:worker_threads';
+const { isMainThread } = require('node:worker_threads');
 
 if (!isMainThread) {
   const channel = new BroadcastChannel('folkmoot-test-kill');
