@@ -1,5 +1,5 @@
 /**
- * Shortens the gossip after a mass event, whose retransmissions would fill all packets for minutes. What the
+ * Shortens the gossip after a mass join, whose retransmissions would fill all packets for minutes. What the
  * random partner of a push/pull knows already has probably reached most nodes, and the rest get it from
  * their own extra push/pulls ({@link ./final-sync.ts}). So a node with a backlog stops repeating it.
  */
@@ -12,22 +12,31 @@ import { smallClusterNodes } from './final-sync.ts';
 
 /** Call it before the merge. Suspicions and deaths stay queued, because a push/pull cannot replace them. */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
-  if (!hasBacklog(ctx, ctx.nodeBroadcasts)) return;
+  // When failed members return, there are fewer extra push/pulls, and gossip reaches the last nodes sooner.
+  if (!ctx.earlySync.isGrowing(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
+  const { size } = ctx.nodeBroadcasts;
   for (const { name, state, incarnation } of nodes) {
-    if (state !== nodeStateNumbers.alive || !ctx.nodeBroadcasts.has(name) || ctx.isSelf(name)) continue;
+    if (state !== nodeStateNumbers.alive || !ctx.nodeBroadcasts.has(name) || ctx.isSelf(name))
+      continue;
     const member = ctx.members.get(name);
-    if (member?.nodeState === 'alive' && member.incarnation === incarnation) ctx.nodeBroadcasts.retire(name);
+    if (member?.nodeState === 'alive' && member.incarnation === incarnation)
+      ctx.nodeBroadcasts.retire(name);
   }
+  // The other nodes stop too, so gossip will not bring what this node and its partner have both missed.
+  if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
 /** Call it before the merge. Of the intents, only the joins of other nodes are queued by name. */
 export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, Uint64>): void {
   if (!hasBacklog(ctx, ctx.intentBroadcasts)) return;
   for (const [name, time] of statusTimes) {
-    if (ctx.intentBroadcasts.has(name) && ctx.members.get(name)?.statusTime === time) ctx.intentBroadcasts.retire(name);
+    if (ctx.intentBroadcasts.has(name) && ctx.members.get(name)?.statusTime === time)
+      ctx.intentBroadcasts.retire(name);
   }
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
+  // A node without push/pulls of its own relies on gossip alone.
+  if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
 }

@@ -25,6 +25,12 @@ export class FinalSync {
   /** The count of changes when the timer was armed; `undefined`: it is not armed. */
   #changesAtArming: number | undefined;
   #hasEntered = false;
+  #isRequired = false;
+
+  /** Asks for a push/pull after the next quiet time, whatever other push/pulls reveal until then. */
+  require(): void {
+    this.#isRequired = true;
+  }
 
   /** Called after each push/pull, with the number of changes that it has revealed. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
@@ -49,12 +55,17 @@ export class FinalSync {
     if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
     // A push/pull that fails is not repeated.
     this.#hasEntered = false;
-    if (isQuiet) this.#changesAtSync = ctx.liveChanges;
+    if (isQuiet) {
+      this.#changesAtSync = ctx.liveChanges;
+      this.#isRequired = false;
+    }
     return true;
   }
 
   #hasReason({ roster: { size }, options, liveChanges }: Scope): boolean {
     if (size <= smallClusterNodes || options.pushPullIntervalMs === 0) return false;
-    return this.#hasEntered || liveChanges - this.#changesAtSync >= size * massShare;
+    return (
+      this.#hasEntered || this.#isRequired || liveChanges - this.#changesAtSync >= size * massShare
+    );
   }
 }

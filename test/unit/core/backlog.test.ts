@@ -8,7 +8,13 @@ const ownAlive = 1;
 
 /** A node that has heard of so many joins by gossip. */
 function afterJoins(count: number, gossipMs = 400): Harness {
-  const node = new Harness({ gossipAtOnce: gossipMs > 0, probeIntervalMs: 1e9 });
+  const node = new Harness({
+    gossipAtOnce: gossipMs > 0,
+    probeIntervalMs: 1e9,
+    pushPullIntervalMs: 1e9,
+  });
+  // A node's first push/pull has rules of its own.
+  stateOf(node);
   for (let index = 0; index < count; index += 1) {
     node.hear('n', alive(`n${index}`));
     node.hearSerf('n', { kind: 'join-intent', time: 5, node: `n${index}` });
@@ -32,9 +38,17 @@ it('stops repeating the joins that the partner of a push/pull knows', () => {
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 20 + ownAlive, intentQueue: 20 });
 });
 
+it('makes one more push/pull in place of the gossip', () => {
+  const node = afterJoins(100);
+  node.pushPullReply(stateOf(afterJoins(100)));
+  node.clear();
+  node.advance(20_000);
+  expect(node.exchanges()).toMatchObject([{ request: { kind: 'push-pull' } }]);
+});
+
 it('goes on with newer messages, suspicions, deaths and leaves', () => {
   const node = afterJoins(100);
-  const before = stateOf(node);
+  const before = stateOf(afterJoins(100));
   node.hear('n', alive('n1', 2));
   node.hear('n', { kind: 'suspect', incarnation: 1, node: 'n2', from: 'n9' });
   node.hear('n', { kind: 'dead', incarnation: 1, node: 'n3', from: 'n9' });
@@ -46,6 +60,12 @@ it('goes on with newer messages, suspicions, deaths and leaves', () => {
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 3 + ownAlive, intentQueue: 3 });
 });
 
+it('goes on with alive messages once the cluster has stopped growing', () => {
+  const node = afterJoins(100);
+  node.pushPullReply(stateOf(node));
+  expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 100 + ownAlive, intentQueue: 0 });
+});
+
 it.each([
   { what: 'were never sent', count: 100, gossipMs: 0 },
   { what: 'are few', count: 60, gossipMs: 400 },
@@ -53,6 +73,6 @@ it.each([
   const node = afterJoins(count, gossipMs);
   const { queueSizes } = node.engine;
   expect(queueSizes.intentQueue).toBeGreaterThan(50);
-  node.pushPullReply(stateOf(node));
+  node.pushPullReply(stateOf(afterJoins(count)));
   expect(node.engine.queueSizes).toEqual(queueSizes);
 });
