@@ -33,6 +33,7 @@ const unpackedBytesMax = 7_600_000;
 const pageBytesMax = 100_000;
 
 const needed = [
+  'dist/agent/command.cjs',
   'CHANGELOG.md',
   'LICENSE',
   'README.md',
