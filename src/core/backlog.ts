@@ -12,8 +12,7 @@ import { smallClusterNodes } from './final-sync.ts';
 
 /** Call it before the merge. Suspicions and deaths stay queued, because a push/pull cannot replace them. */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
-  // When failed members return, there are fewer extra push/pulls, and gossip reaches the last nodes sooner.
-  if (!ctx.earlySync.isGrowing(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
+  if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
   const { size } = ctx.nodeBroadcasts;
   for (const { name, state, incarnation } of nodes) {
     if (state !== nodeStateNumbers.alive || !ctx.nodeBroadcasts.has(name) || ctx.isSelf(name))
@@ -33,6 +32,14 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
     if (ctx.intentBroadcasts.has(name) && ctx.members.get(name)?.statusTime === time)
       ctx.intentBroadcasts.retire(name);
   }
+}
+
+/**
+ * When failed members return, the others make few extra push/pulls and need the gossip. To a returning node
+ * the cluster seems to grow too, but it has had to refute its own death.
+ */
+function isInStartingFleet(ctx: Context): boolean {
+  return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {

@@ -66,6 +66,13 @@ it('goes on with alive messages once the cluster has stopped growing', () => {
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 100 + ownAlive, intentQueue: 0 });
 });
 
+it('goes on with alive messages if it has returned from a failure itself', () => {
+  const node = afterJoins(100);
+  node.hear('n', { kind: 'dead', incarnation: 1, node: 'a', from: 'n9' });
+  node.pushPullReply(stateOf(afterJoins(100)));
+  expect(node.engine.queueSizes.nodeQueue).toBe(100 + ownAlive);
+});
+
 it.each([
   { what: 'were never sent', count: 100, gossipMs: 0 },
   { what: 'are few', count: 60, gossipMs: 400 },
