@@ -12,6 +12,10 @@ import { environmentOf } from './environment.ts';
 import { runScenario } from './results.ts';
 import type { Scenario } from './scenario.ts';
 import { tableOf } from './table.ts';
+import { saveAfterMs } from '../src/loader/bundle-loader.ts';
+import type { Peer } from '../test/support/peer-records.ts';
+import { withCluster } from './cluster.ts';
+import { pause } from './pause.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const documents = join(root, 'docs');
@@ -44,6 +48,7 @@ async function run(plan: BenchArguments): Promise<number> {
   }
   const say = (line: string): void => console.log(`${new Date().toISOString()} ${line}`);
   const environment = environmentOf(peer);
+  if (!plan.isQuick) await fillCodeCache(peer);
   let hasFailures = false;
   for (const scenario of plan.scenarios) {
     const result = await runScenario(scenario, { ...plan, peer, say });
@@ -57,6 +62,14 @@ async function run(plan: BenchArguments): Promise<number> {
     hasFailures ||= result.failures.length > 0;
   }
   return hasFailures ? 1 : 0;
+}
+
+/** Many benchmarks kill their agents before these have saved their code, so earlier runs would decide the result. */
+function fillCodeCache(peer: Peer): Promise<void> {
+  return withCluster({ kind: 'ours', nodes: 3, profile: 'lan', peer }, async (cluster) => {
+    await cluster.knit();
+    await pause(2 * saveAfterMs);
+  });
 }
 
 function keep(documented: Documented): void {
