@@ -57,7 +57,8 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     await waitFor(() => watching.out.includes('"missing"'), { describe: 'api is missing' });
     const window = { rows: () => 20, columns: () => 80, colour: false };
     const drawing = begin(`compare ${sides} -watch -settle=0`, window);
-    await waitFor(() => drawing.out.includes('2s   only in gossip'), { describe: 'it is drawn' });
+    // It draws once a second, so a late frame can skip a number.
+    await waitFor(() => /[2-9]s {3}only in gossip/.test(drawing.out), { describe: 'it is drawn' });
     drawing.interrupt();
     const { out: drawn, ...ended } = await drawing.end();
     expect(ended).toEqual({ exitCode: 0, err: '' });
