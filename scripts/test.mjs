@@ -86,7 +86,7 @@ async function runVitest(args, { nice, isShownAtEnd, report }) {
       ...process.env,
       // Tests bring their own certificates; reading further ones would slow down the start of every process.
       NODE_EXTRA_CA_CERTS: undefined,
-      // Some thousand processes and threads run the same code.
+      // Hundreds of processes and threads run the same code.
       NODE_COMPILE_CACHE: reports,
       FOLKMOOT_TEST_COMPILED: 'true',
       FOLKMOOT_TEST_REPORT: report,

@@ -25,13 +25,14 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
-/** Call it before the merge. Of the intents, only the joins of other nodes are queued by name. */
+/** The key has the time in it, so that a later intent does not replace an earlier one. */
+export function joinKey(name: string, time: Uint64): string {
+  return `${time} ${name}`;
+}
+
 export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, Uint64>): void {
   if (!hasBacklog(ctx, ctx.intentBroadcasts)) return;
-  for (const [name, time] of statusTimes) {
-    if (ctx.intentBroadcasts.has(name) && ctx.members.get(name)?.statusTime === time)
-      ctx.intentBroadcasts.retire(name);
-  }
+  for (const [name, time] of statusTimes) ctx.intentBroadcasts.retire(joinKey(name, time));
 }
 
 /**

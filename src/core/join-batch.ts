@@ -1,6 +1,6 @@
 /**
  * Answers a burst of joins together, so that each newcomer finds all the others in its reply. Otherwise
- * the early ones learn of the later ones by gossip and further push/pulls, which costs several times as much.
+ * the early ones learn of the later ones by gossip and further push/pulls, which takes nearly twice as long.
  */
 
 import type { Address } from '../model/address.ts';

@@ -19,6 +19,7 @@ import {
   wrapUserMessage,
 } from './gossip.ts';
 import type { AddressChecks } from './address-checks.ts';
+import { joinKey } from './backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
 import { aliveOf, applyAlive, applyDead, applySuspect } from './nodes.ts';
 import { ackPayload } from './ping-payload.ts';
@@ -156,7 +157,7 @@ function takeSerf(
   switch (message.kind) {
     case 'join-intent':
       if (handleJoinIntent(ctx, message, origin)) {
-        rebroadcast(ctx, ctx.intentBroadcasts, payload, message.node);
+        rebroadcast(ctx, ctx.intentBroadcasts, payload, joinKey(message.node, message.time));
       }
       return;
     case 'leave-intent':

@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 377f28a72723a3e3",
-        "seed 20260801: bfe55bd205609a67",
-        "seed 4294967295: 51879e8deb058ce8",
+        "seed 1: 25bf86d89d8f597e",
+        "seed 20260801: 7fbf785fd182c5b9",
+        "seed 4294967295: cf2f8b9187f3bff8",
       ]
     `);
   });

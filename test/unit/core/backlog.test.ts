@@ -56,8 +56,7 @@ it('goes on with newer messages, suspicions, deaths and leaves', () => {
   node.hearSerf('n', { kind: 'leave-intent', time: 6, node: 'n5', prune: false });
   node.advance(100);
   node.pushPullReply(before);
-  // The join of n5 stays too, because the two nodes disagree about it.
-  expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 3 + ownAlive, intentQueue: 3 });
+  expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 3 + ownAlive, intentQueue: 2 });
 });
 
 it('goes on with alive messages once the cluster has stopped growing', () => {
