@@ -1,7 +1,7 @@
 /** The frame of the page: where the reader is, how the cluster is, and whether this is still true. */
 
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { ShownCluster } from './cluster.ts';
 import { follow } from './connection.ts';
@@ -148,7 +148,8 @@ function useRoute(): PageRoute {
   const route = routeOf(hash);
   const place = route.path.join('/');
   const isFirst = useRef(true);
-  useEffect(() => {
+  // An ordinary effect runs a frame later, and could take the focus from somebody who already types.
+  useLayoutEffect(() => {
     if (!isFirst.current) document.querySelector<HTMLElement>('main h1')?.focus();
     isFirst.current = false;
   }, [place]);
