@@ -3,19 +3,19 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { saveAfterMs } from '../src/loader/bundle-loader.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
+import type { Peer } from '../test/support/peer-records.ts';
 import { parseBenchArguments, usage } from './arguments.ts';
 import type { BenchArguments } from './arguments.ts';
+import { withCluster } from './cluster.ts';
 import { writeDocument } from './document.ts';
 import type { Documented } from './document.ts';
 import { environmentOf } from './environment.ts';
+import { pause } from './pause.ts';
 import { runScenario } from './results.ts';
 import type { Scenario } from './scenario.ts';
 import { tableOf } from './table.ts';
-import { saveAfterMs } from '../src/loader/bundle-loader.ts';
-import type { Peer } from '../test/support/peer-records.ts';
-import { withCluster } from './cluster.ts';
-import { pause } from './pause.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const documents = join(root, 'docs');
