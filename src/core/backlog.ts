@@ -1,7 +1,7 @@
 /**
- * Shortens the gossip after a mass join, whose retransmissions would fill all packets for minutes. What the
- * random partner of a push/pull knows already has probably reached most nodes, and the rest get it from
- * their own extra push/pulls ({@link ./final-sync.ts}). So a node with a backlog stops repeating it.
+ * Shortens the gossip after a mass join, which would otherwise fill all packets for minutes. If the random
+ * partner of a push/pull knows of a join, most nodes probably do. So a node with a backlog stops repeating
+ * that join, and the remaining nodes learn of it by an extra push/pull ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';

@@ -73,7 +73,7 @@ export class JoinBatch {
   }
 }
 
-/** A known name needs the state from before the merge, to refute what is said about its earlier process. */
+/** A returning node is answered at once, so that it can refute what is said about its earlier process. */
 function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boolean {
   return (
     join &&

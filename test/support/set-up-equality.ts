@@ -1,4 +1,4 @@
-/** Vitest compares bytes as it does properties, one by one. This finds equal ones at once, and leaves the rest to it. */
+/** Vitest compares byte arrays slowly. This tester accepts equal ones at once; Vitest still judges all others. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
