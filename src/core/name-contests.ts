@@ -46,6 +46,8 @@ interface Contest {
    * since.
    */
   isOver: boolean;
+  /** Whether the known address has failed its check. */
+  isUnanswered: boolean;
 }
 
 export class NameContests {
@@ -101,7 +103,7 @@ export class NameContests {
     if (running !== undefined) {
       if (contested.alive.incarnation >= running.latest.alive.incarnation)
         running.latest = kept(contested);
-      return;
+      return shortenIfMoved(ctx, member, running);
     }
     if (hasAnswered) return disputeName(ctx, contested);
     if (this.#contests.size >= contestsMax) {
@@ -116,6 +118,7 @@ export class NameContests {
       incarnation,
       token,
       isOver: false,
+      isUnanswered: false,
     });
     const delayMs = contested.origin.kind === 'push-pull' ? 0 : deadMessageDelayMs;
     ctx.arm(delayMs, { kind: 'name-contest', name, token });
@@ -177,7 +180,9 @@ export class NameContests {
       contest.isOver = true;
       return;
     }
+    contest.isUnanswered = true;
     this.#accuse(ctx, member, check);
+    shortenIfMoved(ctx, member, contest);
   }
 
   /**
@@ -202,6 +207,15 @@ export class NameContests {
     const suspect = { kind: 'suspect', incarnation, node: name, from } as const;
     return applySuspect(ctx, suspect, { kind: 'probe', report });
   }
+}
+
+/**
+ * A process exceeds the incarnation of its predecessor when it hears of that one's death. So this node has
+ * missed the death, and the nodes that know the new address will not confirm its suspicion.
+ */
+function shortenIfMoved(ctx: Context, member: Member, { latest, isUnanswered }: Contest): void {
+  if (isUnanswered && latest.alive.incarnation > member.incarnation)
+    ctx.suspicions.shorten(ctx, member.name);
 }
 
 /** Copies the bytes of an alive message, because its receive buffer is reused. */

@@ -11,7 +11,7 @@ export interface Suspicion {
   readonly wanted: number;
   /** The timeout with all wanted accusers, and without any. */
   readonly minMs: number;
-  readonly maxMs: number;
+  maxMs: number;
   /** The first accuser started the suspicion and does not count as a confirmation. */
   accusers: readonly string[];
   startedAt: number;
@@ -78,6 +78,14 @@ export class Suspicions {
     const suspicion = this.#running.get(name);
     if (suspicion === undefined) return;
     suspicion.accusers = suspicion.accusers.concat(from);
+    this.#arm(ctx, suspicion);
+  }
+
+  /** Gives a suspicion the timeout of a fully confirmed one. */
+  shorten(ctx: StepScope, name: string): void {
+    const suspicion = this.#running.get(name);
+    if (suspicion === undefined || suspicion.maxMs === suspicion.minMs) return;
+    suspicion.maxMs = suspicion.minMs;
     this.#arm(ctx, suspicion);
   }
 

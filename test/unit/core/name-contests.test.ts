@@ -94,6 +94,24 @@ describe('a claim from another address', () => {
     expect(node.member('b')).toMatchObject({ status: 'alive', ip: newIp, incarnation: 4 });
   });
 
+  it.each([
+    { claims: [4], after: { status: 'alive', ip: newIp } },
+    { claims: [1, 4], after: { status: 'alive', ip: newIp } },
+    { claims: [1, 3], after: { status: 'suspect', ip: '127.0.0.2' } },
+  ])('needs no further accusers if it is of a later incarnation: $claims', ({ claims, after }) => {
+    const node = acquainted();
+    node.hear('c', alive('d'), alive('e'));
+    for (const incarnation of claims) {
+      node.hear('c', elsewhere(incarnation));
+      node.advance(newsMs + 500);
+    }
+    // A confirmed suspicion lasts 4 s, and an unconfirmed one 24 s.
+    node.advance(3_000);
+    expect(node.member('b')).toMatchObject({ status: 'suspect', ip: '127.0.0.2' });
+    node.advance(1_000);
+    expect(node.member('b')).toMatchObject(after);
+  });
+
   it('goes with the suspicion that the member refutes', () => {
     const node = acquainted();
     node.hear('c', elsewhere(4));
