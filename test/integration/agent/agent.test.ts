@@ -264,7 +264,8 @@ describe.concurrent('a name that another one has', () => {
       ),
     );
     for (const voter of voters) crew.add(voter);
-    await voters[2]?.rpc((client) => client.join([voters[0]?.address ?? '']));
+    // An agent learns of its rival only by a push/pull with the other side; a random one may take minutes.
+    await voters[0]?.rpc((client) => client.join([second.address]));
     const loser = await Promise.race([
       first.exitCode().then((code) => ({ code, text: first.text })),
       second.exitCode().then((code) => ({ code, text: second.text })),

@@ -52,12 +52,16 @@ class Told {
     return this.inner.runtime.openCatalogue(start);
   }
 
-  put(id: string, text: string | null): Promise<Extract<CommandValue, { kind: 'put-services' }>> {
+  put(
+    id: string,
+    text: string | null,
+    awaitSpread = false,
+  ): Promise<Extract<CommandValue, { kind: 'put-services' }>> {
     const body = text === null ? null : new TextEncoder().encode(text);
     return this.inner.commands.run({
       kind: 'put-services',
       services: [{ id, body }],
-      awaitSpread: false,
+      awaitSpread,
     });
   }
 
@@ -161,7 +165,8 @@ describe('the catalogue of a process', () => {
     await atB.open();
     await using blocked = new PlumbedProgram();
     await blocked.start('blocked', at(b), { limits, epoch: Date.now() });
-    await atB.put('first', '0');
+    // While the first state is still being pushed, changes are merged into it and arrive as a whole state.
+    await atB.put('first', '0', true);
     await waitFor(async () => (await blocked.deltas()).some(({ ids }) => ids.includes('first')), {
       describe: 'the program has heard of b',
     });
