@@ -91,10 +91,10 @@ export class LogCluster implements AsyncDisposable {
     return server;
   }
 
-  /** Starts a process in which several write at once, each one record after the other, at a pace that leaves others time. */
-  startProducer(name: string): LogProducer {
+  /** Starts a process in which several write at once, each one record after the other, with a pause of `everyMs`. */
+  startProducer(name: string, everyMs = 20): LogProducer {
     const journal = join(this.home, `${name}.journal`);
-    const writes = ['--journal', journal, '--every', '20', '--writers', '4'];
+    const writes = ['--journal', journal, '--every', `${everyMs}`, '--writers', '4'];
     const args = ['--name', name, ...writes, ...this.#join()];
     return new LogProducer(this.#run('producer', ...args), journal);
   }

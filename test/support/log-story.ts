@@ -24,7 +24,8 @@ export async function expectLogSurvives(
     cluster.start('log-4'),
     cluster.start('log-5'),
   ]);
-  const producer = cluster.startProducer('producer');
+  // Four writers make the records of one phase in a second.
+  const producer = cluster.startProducer('producer', 4_000 / records);
   await producer.writes(records).catch((cause: unknown) => {
     throw new Error(`the log does not start\n${cluster.output}`, { cause });
   });

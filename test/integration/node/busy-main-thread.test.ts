@@ -11,7 +11,7 @@ const works: readonly BusyWork[] = ['loop', 'garbage', 'heap snapshot'];
 /** Longer than the local profile takes from the first missed probe to a failure. */
 const busyMs = 5_000;
 
-it.each(works)('nobody suspects a node whose main thread is busy: %s', async (work) => {
+it.concurrent.each(works)('nobody suspects a node whose main thread is busy: %s', async (work) => {
   await using crew = new Crew();
   const watcher = crew.add(await startOurNode({ name: 'watcher' }));
   const subject = crew.add(await startOurNode({ name: 'subject' }));
