@@ -2,7 +2,7 @@
 
 import { nearestFirst } from '../coordinates/proximity.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
-import { randomInteger, shuffle } from '../model/random.ts';
+import { randomInteger } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
 import type { ServiceInstance } from './api.ts';
 import { byRendezvous } from './rendezvous.ts';
@@ -30,7 +30,7 @@ export function inOrder<T extends ServiceInstance<unknown>>(
 ): readonly T[] {
   switch (strategy) {
     case 'random':
-      return shuffle([...instances], context.random);
+      return atRandom(instances, context.random);
     case 'round-robin':
       return rotated(instances, context.roundRobinCount);
     case 'weighted':
@@ -84,6 +84,23 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
   );
 }
 
+/**
+ * Returns a shuffled copy (Fisher–Yates, inside out). Random numbers are most of its cost, so the fraction that
+ * one position leaves of a number gives the next position.
+ */
+function atRandom<T>(instances: readonly T[], random: Random): T[] {
+  const order = [...instances];
+  let fraction = 0;
+  for (let next = 1; next < order.length; next += 1) {
+    const drawn = (next % 2 === 1 ? random() : fraction) * (next + 1);
+    const position = Math.floor(drawn);
+    fraction = drawn - position;
+    order[next] = order[position] as T;
+    order[position] = instances[next] as T;
+  }
+  return order;
+}
+
 function rotated<T>(instances: readonly T[], roundRobinCount: number): readonly T[] {
   const first = instances.length === 0 ? 0 : roundRobinCount % instances.length;
   return [...instances.slice(first), ...instances.slice(0, first)];
@@ -100,7 +117,7 @@ function byWeight<T extends ServiceInstance<unknown>>(
   // 1 - random() is never 0, whose logarithm is infinite.
   const timeOf = ({ weight }: T): number => -Math.log(1 - random()) / weight;
   // Instances of weight 0 all have an infinite time: the shuffle before puts them into random order.
-  return shuffle([...instances], random)
+  return atRandom(instances, random)
     .map((instance) => ({ instance, time: instance.weight > 0 ? timeOf(instance) : Infinity }))
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))
     .map(({ instance }) => instance);
@@ -114,7 +131,7 @@ function byRoundTrip<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   { near, coordinates, random }: OrderContext,
 ): readonly T[] {
-  const shuffled = shuffle([...instances], random);
+  const shuffled = atRandom(instances, random);
   return near === undefined
     ? shuffled
     : nearestFirst(coordinates, near, shuffled, ({ node }) => node);

@@ -62,6 +62,21 @@ function firsts(
   return counts;
 }
 
+it('`random` gives every order equally often', () => {
+  const list = ['a', 'b', 'c', 'd'].map((node) => instance(node));
+  const shared = context(1);
+  const counts = new Map<string, number>();
+  for (let turn = 0; turn < 24_000; turn += 1) {
+    const order = inOrder('random', list, shared)
+      .map(({ node }) => node)
+      .join('');
+    counts.set(order, (counts.get(order) ?? 0) + 1);
+  }
+  expect(counts.size).toBe(24);
+  // The standard deviation is 31.
+  for (const count of counts.values()) expect(Math.abs(count - 1_000)).toBeLessThan(120);
+});
+
 describe('every strategy', () => {
   it('gives each instance once, and leaves what it is given as it is', () => {
     fc.assert(
