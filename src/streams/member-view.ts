@@ -173,14 +173,23 @@ export class MemberView {
   }
 
   #takeCheckpoint(members: readonly Member[], at: number): void {
-    for (const fact of factsBetween(this.#known, members, at)) this.#takeFact(fact);
-    for (const member of members) {
-      const known = this.#known.get(member.name);
+    // Most records are unchanged, and `factsBetween` skips those that are the known objects.
+    const records = members.map((member) => this.#knownAs(member) ?? member);
+    for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
+    for (const member of records) {
       // The facts should have led to the same records; if not, the checkpoint is right.
-      if (known !== undefined && sameMember(known, member)) continue;
+      if (this.#knownAs(member) !== undefined) continue;
       this.#known.set(member.name, shownRecord(member));
       this.#list(member.name, member);
     }
+  }
+
+  /** The known record, if it equals this one. */
+  #knownAs(member: Member): Member | undefined {
+    const known = this.#known.get(member.name);
+    return known === member || (known !== undefined && sameMember(known, member))
+      ? known
+      : undefined;
   }
 
   #list(name: string, member: Member | undefined): void {

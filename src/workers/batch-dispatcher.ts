@@ -19,8 +19,11 @@ import type { QueryProgress, RuntimeListener } from './runtime.ts';
 import type { SlicedJob } from './sliced-queue.ts';
 
 /** A large batch is delivered in steps of about these sizes, between which the event loop may run. */
-const factsPerStep = 64;
-const ownersPerStep = 16;
+const factsPerStep = 16;
+const ownersPerStep = 4;
+
+/** A checkpoint is compared with the known members in steps of this size. */
+const membersPerStep = 64;
 
 export interface DispatcherParts {
   readonly listener: RuntimeListener;
@@ -66,9 +69,9 @@ export class BatchDispatcher {
 
   /** Delivers what a large checkpoint changes as facts beforehand, because a checkpoint is applied in one step. */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
-    if (members.length <= factsPerStep) return;
-    for (let from = 0; from < members.length; from += factsPerStep) {
-      const some = members.slice(from, from + factsPerStep);
+    if (members.length <= membersPerStep) return;
+    for (let from = 0; from < members.length; from += membersPerStep) {
+      const some = members.slice(from, from + membersPerStep);
       const before = some.flatMap(({ name }) => known.get(name) ?? []);
       yield* this.#dispatchFacts(
         factsBetween(new Map(before.map((one) => [one.name, one])), some, processNow()),

@@ -17,6 +17,8 @@ export interface Loss {
 /** Receives the messages of an engine instance. */
 export interface InstanceListener {
   message(message: ToHost): void;
+  /** If present, it takes the messages of a thread in place of `message`, and decodes each when it has time. */
+  encodedMessage?(decode: () => ToHost): void;
   /**
    * The engine has ended and its sockets are closed. Called at most once, as the last event, and not after
    * {@link EngineInstance.close}.

@@ -225,8 +225,9 @@ export class SupervisedRuntime implements Runtime {
 
   #launch(): void {
     const instance: EngineInstance = this.#options.launch(this.#instanceOptions(), {
-      message: (message) => this.#reports.add(this.#report(message, instance)),
-      lost: (loss) => this.#reports.add(this.#report({ kind: 'lost', loss }, instance)),
+      message: (message) => this.#reports.add(this.#report(() => message, instance)),
+      encodedMessage: (decode) => this.#reports.add(this.#report(decode, instance)),
+      lost: (loss) => this.#reports.add(this.#report(() => ({ kind: 'lost', loss }), instance)),
     });
     this.#instance = instance;
     if (!this.#isReferenced) instance.unref();
@@ -268,10 +269,11 @@ export class SupervisedRuntime implements Runtime {
   }
 
   *#report(
-    report: ToHost | { readonly kind: 'lost'; readonly loss: Loss },
+    read: () => ToHost | { readonly kind: 'lost'; readonly loss: Loss },
     instance: EngineInstance,
   ): SlicedJob {
     if (this.#instance !== instance) return;
+    const report = read();
     if (report.kind === 'batch') yield* this.#deliver(report, instance);
     else if (report.kind === 'lost') this.#lost(report.loss);
     else this.#take(report, instance);

@@ -140,7 +140,9 @@ class ThreadInstance implements EngineInstance {
     this.#cause = cause;
     const codec = new PortCodec();
     port.on('message', (bytes: Uint8Array) => {
-      if (!this.#isOver) listener.message(codec.decode(bytes));
+      if (this.#isOver) return;
+      if (listener.encodedMessage === undefined) listener.message(codec.decode(bytes));
+      else listener.encodedMessage(() => codec.decode(bytes));
     });
     // A thread's last messages arrive before its port closes, and its sockets are closed once it has exited.
     // So it is lost only after both.
