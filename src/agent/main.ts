@@ -5,10 +5,10 @@ import { basename } from 'node:path';
 
 import { cacheFolderKey, commandCacheFolder } from '../loader/cache-folder.ts';
 import { argumentBytes } from './argument-bytes.ts';
-import { compileLater } from './compile-later.ts';
 import { runProgram } from './program.ts';
 import type { ProgramHost } from './program-host.ts';
 import { StandardStream } from './standard-stream.ts';
+import { tuneV8 } from './v8-flags.ts';
 
 const { version } = JSON.parse(
   readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
@@ -48,7 +48,7 @@ function nameService(): void {
 /** Prepares the process for running a node. */
 function becomeService(): void {
   nameService();
-  compileLater();
+  tuneV8();
   stdout.mayLoseText();
   const { setEnvironmentData } = process.getBuiltinModule('node:worker_threads');
   setEnvironmentData(cacheFolderKey, commandCacheFolder(process.env));

@@ -12,7 +12,7 @@ import { CachedCode } from './code-cache.ts';
 
 /**
  * V8 compiles a function at its first call, so the code is saved once a node has started and joined. That
- * must happen before `compile-later.ts` changes a flag of V8, which the next run would not have yet.
+ * must happen before `v8-flags.ts` changes a flag of V8, which the next run would not have yet.
  */
 export const saveAfterMs = 3_000;
 
