@@ -66,7 +66,7 @@ function settingOf({ environment: { machine, versions } }: Documented): string {
 
 function sectionOf(documented: Documented, setting: string): string {
   const { scenario, result, environment } = documented;
-  const { loads, failures, repeats, startedAt } = result;
+  const { loads, failures, repeats, filters = [], startedAt } = result;
   const load = spreadOf(loads);
   const { versions, command } = environment;
   const own = settingOf(documented);
@@ -75,7 +75,7 @@ function sectionOf(documented: Documented, setting: string): string {
     headOf(scenario) + scenario.about,
     pageTableOf(scenario, result),
     `![Ranges](${pictureOf(scenario)})`,
-    `\`${command} ${scenario.name} --repeats ${repeats}\`, ${startedAt.slice(0, 10)}, ${versions.split(',', 1)[0]}, load ${numberText(load.median)} (${numberText(load.min)}–${numberText(load.max)}).${otherwise}`,
+    `\`${[command, scenario.name, ...filters].join(' ')} --repeats ${repeats}\`, ${startedAt.slice(0, 10)}, ${versions.split(',', 1)[0]}, load ${numberText(load.median)} (${numberText(load.min)}–${numberText(load.max)}).${otherwise}`,
     ...(failures.length === 0
       ? []
       : [`Broke off, and not counted: ${failures.map((text) => `\`${text}\``).join('; ')}.`]),

@@ -15,6 +15,8 @@ export interface Result {
   readonly scenario: string;
   readonly startedAt: string;
   readonly repeats: number;
+  /** The arguments that have left out cases or kinds. */
+  readonly filters?: readonly string[];
   readonly rows: readonly Row[];
   /** Load averages over a minute, before each run. */
   readonly loads: readonly number[];
@@ -59,7 +61,19 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   }
   const ordered = inOrder(scenario, [...rows.values()]);
   const { repeats } = options;
-  return { scenario: scenario.name, startedAt, repeats, rows: ordered, loads, failures };
+  const filters = filtersOf(scenario, options);
+  return { scenario: scenario.name, startedAt, repeats, filters, rows: ordered, loads, failures };
+}
+
+function filtersOf(
+  scenario: Scenario,
+  { cases = /./, kinds = scenario.kinds }: RunOptions,
+): readonly string[] {
+  const filters: string[] = [];
+  if (scenario.cases.some(({ label }) => !cases.test(label)))
+    filters.push(`--cases '${cases.source}'`);
+  if (scenario.kinds.some((kind) => !kinds.includes(kind))) filters.push(`--kinds ${kinds.join()}`);
+  return filters;
 }
 
 function* planned(
