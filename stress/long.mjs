@@ -2,6 +2,7 @@
  * Real nodes, each a process of its own, for an hour: they send events, ask queries and change tags and services,
  * while two guests come and go, one by leave and one by `kill -9`. Each says twice a minute what it
  * holds: memory (after a collection of its main thread), file descriptors, handles, timers, queues, journal.
+ * `pace` multiplies the rate of changes, which shows a leak sooner and shortens V8's warm-up.
  */
 
 import { fork } from 'node:child_process';
@@ -34,8 +35,8 @@ const figures = {
 
 export default {
   about: 'real minutes of real nodes with guests that come and go: what grows?',
-  options: { minutes: 60, nodes: 10 },
-  async run({ minutes, nodes }) {
+  options: { minutes: 60, nodes: 10, pace: 1 },
+  async run({ minutes, nodes, pace }) {
     const samples = new Map(Object.keys(figures).map((name) => [name, []]));
     const journals = [];
     const snapshots = [];
@@ -43,7 +44,7 @@ export default {
     const startedAt = performance.now();
     const members = [];
     for (let index = 0; index < nodes; index += 1) {
-      const member = await startMember(folder, `long-${index}`, members[0]?.address);
+      const member = await startMember(folder, `long-${index}`, members[0]?.address, pace);
       member.process.on('message', ({ sample }) => {
         if (sample === undefined) return;
         const at = (performance.now() - startedAt) / 3_600_000;
@@ -97,8 +98,8 @@ async function hostGuests(folder, members, until) {
   }
 }
 
-async function startMember(folder, name, seed) {
-  const args = [name, join(folder, name), ...(seed === undefined ? [] : [seed])];
+async function startMember(folder, name, seed, pace = 1) {
+  const args = [name, join(folder, name), `${pace}`, ...(seed === undefined ? [] : [seed])];
   const child = fork(memberScript, args, { execArgv: ['--expose-gc'] });
   const [{ address }] = await once(child, 'message');
   return { process: child, address };

@@ -4,13 +4,13 @@ import { readdirSync, statSync } from 'node:fs';
 import { createNode } from '../../dist/index.js';
 import { createRegistry } from '../../dist/registry/index.js';
 
+const [name, snapshot, pace, join] = process.argv.slice(2);
 const sampleEveryMs = 30_000;
-const eventEveryMs = 5_000;
-const queryEveryMs = 20_000;
-const serviceEveryMs = 40_000;
-const tagsEveryMs = 60_000;
+const eventEveryMs = 5_000 / Number(pace);
+const queryEveryMs = 20_000 / Number(pace);
+const serviceEveryMs = 40_000 / Number(pace);
+const tagsEveryMs = 60_000 / Number(pace);
 
-const [name, snapshot, join] = process.argv.slice(2);
 const node = await createNode({
   name,
   bind: '127.0.0.1:0',
