@@ -198,6 +198,14 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
   ],
   'Joining, leaving and files': [
     {
+      seen: 'a burst of joins is answered',
+      bounds: {
+        'core/join-batch.ts': [
+          "after {waitMsMax} or {batchJoinsMax} joins; at once beyond {stateBytesMax} of Serf's state",
+        ],
+      },
+    },
+    {
       seen: 'further addresses wait, or are not tried',
       bounds: {
         'core/joins.ts': ['{joinConcurrencyMax} of a join at once'],
