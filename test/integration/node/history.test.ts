@@ -92,16 +92,20 @@ describe('a node whose peer was cut off', () => {
 
   it('says who accused, confirmed and declared, on the nodes that only heard of it', async () => {
     await using nodes = new Nodes();
-    const a = await nodes.start('a');
-    const others = [await nodes.start('b'), await nodes.start('c'), await nodes.start('d')];
-    for (const node of others) await node.join([formatAddress(a.address)]);
-    const all = [a, ...others];
+    // A push/pull names no accuser, and a periodic one could bring the suspicion before gossip does.
+    const profile = { ...quick, pushPullIntervalMs: 0 };
+    const all: FolkmootNode[] = [];
+    for (const name of ['a', 'b', 'c', 'd']) {
+      const node = await nodes.start(name, { profile });
+      if (all.length > 0) await node.join(all.map(at));
+      all.push(node);
+    }
     for (const node of all) await seesStatus(node, 'd', 'alive');
     const watchers = all.slice(0, 3);
     for (const node of watchers) {
       await waitFor(() => node.members.size === 4, { describe: `${node.name} sees all four` });
     }
-    nodes.cutOff(others[2] ?? a);
+    nodes.cutOff(all[3] as FolkmootNode);
     for (const node of watchers) await seesStatus(node, 'd', 'failed');
     for (const node of watchers) {
       const story = texts(node, 'd').join('\n');
