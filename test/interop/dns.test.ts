@@ -121,7 +121,7 @@ async function dig(...args: readonly string[]): Promise<readonly string[]> {
 }
 
 for (const agent of agents) {
-  describe(`the DNS of ${agent.name}`, { skip: agent.skip }, () => {
+  describe.skipIf(agent.skip)(`the DNS of ${agent.name}`, () => {
     testClients(agent);
   });
 }

@@ -19,8 +19,9 @@ export function describeWithPeers(
     const record = peerRecords.find((candidate) => candidate.id === id);
     if (record?.status === 'same') continue;
     const { binary = '', version = record?.reason ?? 'not set up' } = record ?? {};
-    const options = { concurrent: true, skip: record?.status !== 'ready' };
-    describe(`${what}, with the Go agent ${id} (${version})`, options, () => {
+    // The tests would inherit the option `skip: false`, which overrides their own `skipIf`.
+    const group = describe.skipIf(record?.status !== 'ready');
+    group(`${what}, with the Go agent ${id} (${version})`, { concurrent: true }, () => {
       tests({ id, binary, version });
     });
   }
