@@ -127,8 +127,11 @@ export function struct<T extends object>(shapes: {
   // The names come from `shapes`, so each value has the type of its shape.
   const shapeOf = new Map<string, ValueShape<unknown>>(Object.entries(shapes));
   const get = (name: string): ValueShape<unknown> => shapeOf.get(name) as ValueShape<unknown>;
-  const zero = (): Record<string, unknown> =>
-    Object.fromEntries(fields.declared.map((name) => [name, get(name).zero()]));
+  const zero = (): Record<string, unknown> => {
+    const value: Record<string, unknown> = {};
+    for (const name of fields.declared) value[name] = get(name).zero();
+    return value;
+  };
   return {
     zero: () => zero() as T,
     write(writer, value) {

@@ -7,6 +7,8 @@ import type { Socket } from 'node:net';
 
 import { rpcLimits } from '../limits.ts';
 import { ValueReader } from '../value-reader.ts';
+import { ClientOutput } from './client-output.ts';
+import type { OutputKind } from './client-output.ts';
 import type { HeldBytes, Holder } from './held-bytes.ts';
 import { Session } from './session.ts';
 import type { SessionOptions } from './session.ts';
@@ -20,19 +22,16 @@ export interface ConnectionOptions extends Omit<SessionOptions, 'send' | 'sendRe
   refused(reason: string): void;
 }
 
-type Corked = 'answers' | 'records';
-
 export class ClientConnection implements Holder {
   readonly #socket: Socket;
   readonly #options: ConnectionOptions;
   readonly #session: Session;
+  readonly #output: ClientOutput;
   readonly #values = new ValueReader();
   readonly #handshake: NodeJS.Timeout;
   #grace: NodeJS.Timeout | undefined;
   #heldBytes = 0;
   #isWorking = false;
-  /** The kind of output that was written in this tick and has not been sent yet. */
-  #corked: Corked | undefined;
   /** Whether the client has ended its side of the connection. */
   #isFinished = false;
   /** Whether this side has ended the connection. After that, nothing is read or written. */
@@ -42,6 +41,7 @@ export class ClientConnection implements Holder {
     const { socket } = options;
     this.#options = options;
     this.#socket = socket;
+    this.#output = new ClientOutput(socket, () => this.#account());
     this.#session = new Session({
       ...options,
       send: (parts) => this.#write('answers', parts),
@@ -75,6 +75,7 @@ export class ClientConnection implements Holder {
     if (!this.#isOver) {
       this.#isOver = true;
       this.#session.close();
+      this.#output.flush();
       this.#socket.end();
       // Further input is discarded. If it remained unread, the client would not notice the end.
       this.#socket.resume();
@@ -88,15 +89,15 @@ export class ClientConnection implements Holder {
     if (this.#isOver) return;
     this.#values.push(chunk);
     this.#account();
-    void this.#work(); // Never rejects.
+    // Reading stops until the earlier requests are done, so that a fast client fills its own buffers and
+    // not ours.
+    if (this.#isWorking) this.#socket.pause();
+    else void this.#work(); // Never rejects.
   }
 
   async #work(): Promise<void> {
-    if (this.#isWorking || this.#isOver) return;
+    if (this.#isOver) return;
     this.#isWorking = true;
-    // Nothing is read while a request is processed, so that a fast client fills its own buffers and
-    // not ours.
-    this.#socket.pause();
     try {
       await this.#takeValues();
     } catch (error) {
@@ -106,7 +107,7 @@ export class ClientConnection implements Holder {
     if (this.#isOver) return;
     this.#account();
     if (this.#isFinished) this.end(rpcLimits.writeTimeoutMs);
-    else this.#socket.resume();
+    else if (this.#socket.isPaused()) this.#socket.resume();
   }
 
   async #takeValues(): Promise<void> {
@@ -117,7 +118,7 @@ export class ClientConnection implements Holder {
         this.end();
         return;
       }
-      if (this.#socket.writableLength > rpcLimits.unsentBytesMax) await this.#drained();
+      if (this.#isBehind) await this.#drained();
     }
   }
 
@@ -127,9 +128,16 @@ export class ClientConnection implements Holder {
     return this.#values.next(this.#session.isAdmitted ? requestBytesMax : strangerBytesMax);
   }
 
+  get #isBehind(): boolean {
+    return this.#output.unsentBytes > rpcLimits.unsentBytesMax;
+  }
+
   /** Resolves when the client has read enough. A client that does not is disconnected. */
   #drained(): Promise<void> {
     const socket = this.#socket;
+    this.#output.flush();
+    // If the kernel has taken everything at once, there will be no `drain`.
+    if (!socket.writableNeedDrain) return Promise.resolve();
     return new Promise((resolve) => {
       const done = (): void => {
         clearTimeout(timer);
@@ -147,52 +155,29 @@ export class ClientConnection implements Holder {
   }
 
   #sendRecord(parts: readonly Uint8Array[], isLast: boolean): void {
-    if (!isLast && this.#socket.writableLength > rpcLimits.unsentBytesMax) this.#options.dropped();
+    if (!isLast && this.#isBehind) this.#options.dropped();
     else this.#write('records', parts);
   }
 
-  #write(what: Corked, parts: readonly Uint8Array[]): void {
+  #write(kind: OutputKind, parts: readonly Uint8Array[]): void {
     if (this.#isOver) return;
-    this.#cork(what);
-    const last = parts.length - 1;
-    for (const [index, part] of parts.entries()) {
-      this.#socket.write(part, index === last ? this.#account : undefined);
-    }
+    this.#output.write(kind, parts);
     this.#account();
-  }
-
-  /**
-   * Sends everything written in one tick by a single system call, without copying data that other
-   * connections send too. For one of many requests, this halves the cost of a response. Responses
-   * and the records after them are sent separately, because some clients look for a single value of
-   * either kind in each read.
-   */
-  #cork(what: Corked): void {
-    if (this.#corked === what) return;
-    if (this.#corked !== undefined) this.#socket.uncork();
-    else process.nextTick(() => this.#uncork());
-    this.#corked = what;
-    this.#socket.cork();
-  }
-
-  #uncork(): void {
-    this.#corked = undefined;
-    this.#socket.uncork();
   }
 
   /**
    * Updates the number of bytes held: incomplete requests, and output that the kernel has not taken
    * yet.
    */
-  readonly #account = (): void => {
+  #account(): void {
     // When the socket was closed, all bytes were released at once.
     if (this.#socket.destroyed) return;
-    const heldBytes = this.#values.capacity + this.#socket.writableLength;
+    const heldBytes = this.#values.capacity + this.#output.unsentBytes;
     const more = heldBytes - this.#heldBytes;
     if (more === 0) return;
     this.#heldBytes = heldBytes;
     this.#options.held.add(more);
-  };
+  }
 
   #letGo(): void {
     this.#options.held.add(-this.#heldBytes);

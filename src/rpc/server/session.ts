@@ -93,7 +93,7 @@ export class Session {
   }
 
   /** Processes the next value of the connection. Throws a `WireError` if the value cannot be decoded. */
-  async take(value: Uint8Array): Promise<AfterRequest> {
+  take(value: Uint8Array): AfterRequest | Promise<AfterRequest> {
     const pending = this.#pending;
     if (pending === undefined) return this.#takeHeader(value);
     this.#pending = undefined;
@@ -113,7 +113,7 @@ export class Session {
     this.#streams.close();
   }
 
-  async #takeHeader(value: Uint8Array): Promise<AfterRequest> {
+  #takeHeader(value: Uint8Array): AfterRequest | Promise<AfterRequest> {
     const header = decodeValue(requestHeader, value);
     const { Command: name = this.#lastCommand, Seq: seq = this.#lastSeq } = header;
     this.#lastCommand = name;

@@ -1,0 +1,66 @@
+/** Sends everything that is written to a client in one tick by a single system call. */
+
+import type { Socket } from 'node:net';
+
+/**
+ * Responses and the records after them are sent separately, because some clients look for a single value of
+ * either kind in each read.
+ */
+export type OutputKind = 'answers' | 'records';
+
+/** Up to this mean size, copying the parts into one buffer costs less than writing each of them. */
+const joinedPartBytesMax = 1024;
+
+export class ClientOutput {
+  readonly #socket: Socket;
+  readonly #onSent: () => void;
+  #kind: OutputKind | undefined;
+  #parts: Uint8Array[] = [];
+  #partBytes = 0;
+
+  /** `onSent` is called whenever the kernel has taken some of the output. */
+  constructor(socket: Socket, onSent: () => void) {
+    this.#socket = socket;
+    this.#onSent = onSent;
+  }
+
+  /** The bytes that the kernel has not taken yet. */
+  get unsentBytes(): number {
+    return this.#partBytes + this.#socket.writableLength;
+  }
+
+  write(kind: OutputKind, parts: readonly Uint8Array[]): void {
+    if (this.#kind === undefined) process.nextTick(this.flush);
+    else if (this.#kind !== kind) this.#send();
+    this.#kind = kind;
+    for (const part of parts) {
+      this.#parts.push(part);
+      this.#partBytes += part.length;
+    }
+  }
+
+  /** Passes the output to the socket without waiting for the end of the tick. */
+  readonly flush = (): void => {
+    this.#kind = undefined;
+    this.#send();
+  };
+
+  #send(): void {
+    const socket = this.#socket;
+    const parts = this.#parts;
+    const bytes = this.#partBytes;
+    this.#parts = [];
+    this.#partBytes = 0;
+    if (parts.length === 0 || socket.destroyed) return;
+    // Output that has to wait is not copied, because other connections may share its parts.
+    if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
+      socket.write(Buffer.concat(parts, bytes), this.#onSent);
+      return;
+    }
+    socket.cork();
+    for (const [index, part] of parts.entries()) {
+      socket.write(part, index === parts.length - 1 ? this.#onSent : undefined);
+    }
+    socket.uncork();
+  }
+}
