@@ -164,7 +164,7 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
       seen: 'a checkpoint replaces facts; events and log lines are left out, and counted',
       bounds: {
         'workers/port-protocol.ts': [
-          '{batchesUntakenMax} batches of {factsPerBatchMax} facts and {messagesPerBatchMax} messages that the main thread has not taken',
+          '{batchesUntakenMax} batches of {factsPerBatchMax} facts and {messagesPerBatchMax} messages that the main thread has not taken, or {factsUntakenPerMember} facts for each member if that is more',
         ],
         'workers/outbox.ts': ['{notesPerBatchMax} log lines in each'],
       },

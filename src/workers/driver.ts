@@ -34,6 +34,7 @@ export type DrivenEngine = Pick<
   | 'deadline'
   | 'clocks'
   | 'checkpoint'
+  | 'members'
   | 'coordinates'
   | 'catalogue'
   | 'gossipRounds'
@@ -81,6 +82,7 @@ export type SessionDriver = Pick<
   | 'command'
   | 'verdict'
   | 'checkpoint'
+  | 'memberCount'
   | 'catalogue'
   | 'clocks'
   | 'coordinates'
@@ -178,6 +180,11 @@ export class Driver {
   /** The engine's current state; call it after {@link Driver.open}. */
   checkpoint(): Checkpoint {
     return this.#opened().checkpoint();
+  }
+
+  /** How many members the engine knows, in any state; 0 if it no longer runs. */
+  get memberCount(): number {
+    return this.#engine?.members.size ?? 0;
   }
 
   /** The engine's catalogue; `undefined` if it has none, or no longer runs. */

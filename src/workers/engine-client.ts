@@ -31,7 +31,7 @@ export interface EngineAudience extends Omit<DriverListener, 'crashed'> {
 export interface EngineClientOptions {
   readonly driver: Pick<
     SessionDriver,
-    'verdict' | 'checkpoint' | 'catalogue' | 'clocks' | 'coordinates' | 'stats'
+    'verdict' | 'checkpoint' | 'memberCount' | 'catalogue' | 'clocks' | 'coordinates' | 'stats'
   >;
   /** Passes a command to the engine. The result arrives at {@link EngineClient.answered}. */
   readonly command: (id: number, command: Command) => void;
@@ -56,6 +56,7 @@ export class EngineClient implements EngineAudience {
       post,
       receipts,
       checkpoint: () => driver.checkpoint(),
+      memberCount: () => driver.memberCount,
       clocks: () => driver.clocks(),
       catalogue: () => driver.catalogue,
       catalogueSent,

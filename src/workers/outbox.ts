@@ -10,7 +10,12 @@ import type { Checkpoint, Clocks } from '../core/options.ts';
 import type { CommandResult, Note } from '../core/output.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Fact } from '../model/fact.ts';
-import { factsPerBatchMax, messagesPerBatchMax, batchesUntakenMax } from './port-protocol.ts';
+import {
+  batchesUntakenMax,
+  factsPerBatchMax,
+  factsUntakenPerMember,
+  messagesPerBatchMax,
+} from './port-protocol.ts';
 import type { CommandAnswer, EngineMessage, PositionedMessage, Batch } from './port-protocol.ts';
 import type { Receipts } from './receipts.ts';
 import { RegistryOutbox } from './registry-outbox.ts';
@@ -28,6 +33,8 @@ export interface OutboxOptions {
   post(batch: Batch): void;
   readonly receipts: Pick<Receipts, 'taken' | 'await'>;
   checkpoint(): Checkpoint;
+  /** How many members a checkpoint would have. */
+  memberCount(): number;
   clocks(): Clocks;
   catalogue(): Pick<CatalogueView, 'self' | 'since'> | undefined;
   /** The catalogue that the main thread already has from an earlier engine. */
@@ -75,9 +82,10 @@ export class Outbox {
 
   fact(fact: Fact): void {
     if (this.#hasGap) return;
+    if (this.#mayPostFacts()) this.#post();
     if (this.#facts.length < factsPerBatchMax) {
       this.#facts.push(fact);
-      if (this.#facts.length === factsPerBatchMax && this.#hasCredit()) this.#post();
+      if (this.#mayPostFacts()) this.#post();
       else this.#schedule();
       return;
     }
@@ -165,13 +173,18 @@ export class Outbox {
     return this.#untaken < batchesUntakenMax;
   }
 
+  /** Whether the batch is full of facts, and there is credit for it. */
+  #mayPostFacts(): boolean {
+    if (this.#facts.length < factsPerBatchMax) return false;
+    const facts = this.#options.memberCount() * factsUntakenPerMember;
+    return this.#untaken < Math.max(batchesUntakenMax, facts / factsPerBatchMax);
+  }
+
   #mayPost(): boolean {
-    const untaken = this.#untaken;
-    if (untaken >= batchesUntakenMax) return false;
     return (
-      untaken < batchesUntakenEager ||
-      this.#facts.length >= factsPerBatchMax ||
-      this.#messages.length >= messagesPerBatchMax
+      this.#untaken < batchesUntakenEager ||
+      this.#mayPostFacts() ||
+      (this.#messages.length >= messagesPerBatchMax && this.#hasCredit())
     );
   }
 

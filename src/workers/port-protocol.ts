@@ -34,6 +34,12 @@ export const messagesPerBatchMax = 256;
 /** Maximum number of unacknowledged batches, whether in transit or waiting for a blocked main thread. */
 export const batchesUntakenMax = 16;
 
+/**
+ * A large cluster has more credit, for batches that are full of facts. Otherwise a mass event would overrun a
+ * main thread that is merely slower than the engine, and each checkpoint costs as much as all members.
+ */
+export const factsUntakenPerMember = 4;
+
 /** Maximum number of pending commands and other requests of one runtime; further ones fail with `ERR_OVERLOAD`. */
 export const requestsPendingMax = 1024;
 

@@ -73,6 +73,10 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     return this.#opened().checkpoint();
   }
 
+  get memberCount(): number {
+    return this.#engine?.members.size ?? 0;
+  }
+
   get catalogue(): CatalogueView | undefined {
     return this.#isRunning ? this.#engine?.catalogue : undefined;
   }

@@ -12,6 +12,7 @@ export class FakeEngine implements DrivenEngine {
   deadline = Infinity;
   gossipRounds = 0;
   readonly clocks = { memberTime: 1, eventTime: 1, queryTime: 1 };
+  readonly members: DrivenEngine['members'] = new Map();
   readonly coordinates: DrivenEngine['coordinates'] = new Map();
   catalogue: DrivenEngine['catalogue'];
   /** What the next steps return, by the kind of their input. */

@@ -15,6 +15,7 @@ import { Receipts } from '../../../src/workers/receipts.ts';
 class Bench {
   readonly batches: Batch[] = [];
   checkpoints = 0;
+  members = 0;
   #flush: (() => void) | undefined;
   #facts = 0;
   readonly receipts = new Receipts();
@@ -25,6 +26,7 @@ class Bench {
       this.checkpoints += 1;
       return { members: [] as Member[], memberTime: this.#facts, eventTime: 1, queryTime: 1 };
     },
+    memberCount: () => this.members,
     clocks: () => ({ memberTime: this.#facts, eventTime: 1, queryTime: 1 }),
     catalogue: () => undefined,
     schedule: (flush) => {
@@ -133,6 +135,35 @@ describe('the outbox of an engine', () => {
     bench.tick();
     expect(bench.batches.at(-1)?.facts.map(({ at }) => at)).toEqual([kept + 100_001]);
     expect(bench.batches.at(-1)?.checkpoint).toBeUndefined();
+  });
+
+  it('keeps four facts for each member of a large cluster, so that a mass event needs no checkpoint', () => {
+    const bench = new Bench();
+    bench.members = 10_240;
+    bench.say(40_960);
+    expect(bench.told).toEqual(upTo(40_960));
+    bench.say(factsPerBatchMax);
+    expect(bench.outbox.hasGap).toBe(false);
+    bench.say(1);
+    expect(bench.outbox.hasGap).toBe(true);
+  });
+
+  it('keeps no more messages in a large cluster than in a small one', () => {
+    const bench = new Bench();
+    bench.members = 10_240;
+    for (let said = 0; said < 10_000; said += 1) bench.outbox.message(progress('a'));
+    bench.tick();
+    expect(bench.batches).toHaveLength(batchesUntakenMax);
+  });
+
+  it('uses credit that has come back in the middle of a tick', () => {
+    const bench = new Bench();
+    const kept = (batchesUntakenMax + 1) * factsPerBatchMax;
+    bench.say(kept);
+    bench.receipts.take(1);
+    bench.say(factsPerBatchMax);
+    bench.taken(2);
+    expect(bench.told).toEqual(upTo(kept + factsPerBatchMax));
   });
 
   it('holds an answer back until the checkpoint that covers its facts', () => {

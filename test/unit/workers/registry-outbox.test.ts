@@ -28,6 +28,7 @@ class Bench {
       receipts: this.#receipts,
       post: (batch) => this.batches.push(batch),
       checkpoint: () => ({ members: [], ...clocks }),
+      memberCount: () => 0,
       clocks: () => clocks,
       catalogue: () => (this.hasCatalogue ? catalogue : undefined),
       catalogueSent: told?.states(),
