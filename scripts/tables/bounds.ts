@@ -340,6 +340,14 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
       seen: 'records are left out and counted (`recordsDropped`); the next request waits',
       bounds: { 'rpc/limits.ts': ['{unsentBytesMax} that a client has not read'] },
     },
+    {
+      seen: 'a watch skips to the latest state',
+      bounds: {
+        'rpc/limits.ts': [
+          'the same, or {stateBytesPerSecondMax} a second of states beyond {promptStateBytesMax}',
+        ],
+      },
+    },
   ],
 };
 

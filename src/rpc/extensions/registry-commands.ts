@@ -58,10 +58,10 @@ export function registryCommands(
   return [
     ['folkmoot-services', { ask: async () => Array.from(open().services.values()) }],
     ['folkmoot-resolve', { ask: async (body) => resolve(open(), fieldsOf(body)) }],
-    ['folkmoot-watch', { follow: (body) => watch(open(), fieldsOf(body)) }],
+    ['folkmoot-watch', { follow: (body) => watch(open(), fieldsOf(body)), isState: true }],
     ['folkmoot-instances', { ask: async (body) => listInstances(open(), fieldsOf(body)) }],
     ['folkmoot-outputs', { ask: async (body) => outputs(open(), fieldsOf(body)) }],
-    ['folkmoot-changes', { follow: () => changes(open()) }],
+    ['folkmoot-changes', { follow: () => changes(open()), isState: true }],
     ['folkmoot-register', { ask: (body) => register(open, body) }],
     ['folkmoot-update', { ask: (body) => update(open, body) }],
     ['folkmoot-deregister', { ask: (body) => deregister(open, body) }],
@@ -98,10 +98,7 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   };
 }
 
-/**
- * Emits a number at first and after changes. The instances themselves are asked for: a record of a stream is
- * dropped when a client reads slowly, and nothing may follow it.
- */
+/** Emits a number at first and after changes. The client then asks for the instances that it needs. */
 function changes(registry: ServiceRegistry): Observable<number> {
   return merge(registry.changed$, registry.freeze$).pipe(
     auditTime(gatherMs),

@@ -65,7 +65,7 @@ export function topCommand(
   node: FolkmootNode,
   registry: () => ServiceRegistry | undefined,
 ): RpcExtension {
-  return { follow: () => records$(node, registry()) };
+  return { follow: () => records$(node, registry()), isState: true };
 }
 
 function records$(

@@ -5,6 +5,8 @@
 
 import type { Socket } from 'node:net';
 
+import { BehaviorSubject, first } from 'rxjs';
+
 import { rpcLimits } from '../limits.ts';
 import { ValueReader } from '../value-reader.ts';
 import { ClientOutput } from './client-output.ts';
@@ -13,7 +15,10 @@ import type { HeldBytes, Holder } from './held-bytes.ts';
 import { Session } from './session.ts';
 import type { SessionOptions } from './session.ts';
 
-export interface ConnectionOptions extends Omit<SessionOptions, 'send' | 'sendRecord'> {
+export interface ConnectionOptions extends Omit<
+  SessionOptions,
+  'send' | 'sendRecord' | 'caughtUp$'
+> {
   readonly socket: Socket;
   readonly held: HeldBytes;
   /** Called when a record was dropped, because the client does not read. */
@@ -27,6 +32,8 @@ export class ClientConnection implements Holder {
   readonly #options: ConnectionOptions;
   readonly #session: Session;
   readonly #output: ClientOutput;
+  /** Emits at once, and whenever the kernel has taken some of the output. */
+  readonly #sent = new BehaviorSubject<void>(undefined);
   readonly #values = new ValueReader();
   readonly #handshake: NodeJS.Timeout;
   #grace: NodeJS.Timeout | undefined;
@@ -41,11 +48,15 @@ export class ClientConnection implements Holder {
     const { socket } = options;
     this.#options = options;
     this.#socket = socket;
-    this.#output = new ClientOutput(socket, () => this.#account());
+    this.#output = new ClientOutput(socket, () => {
+      this.#account();
+      this.#sent.next();
+    });
     this.#session = new Session({
       ...options,
       send: (parts) => this.#write('answers', parts),
-      sendRecord: (parts, isLast) => this.#sendRecord(parts, isLast),
+      sendRecord: (parts, isRequired) => this.#sendRecord(parts, isRequired),
+      caughtUp$: this.#sent.pipe(first(() => !this.#isBehind)),
     });
     this.#handshake = setTimeout(() => {
       if (!this.#session.isAdmitted) this.#refuse('did not shake hands and authenticate in time');
@@ -154,8 +165,8 @@ export class ClientConnection implements Holder {
     });
   }
 
-  #sendRecord(parts: readonly Uint8Array[], isLast: boolean): void {
-    if (!isLast && this.#isBehind) this.#options.dropped();
+  #sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void {
+    if (!isRequired && this.#isBehind) this.#options.dropped();
     else this.#write('records', parts);
   }
 

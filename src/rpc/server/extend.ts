@@ -37,6 +37,6 @@ function follow(
   if (streams.isFull) return answer(tooManyStreams, nothing);
   const value$ = extension.follow(body);
   answer('', nothing);
-  streams.startValues(seq, value$);
+  streams.startValues(seq, value$, extension.isState === true);
   return 'go-on';
 }

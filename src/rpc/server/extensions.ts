@@ -7,7 +7,14 @@ export type RpcExtension =
   /** Responds once. */
   | { ask(body: unknown): Promise<unknown> }
   /** Sends values until it completes, the client stops it, or the connection ends. */
-  | { follow(body: unknown): Observable<unknown> };
+  | {
+      follow(body: unknown): Observable<unknown>;
+      /**
+       * Whether each value replaces the one before. A slow client then skips values, but always gets the latest.
+       * By default it misses the values that come while it is behind.
+       */
+      readonly isState?: boolean;
+    };
 
 export type ExtensionName = `folkmoot-${string}`;
 

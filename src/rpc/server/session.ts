@@ -6,6 +6,8 @@
 
 import { createHash, timingSafeEqual } from 'node:crypto';
 
+import type { Observable } from 'rxjs';
+
 import { processNow } from '../../system/process-now.ts';
 import type { Uint64 } from '../../model/message.ts';
 import type { RpcBackend } from '../backend.ts';
@@ -51,9 +53,11 @@ export interface SessionOptions {
   send(this: void, parts: readonly Uint8Array[]): void;
   /**
    * Sends a record to the client. If the client is too slow, the record is dropped and counted,
-   * unless it is the last one of its stream.
+   * unless it is required.
    */
-  sendRecord(parts: readonly Uint8Array[], isLast: boolean): void;
+  sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void;
+  /** Emits once, as soon as the client has read enough for further records. */
+  readonly caughtUp$: Observable<unknown>;
 }
 
 /** A command whose body has not arrived yet. */
@@ -83,7 +87,9 @@ export class Session {
       events,
       queryQuietMs: options.queryQuietMs ?? rpcLimits.queryQuietMs,
       now: processNow,
-      send: (seq, record, isLast) => options.sendRecord([encodeHeader(seq, ''), record], isLast),
+      caughtUp$: options.caughtUp$,
+      send: (seq, record, isRequired) =>
+        options.sendRecord([encodeHeader(seq, ''), record], isRequired),
     });
   }
 

@@ -3,7 +3,7 @@
  * started them.
  */
 
-import { Subscription } from 'rxjs';
+import { concatMap, Subscription, throttle, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { Uint64 } from '../../model/message.ts';
@@ -27,8 +27,10 @@ export interface StreamsOptions {
   now(this: void): number;
   /** Delay between the last answer to a query and the record that the query is over. */
   readonly queryQuietMs: number;
-  /** Sends a record. The last one of a stream is sent even to a client that does not read. */
-  send(this: void, seq: Uint64, record: Uint8Array, isLast: boolean): void;
+  /** Emits once, as soon as the client has read enough for further records. */
+  readonly caughtUp$: Observable<unknown>;
+  /** Sends a record. A required one is sent even to a client that is behind. */
+  send(this: void, seq: Uint64, record: Uint8Array, isRequired: boolean): void;
 }
 
 /** A query that runs for a client. */
@@ -94,17 +96,23 @@ export class ClientStreams {
   }
 
   /** Sends the values of a command that Serf's protocol does not have, as JSON. */
-  startValues(seq: Uint64, value$: Observable<unknown>): void {
+  startValues(seq: Uint64, value$: Observable<unknown>, isState: boolean): void {
     const key = keyOf(seq);
+    let lastBytes = 0;
     const send = (Type: string, value: unknown, isLast: boolean): void => {
       const Json = JSON.stringify(value ?? null);
-      this.#send(seq, encodeValues(valueOf(extensionRecord, { Type, Json })), isLast);
+      const record = encodeValues(valueOf(extensionRecord, { Type, Json }));
+      lastBytes = record.length;
+      this.#send(seq, record, isLast || isState);
       if (isLast) this.#streams.delete(key);
     };
+    const sent$ = isState
+      ? value$.pipe(throttle(() => this.#readyAfter(lastBytes), { leading: true, trailing: true }))
+      : value$;
     const subscription = new Subscription();
     this.#streams.set(key, subscription);
     subscription.add(
-      value$.subscribe({
+      sent$.subscribe({
         next: (value) => send('more', value, false),
         error: (error: unknown) => send('error', errorText(error), true),
         complete: () => send('done', null, true),
@@ -164,8 +172,16 @@ export class ClientStreams {
     this.#monitor = undefined;
   }
 
-  #send(seq: Uint64, record: Uint8Array, isLast = false): void {
-    this.#options.send(seq, record, isLast);
+  #send(seq: Uint64, record: Uint8Array, isRequired = false): void {
+    this.#options.send(seq, record, isRequired);
+  }
+
+  /** Emits when a stream of states may go on after a record of this size. */
+  #readyAfter(bytes: number): Observable<unknown> {
+    const { caughtUp$ } = this.#options;
+    if (bytes <= rpcLimits.promptStateBytesMax) return caughtUp$;
+    const pauseMs = (1_000 * bytes) / rpcLimits.stateBytesPerSecondMax;
+    return timer(pauseMs).pipe(concatMap(() => caughtUp$));
   }
 
   #eventRecord(event: AgentEvent): Uint8Array {

@@ -1,5 +1,7 @@
 /** A session of the server fed by hand: bytes in, bytes out, without a socket. */
 
+import { of } from 'rxjs';
+
 import { EventCache } from '../../../src/rpc/server/event-cache.ts';
 import type { RpcExtensions } from '../../../src/rpc/server/extensions.ts';
 import { MembersCache } from '../../../src/rpc/server/members-cache.ts';
@@ -43,6 +45,7 @@ export class Conversation {
         this.refusedCommands += 1;
       },
       send: (parts) => void this.#parts.push(...parts),
+      caughtUp$: of(undefined),
       sendRecord: (parts) => void this.#parts.push(...parts),
     });
   }

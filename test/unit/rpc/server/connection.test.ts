@@ -3,14 +3,16 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { Subject } from 'rxjs';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { rpcLimits } from '../../../../src/rpc/limits.ts';
 import { encodeHeader, encodeValues, valueOf } from '../../../../src/rpc/messages.ts';
-import { commands, requestHeader } from '../../../../src/rpc/protocol.ts';
+import { commands, extensionBody, requestHeader } from '../../../../src/rpc/protocol.ts';
 import { ClientOutput } from '../../../../src/rpc/server/client-output.ts';
 import { ClientConnection } from '../../../../src/rpc/server/connection.ts';
 import { EventCache } from '../../../../src/rpc/server/event-cache.ts';
+import type { RpcExtensions } from '../../../../src/rpc/server/extensions.ts';
 import { HeldBytes } from '../../../../src/rpc/server/held-bytes.ts';
 import { MembersCache } from '../../../../src/rpc/server/members-cache.ts';
 import { StatsCache } from '../../../../src/rpc/server/stats-cache.ts';
@@ -46,7 +48,10 @@ function outputTo(socket: FakeSocket): ClientOutput {
 }
 
 /** A client that has shaken hands. */
-async function connected(backend: ScriptedBackend): Promise<FakeSocket> {
+async function connected(
+  backend: ScriptedBackend,
+  extensions: RpcExtensions = new Map(),
+): Promise<FakeSocket> {
   const socket = new FakeSocket();
   const connections: ClientConnection[] = [];
   const connection = new ClientConnection({
@@ -56,7 +61,7 @@ async function connected(backend: ScriptedBackend): Promise<FakeSocket> {
     cache: new MembersCache(backend),
     statsCache: new StatsCache(backend),
     events: new EventCache(),
-    extensions: new Map(),
+    extensions,
     held: new HeldBytes(rpcLimits.heldBytesMax, connections),
     dropped: () => {},
     refused: (reason) => expect.unreachable(reason),
@@ -132,4 +137,44 @@ it('requests wait while a client has not read a megabyte of responses', async ()
   socket.unstall();
   await waitFor(() => socket.sent.length === 30 * responseBytes);
   socket.destroy();
+});
+
+/** A client that follows a stream of states. `states` are the numbers of those that it was sent. */
+async function following() {
+  const state$ = new Subject<string>();
+  const extension = { follow: () => state$, isState: true };
+  const socket = await connected(new ScriptedBackend(), new Map([['folkmoot-states', extension]]));
+  socket.push(request('folkmoot-states', 1));
+  socket.push(encodeValues(valueOf(extensionBody, { Json: '' })));
+  await waitFor(() => state$.observed);
+  onTestFinished(() => void socket.destroy());
+  return {
+    socket,
+    say: (number: number, bytes: number) => state$.next(`state ${number} `.padEnd(bytes, '.')),
+    states: () => Array.from(socket.sent.toString().matchAll(/state (\d+)/g), ([, n]) => Number(n)),
+  };
+}
+
+it('a slow client gets each small state until it is behind, and then the latest one', async () => {
+  const { socket, say, states } = await following();
+  socket.isStalled = true;
+  for (let number = 1; number <= 100; number += 1) say(number, 30_000);
+  await nextTurn();
+  socket.unstall();
+  await waitFor(() => states().includes(100));
+  // Thirty-five of them are more than a mebibyte.
+  expect(states()).toEqual([...Array.from({ length: 35 }, (_, index) => index + 1), 100]);
+});
+
+it('a large state is followed by a pause, and then by the latest one', async () => {
+  const { say, states } = await following();
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  for (const number of [1, 2, 3]) say(number, rpcLimits.stateBytesPerSecondMax / 10);
+  vi.advanceTimersByTime(99);
+  await nextTurn();
+  expect(states()).toEqual([1]);
+  vi.advanceTimersByTime(2);
+  await nextTurn();
+  expect(states()).toEqual([1, 3]);
 });
