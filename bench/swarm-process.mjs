@@ -10,7 +10,7 @@ const registry = await createRegistry(node, { limits: { catalogueBytesMax: 2 ** 
 const events = {};
 node.member$.subscribe(({ kind }) => (events[kind] = (events[kind] ?? 0) + 1));
 // Clients watch the services that they call.
-registry.watch('service-0').subscribe();
+registry.watch('web').subscribe();
 let delays;
 
 const requests = {

@@ -12,7 +12,7 @@ export const scale: Scenario = {
   name: 'scale',
   title: 'Changes among thousands',
   about:
-    'One real process among members that are there by name only. All join at once, offer five of fifty services, and change a tag; then 30 % fail. CPU time is that of all threads for one member. Blocked: the longest stretch of the main thread. Sent: to pass a single change on, in virtual time. The service that is watched and resolved is on every tenth member.',
+    'One real process among members that are there by name only. All join at once, offer five services, and change a tag; then 30 % fail. CPU time is that of all threads for one member. Blocked: the longest stretch of the main thread. Sent: to pass a single change on, in virtual time. The watched service is on every member, the resolved one on every tenth.',
   kinds: ['embedded'],
   figures: {
     ...Object.fromEntries(changes.map((change) => [`${change}, CPU time`, microseconds])),

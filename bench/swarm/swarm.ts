@@ -14,7 +14,8 @@ import type { Crowd } from '../rpc/crowd.ts';
 
 const program = fileURLToPath(new URL('../swarm-process.mjs', import.meta.url));
 const epoch = 1_700_000_000_000;
-const serviceNames = 50;
+/** Besides `web`, which every member offers. */
+const serviceNames = 40;
 const ownersPerStream = 500;
 
 export class Swarm implements AsyncDisposable {
@@ -97,7 +98,7 @@ export class Swarm implements AsyncDisposable {
 function deltaOf(member: number, from: number, to: number): OwnerDelta {
   const entries = Array.from({ length: to - from }, (_, index) => {
     const version = from + index + 1;
-    const id = `service-${(member + version) % serviceNames}`;
+    const id = version === 1 ? 'web' : `service-${(member + version) % serviceNames}`;
     const checks = [{ name: 'http', status: 'passing' }] as const;
     const record = recordOf(id, {
       tags: ['v2'],

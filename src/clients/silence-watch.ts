@@ -17,6 +17,8 @@ export interface UnderWay {
   readonly lost: (error: FolkmootError) => void;
 }
 
+type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
+
 interface Silence {
   readonly signs: number;
   readonly since: number;
@@ -66,14 +68,14 @@ export class SilenceWatch {
       this.close();
       return;
     }
-    const known = new Map<string, readonly ServiceInstance[]>();
+    const known = new Map<string, ByNode>();
     for (const [one, silence] of this.#underWay) {
       const { instance } = one;
       const { service } = instance;
       const present = known.get(service) ?? this.#present(service);
       known.set(service, present);
       // If its node had failed before, an instance that is no longer listed still counts as failed.
-      const isGone = hasFailed(instance, present) ?? silence !== undefined;
+      const isGone = hasFailed(instance, present.get(instance.node) ?? []) ?? silence !== undefined;
       if (isGone) this.#listen(one, silence);
       else this.#underWay.set(one, undefined);
     }
@@ -89,11 +91,17 @@ export class SilenceWatch {
   }
 
   /** All instances in any state. It does not call `resolve`, which would advance the counters of `round-robin`. */
-  #present(service: string): readonly ServiceInstance[] {
+  #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
     const watching = this.#registry.watch(service, { healthy: false });
     watching.subscribe(({ instances }) => (present = instances)).unsubscribe();
-    return present;
+    const byNode = new Map<string, ServiceInstance[]>();
+    for (const instance of present) {
+      const others = byNode.get(instance.node);
+      if (others === undefined) byNode.set(instance.node, [instance]);
+      else others.push(instance);
+    }
+    return byNode;
   }
 }
 
@@ -103,9 +111,8 @@ export class SilenceWatch {
  */
 function hasFailed(
   instance: ServiceInstance,
-  present: readonly ServiceInstance[],
+  sameNode: readonly ServiceInstance[],
 ): boolean | undefined {
-  const sameNode = present.filter(({ node }) => node === instance.node);
   const same = sameNode.find((one) => addressOf(one) === addressOf(instance));
   if (same !== undefined) return same.nodeStatus === 'failed' && !same.isStale;
   // The node has restarted as a new process, whose service has another address.

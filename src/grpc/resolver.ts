@@ -256,5 +256,9 @@ function isSame(
   now: readonly ServiceInstance[],
 ): boolean {
   const endpointOf = (one: ServiceInstance): string => `${one.node} ${addressOf(one)}`;
-  return before !== undefined && before.map(endpointOf).join() === now.map(endpointOf).join();
+  if (before?.length !== now.length) return false;
+  return now.every((one, index) => {
+    const old = before[index] as ServiceInstance;
+    return one === old || endpointOf(one) === endpointOf(old);
+  });
 }

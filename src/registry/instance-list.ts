@@ -69,7 +69,7 @@ export class InstanceList {
   }
 }
 
-type InstanceKey = Pick<ServiceInstance, 'node' | 'id'>;
+export type InstanceKey = Pick<ServiceInstance, 'node' | 'id'>;
 
 /** The order in which instances are listed: by code units, the same everywhere. */
 export function byNodeAndId(a: InstanceKey, b: InstanceKey): number {
@@ -79,11 +79,11 @@ export function byNodeAndId(a: InstanceKey, b: InstanceKey): number {
 }
 
 /** The index of the first instance that does not come before `wanted`. */
-function positionOf(wanted: InstanceKey, instances: readonly ServiceInstance[]): number {
+export function positionOf(wanted: InstanceKey, instances: readonly InstanceKey[]): number {
   let [low, high] = [0, instances.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (byNodeAndId(instances[middle] as ServiceInstance, wanted) < 0) low = middle + 1;
+    if (byNodeAndId(instances[middle] as InstanceKey, wanted) < 0) low = middle + 1;
     else high = middle;
   }
   return low;

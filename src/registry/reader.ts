@@ -1,13 +1,16 @@
 /** Reads services from the index, by name or by definition. */
 
-import { filter } from 'rxjs';
+import { filter, map } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import { optionError } from '../node/option-values.ts';
-import type { ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
+import type { ChangeSet, ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
+import type { InstanceKey } from './instance-list.ts';
 import type { RegistryParts } from './registry-parts.ts';
-import { pick, resolve } from './resolve.ts';
+import { pick, resolve, selected } from './resolve.ts';
+import type { Selection } from './selection.ts';
 import type { ServiceDefinition } from './service-definition.ts';
+import { watch } from './watch.ts';
 
 /** A service to be read, as its definition shows it. */
 export interface ReadTarget<Meta> {
@@ -16,6 +19,8 @@ export interface ReadTarget<Meta> {
   readonly minHealthy: number;
   /** All instances that the definition can read, by node and id. */
   read(): readonly ServiceInstance<Meta>[];
+  /** An instance of the service as the definition reads it; `undefined` if it cannot. */
+  readOne(instance: ServiceInstance): ServiceInstance<Meta> | undefined;
 }
 
 export class Reader {
@@ -31,7 +36,12 @@ export class Reader {
     if (typeof asked === 'string') {
       const service = source.parseName(asked);
       const minHealthy = options.minHealthy.get(service) ?? 0;
-      return { service, minHealthy, read: () => view.index.instancesOf(service) };
+      return {
+        service,
+        minHealthy,
+        read: () => view.index.instancesOf(service),
+        readOne: (instance) => instance,
+      };
     }
     if (asked?.kind !== 'service') {
       throw optionError('service', asked, 'Give a name, or what defineService made.');
@@ -41,6 +51,7 @@ export class Reader {
       service,
       minHealthy: minHealthy > 0 ? minHealthy : (options.minHealthy.get(service) ?? 0),
       read: () => typed.read(asked, view.index.instancesOf(service)),
+      readOne: (instance) => typed.one(asked, instance),
     };
   }
 
@@ -59,8 +70,35 @@ export class Reader {
     return pick(service, target.read(), { minHealthy, ...options }, this.#parts.tools);
   }
 
-  /** Emits when the service changed. */
-  changed$({ service }: Pick<ReadTarget<unknown>, 'service'>): Observable<unknown> {
-    return this.#parts.view.changed$.pipe(filter((services) => services.has(service)));
+  watch<Meta>(
+    target: ReadTarget<Meta>,
+    selection: Selection,
+    settleMs: number,
+  ): Observable<ChangeSet<Meta>> {
+    const { view, clock } = this.#parts;
+    const { service } = target;
+    return watch({
+      service,
+      changed$: view.changed$.pipe(
+        map((services) => services.get(service)),
+        filter((changes) => changes !== undefined),
+      ),
+      clock,
+      settleMs,
+      revision: () => view.index.revision,
+      read: () => selected(target.read(), selection),
+      find: (key) => this.#find(target, selection, key),
+    });
+  }
+
+  #find<Meta>(
+    target: ReadTarget<Meta>,
+    selection: Selection,
+    { node, id }: InstanceKey,
+  ): ServiceInstance<Meta> | undefined {
+    const instance = this.#parts.view.index.instance(node, id);
+    // The id may belong to another service by now.
+    const read = instance?.service === target.service ? target.readOne(instance) : undefined;
+    return read && selected([read], selection)[0];
   }
 }

@@ -1,5 +1,6 @@
 /** Implements the public interface with the parts of the registry. */
 
+import { filter } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
@@ -32,7 +33,6 @@ import type { ServiceDefinition } from './service-definition.ts';
 import type { ServiceChanges } from './service-index.ts';
 import { ServiceSummaries } from './summaries.ts';
 import { waitUntil } from './wait-for.ts';
-import { watch } from './watch.ts';
 
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 
@@ -171,15 +171,8 @@ export class ServiceRegistry implements Registry {
     const { settleMs = 0 } = options;
     const target = this.#reader.target(service);
     const selection = parseSelection(options);
-    const { view, clock } = this.#parts;
-    return watch({
-      service: target.service,
-      changed$: this.#reader.changed$(target),
-      clock,
-      settleMs: parseInteger('settleMs', settleMs, { min: 0, max: timerMsMax }),
-      revision: () => view.index.revision,
-      read: () => selected(target.read(), selection),
-    });
+    const waitMs = parseInteger('settleMs', settleMs, { min: 0, max: timerMsMax });
+    return this.#reader.watch(target, selection, waitMs);
   }
 
   waitFor(service: string, options?: WaitForOptions): Promise<readonly ServiceInstance[]>;
@@ -196,7 +189,9 @@ export class ServiceRegistry implements Registry {
     const { selection } = resolveRequest(options);
     return waitUntil(
       {
-        changed$: this.#reader.changed$(target),
+        changed$: this.#reader
+          .watch(target, selection, 0)
+          .pipe(filter(({ instances }) => instances.length >= min)),
         // Instances that are only added by `minHealthy` do not count.
         attempt: () =>
           selected(target.read(), selection).length >= min

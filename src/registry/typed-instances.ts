@@ -41,13 +41,21 @@ export class TypedInstances {
       return typed.latest.read as readonly ServiceInstance<Meta>[];
     const read: ServiceInstance<Meta>[] = [];
     for (const instance of instances) {
-      const { instances: parsed } = typed;
-      if (!parsed.has(instance)) parsed.set(instance, this.#parse(definition, instance));
-      const known = parsed.get(instance) as ServiceInstance<Meta> | undefined;
+      const known = this.one(definition, instance);
       if (known !== undefined) read.push(known);
     }
     typed.latest = { of: instances, read };
     return read;
+  }
+
+  /** One instance; `undefined` if its metadata does not fit the definition. */
+  one<Meta>(
+    definition: ServiceDefinition<never, Meta>,
+    instance: ServiceInstance,
+  ): ServiceInstance<Meta> | undefined {
+    const { instances: parsed } = this.#typedBy(definition);
+    if (!parsed.has(instance)) parsed.set(instance, this.#parse(definition, instance));
+    return parsed.get(instance) as ServiceInstance<Meta> | undefined;
   }
 
   #typedBy(definition: AnyDefinition): Typed {

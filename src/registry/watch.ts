@@ -4,103 +4,66 @@ import { Observable } from 'rxjs';
 
 import type { ChangeSet, ServiceInstance } from './api.ts';
 import type { Clock } from './clock.ts';
-import { byNodeAndId } from './instance-list.ts';
+import type { InstanceChange } from './service-index.ts';
+import { WatchedInstances } from './watched-instances.ts';
+import type { Difference, FindInstance } from './watched-instances.ts';
 
 /** The longest that changes are held back during a burst, in multiples of `settleMs`. */
 export const settleTimesMax = 10;
 
 export interface WatchSource<Meta> {
   readonly service: string;
-  /** Emits when the service may have changed. When it completes, the watch completes. */
-  readonly changed$: Observable<unknown>;
+  /** Emits the changes of the service. When it completes, the watch completes. */
+  readonly changed$: Observable<readonly InstanceChange[]>;
   readonly clock: Clock;
   /** 0: changes are emitted at once. */
   readonly settleMs: number;
   revision(): number;
-  /**
-   * All instances that match now, ordered by node and id. An instance that did not change is the same object
-   * as before.
-   */
+  /** All instances that match now, ordered by node and id. */
   read(): readonly ServiceInstance<Meta>[];
+  readonly find: FindInstance<Meta>;
 }
 
 export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Meta>> {
   const { service, changed$, clock, settleMs } = source;
   return new Observable((subscriber) => {
-    let instances: readonly ServiceInstance<Meta>[] = [];
+    const present = source.read();
+    const watched = new WatchedInstances(present, source.find);
     let cancel = (): void => undefined;
     let burstBegan: number | undefined;
-    const emit = (isFirst: boolean): void => {
+    const emit = (difference: Difference<Meta>): void => {
+      const instances = watched.list();
+      subscriber.next({ service, revision: source.revision(), instances, ...difference });
+    };
+    const emitChanges = (): void => {
       burstBegan = undefined;
-      const now = source.read();
-      const difference = changesBetween(instances, now);
-      instances = now;
-      if (isFirst || hasChanges(difference)) {
-        subscriber.next({ service, revision: source.revision(), instances, ...difference });
-      }
+      const difference = watched.update();
+      if (difference !== undefined) emit(difference);
     };
     const settle = (): void => {
-      if (settleMs === 0) {
-        emit(false);
-        return;
-      }
       burstBegan ??= clock.now();
       const waitMsMax = burstBegan + settleTimesMax * settleMs - clock.now();
       cancel();
-      cancel = clock.after(Math.max(0, Math.min(settleMs, waitMsMax)), () => {
-        emit(false);
-      });
+      cancel = clock.after(Math.max(0, Math.min(settleMs, waitMsMax)), emitChanges);
     };
-    emit(true);
-    const subscription = changed$.subscribe({
-      next: settle,
-      complete: () => {
-        // Emits the changes that were still held back.
-        if (burstBegan !== undefined) emit(false);
-        subscriber.complete();
-      },
-    });
-    return () => {
-      cancel();
-      subscription.unsubscribe();
-    };
+    // The changes are followed before the first emission, because its subscriber may cause one.
+    subscriber.add(
+      changed$.subscribe((changes) => {
+        for (const { before, now } of changes) watched.touch((now ?? before) as ServiceInstance);
+        if (settleMs === 0) emitChanges();
+        else settle();
+      }),
+    );
+    emit({ added: present, removed: [], changed: [], previous: [] });
+    // A view that has ended completes at once, which must come after the first emission.
+    subscriber.add(
+      changed$.subscribe({
+        complete: () => {
+          emitChanges();
+          subscriber.complete();
+        },
+      }),
+    );
+    return () => cancel();
   });
-}
-
-type Difference<Meta> = Pick<ChangeSet<Meta>, 'added' | 'removed' | 'changed' | 'previous'>;
-
-/** The changes from one list to the other, which are both ordered by node and id. */
-export function changesBetween<Meta>(
-  before: readonly ServiceInstance<Meta>[],
-  after: readonly ServiceInstance<Meta>[],
-): Difference<Meta> {
-  const added: ServiceInstance<Meta>[] = [];
-  const removed: ServiceInstance<Meta>[] = [];
-  const changed: ServiceInstance<Meta>[] = [];
-  const previous: ServiceInstance<Meta>[] = [];
-  let [left, right] = [0, 0];
-  for (;;) {
-    const [old, next] = [before[left], after[right]];
-    if (old === undefined && next === undefined) return { added, removed, changed, previous };
-    // Most did not change, and need no comparison of texts.
-    const order = old === next ? 0 : orderOf(old, next);
-    if (order <= 0) left += 1;
-    if (order >= 0) right += 1;
-    if (order < 0 && old !== undefined) removed.push(old);
-    else if (order > 0 && next !== undefined) added.push(next);
-    else if (old !== next && old !== undefined && next !== undefined) {
-      changed.push(next);
-      previous.push(old);
-    }
-  }
-}
-
-/** Compares as {@link byNodeAndId}; `undefined`, for the end of a list, comes last. */
-function orderOf(a: ServiceInstance<unknown> | undefined, b: ServiceInstance<unknown> | undefined) {
-  if (a === undefined) return 1;
-  return b === undefined ? -1 : byNodeAndId(a, b);
-}
-
-function hasChanges({ added, removed, changed }: Difference<unknown>): boolean {
-  return added.length + removed.length + changed.length > 0;
 }

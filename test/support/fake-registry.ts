@@ -112,10 +112,14 @@ export class FakeRegistry {
       this.watches += 1;
       this.watched += 1;
       let revision = 0;
+      let instances: readonly ServiceInstance[] = [];
       const tell = (): void => {
         revision += 1;
-        const instances = this.#matching(service, options);
-        const changes = { added: instances, removed: [], changed: [], previous: [] };
+        const before = instances;
+        instances = this.#matching(service, options);
+        const added = instances.filter((one) => !before.includes(one));
+        const removed = before.filter((one) => !instances.includes(one));
+        const changes = { added, removed, changed: [], previous: [] };
         subscriber.next({ service, revision, instances, ...changes });
       };
       tell();

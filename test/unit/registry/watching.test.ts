@@ -1,6 +1,6 @@
 /** What `watch`, `services$` and `waitFor` tell. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import type { ChangeSet, Registry, WatchOptions } from '../../../src/registry/api.ts';
 import { encodeServiceRecord } from '../../../src/wire/service-record.ts';
@@ -153,6 +153,54 @@ describe('watch', () => {
     expect(lines).toEqual(['+a | a', '+b | a b', 'end']);
     expect(registry.resolve('log')).toHaveLength(2);
     expect(told(registry).lines).toEqual(['+a +b | a b', 'end']);
+  });
+
+  it('looks at the changed instance only, however many there are', async () => {
+    const { node, registry } = await opened();
+    for (let index = 0; index < 100; index += 1) {
+      node.setMember(`n${index}`, 'alive');
+      node.offer(`n${index}`, 'log', { tags: ['v1'] });
+    }
+    const { sets } = told(registry, { tag: ['v1'] });
+    // The watch goes through its tags once for each instance that it looks at.
+    const every = vi.spyOn(Array.prototype, 'every');
+    node.setMember('n7', 'suspect');
+    const compared = every.mock.contexts.filter((list) => String(list) === 'v1').length;
+    every.mockRestore();
+    expect(sets.at(-1)?.changed).toMatchObject([{ node: 'n7', nodeStatus: 'suspect' }]);
+    expect(compared).toBeLessThanOrEqual(2);
+  });
+
+  it('is not misled by a subscriber that sorts the instances', async () => {
+    const { node, registry } = await opened();
+    const { lines, sets } = told(registry);
+    node.offer('b', 'log');
+    (sets[1]?.instances as unknown[]).reverse();
+    node.withdraw('a', 'log');
+    expect(lines.at(-1)).toBe('-a | b');
+  });
+
+  it('removes an instance whose id passes to another service', async () => {
+    const { node, registry } = await opened();
+    const { lines } = told(registry);
+    const body = encodeServiceRecord(recordOf('log', { service: 'other' }));
+    node.tell('a', [{ id: 'log', body }]);
+    expect(lines).toEqual(['+a | a', '-a | ']);
+  });
+
+  it('tells of a change that happens during its first change-set', async () => {
+    const { node, registry } = await opened();
+    const sizes: number[] = [];
+    registry.watch('log').subscribe(({ instances }) => {
+      if (sizes.push(instances.length) === 1) node.offer('b', 'log');
+    });
+    expect(sizes).toEqual([1, 2]);
+  });
+
+  it('tells the last state, and ends, if it begins after the shutdown', async () => {
+    const { node, registry } = await opened();
+    node.shutdown();
+    expect(told(registry).lines).toEqual(['+a | a', 'end']);
   });
 
   it('refuses options that it does not know', async () => {
