@@ -48,8 +48,7 @@ export class Indexes {
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of keys) {
-      // Keeps the map in the order of the changes.
-      this.#byKey.delete(key);
+      // The key is not moved to the end: V8 would keep each deleted copy, and search all of them next time.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
     }
@@ -58,7 +57,7 @@ export class Indexes {
 
   /** Forgets the half that has not changed for the longest time. Their common index is the highest of them. */
   #forget(): void {
-    for (const [key, index] of this.#byKey) {
+    for (const [key, index] of [...this.#byKey].sort(([, a], [, b]) => a - b)) {
       if (this.#byKey.size <= keysMax / 2) return;
       this.#byKey.delete(key);
       this.#others = index;

@@ -21,8 +21,8 @@ export class AddressBook {
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);
     if (known !== undefined) return known;
-    const [name, ...others] = this.#namesAtIp.get(ipOf(address)) ?? [];
-    return others.length === 0 ? name : undefined;
+    const names = this.#namesAtIp.get(ipOf(address));
+    return names?.size === 1 ? [...names][0] : undefined;
   }
 }
 

@@ -59,6 +59,17 @@ describe('an index', () => {
     for (let number = 0; number < 150_000; number += 1) indexes.touch([`event/${number}`]);
     expect(indexes.of('event/first')).toBeGreaterThan(before);
   });
+
+  it('stays the same for an old key that has changed lately, when others are forgotten', () => {
+    const indexes = indexesOf();
+    indexes.touch(['nodes']);
+    for (let number = 0; number < 99_000; number += 1) indexes.touch([`event/${number}`]);
+    indexes.touch(['nodes']);
+    const before = indexes.of('nodes');
+    for (let number = 0; number < 2_000; number += 1) indexes.touch([`later/${number}`]);
+    expect(indexes.of('nodes')).toBe(before);
+    expect(indexes.of('event/0')).toBeLessThan(before);
+  });
 });
 
 describe('who waits', () => {
