@@ -20,8 +20,8 @@ export function describeWithPeers(
     if (record?.status === 'same') continue;
     const { binary = '', version = record?.reason ?? 'not set up' } = record ?? {};
     // The tests would inherit the option `skip: false`, which overrides their own `skipIf`.
-    const group = describe.skipIf(record?.status !== 'ready');
-    group(`${what}, with the Go agent ${id} (${version})`, { concurrent: true }, () => {
+    const options = { concurrent: true, ...(record?.status !== 'ready' && { skip: true }) };
+    describe(`${what}, with the Go agent ${id} (${version})`, options, () => {
       tests({ id, binary, version });
     });
   }

@@ -148,8 +148,8 @@ export class ClientStreams {
     const end = (): void => {
       const restMs = quietAt - now();
       if (restMs <= 0) return finish();
-      const timer = setTimeout(finish, restMs);
-      signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
+      const quiet = setTimeout(finish, restMs);
+      signal.addEventListener('abort', () => clearTimeout(quiet), { once: true });
       return undefined;
     };
     this.#queries.add(controller);

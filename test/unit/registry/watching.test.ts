@@ -175,7 +175,7 @@ describe('watch', () => {
     const { node, registry } = await opened();
     const { lines, sets } = told(registry);
     node.offer('b', 'log');
-    (sets[1]?.instances as unknown[]).reverse();
+    for (const { instances } of sets) (instances as unknown[]).reverse();
     node.withdraw('a', 'log');
     expect(lines.at(-1)).toBe('-a | b');
   });

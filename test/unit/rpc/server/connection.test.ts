@@ -93,7 +93,7 @@ it('the small parts of one tick are one buffer, and records follow in another', 
 it('large parts, and parts that wait for a slow client, are not copied', () => {
   const socket = new FakeSocket();
   const output = outputTo(socket);
-  const [large, small] = [Buffer.alloc(5_000), Buffer.alloc(5)];
+  const [large, small]: [Buffer, Buffer] = [Buffer.alloc(5_000), Buffer.alloc(5)];
   socket.isStalled = true;
   for (const part of [large, small]) {
     output.write('records', [part, part]);
