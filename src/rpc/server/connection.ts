@@ -106,11 +106,16 @@ export class ClientConnection implements Holder {
     else void this.#work(); // Never rejects.
   }
 
+  /** Nothing is awaited after the last look for a value, because a chunk that came meanwhile would be missed. */
   async #work(): Promise<void> {
-    if (this.#isOver) return;
     this.#isWorking = true;
     try {
-      await this.#takeValues();
+      for (let value = this.#next(); value !== undefined; value = this.#next()) {
+        const verdict = await this.#session.take(value);
+        if (this.#isOver) break;
+        if (verdict === 'close') this.end();
+        else if (this.#isBehind) await this.#drained();
+      }
     } catch (error) {
       this.#refuse(error instanceof Error ? error.message : String(error));
     }
@@ -119,18 +124,6 @@ export class ClientConnection implements Holder {
     this.#account();
     if (this.#isFinished) this.end(rpcLimits.writeTimeoutMs);
     else if (this.#socket.isPaused()) this.#socket.resume();
-  }
-
-  async #takeValues(): Promise<void> {
-    for (let value = this.#next(); value !== undefined; value = this.#next()) {
-      const verdict = await this.#session.take(value);
-      if (this.#isOver) return;
-      if (verdict === 'close') {
-        this.end();
-        return;
-      }
-      if (this.#isBehind) await this.#drained();
-    }
   }
 
   #next(): Uint8Array | undefined {

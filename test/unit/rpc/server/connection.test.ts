@@ -124,6 +124,17 @@ it('a client is not read while its earlier requests wait, and then gets all resp
   socket.destroy();
 });
 
+it('a request whose pieces are delivered in one tick is answered', async () => {
+  const socket = await connected(new ScriptedBackend());
+  socket.pause();
+  for (const byte of request('members', 1)) socket.push(Buffer.of(byte));
+  socket.resume();
+  await waitFor(() => socket.sent.includes(Buffer.from(encodeHeader(1, ''))), {
+    deadlineMs: 5_000,
+  });
+  socket.destroy();
+});
+
 it('requests wait while a client has not read a megabyte of responses', async () => {
   const backend = new ScriptedBackend();
   backend.memberList = Array.from({ length: 1_000 }, (_, index) => namedMember(`n${index}`));
