@@ -1,7 +1,7 @@
 /**
  * Real nodes, each a process of its own, for an hour: they send events, ask queries and change tags and services,
  * while two guests come and go, one by leave and one by `kill -9`. Each says twice a minute what it
- * holds: memory (after a collection of its main thread), file descriptors, handles, timers, queues, journal.
+ * holds: memory (after a collection of both threads), file descriptors, handles, timers, queues, journal.
  * `pace` multiplies the rate of changes, which shows a leak sooner and shortens V8's warm-up.
  */
 
@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { growthRow } from './support/slope.mjs';
 
 const memberScript = fileURLToPath(new URL('./support/long-member.mjs', import.meta.url));
+const threadScript = fileURLToPath(new URL('./support/long-thread.cjs', import.meta.url));
 const guestEveryMs = 30_000;
 /** A snapshot grows until it is compacted, at 128 KiB. */
 const snapshotBytesMax = 132 * 1024;
@@ -24,6 +25,7 @@ const warmUpShare = 0.25;
 const figures = {
   rssMb: { growthMax: 0.05, slack: 3 },
   heapMb: { growthMax: 0.05, slack: 1 },
+  threadHeapMb: { growthMax: 0.05, slack: 1 },
   descriptors: { growthMax: 0, slack: 1 },
   handles: { growthMax: 0, slack: 1 },
   members: { growthMax: 0, slack: 1 },
@@ -100,7 +102,7 @@ async function hostGuests(folder, members, until) {
 
 async function startMember(folder, name, seed, pace = 1) {
   const args = [name, join(folder, name), `${pace}`, ...(seed === undefined ? [] : [seed])];
-  const child = fork(memberScript, args, { execArgv: ['--expose-gc'] });
+  const child = fork(memberScript, args, { execArgv: ['--expose-gc', '--require', threadScript] });
   const [{ address }] = await once(child, 'message');
   return { process: child, address };
 }

@@ -1,5 +1,6 @@
 /** A process of the long run: a node that keeps busy as a user's would, and says what it holds. */
 
+import { once } from 'node:events';
 import { readdirSync, statSync } from 'node:fs';
 import { createNode } from '../../dist/index.js';
 import { createRegistry } from '../../dist/registry/index.js';
@@ -28,6 +29,9 @@ const registry = await createRegistry(node);
 let offered;
 node.answer('who', () => 'here');
 
+const thread = new BroadcastChannel('thread-heap');
+thread.unref();
+
 let turn = 0;
 setInterval(() => quietly(node.emit('beat', `${Date.now()}`)), eventEveryMs);
 setInterval(() => quietly(ask()), queryEveryMs);
@@ -39,6 +43,8 @@ process.on('disconnect', () => process.exit(0));
 process.send({ address: `${node.address.ip}:${node.address.port}` });
 
 async function sample() {
+  thread.postMessage('collect');
+  const [{ data: threadHeap }] = await once(thread, 'message');
   globalThis.gc();
   const { rss, heapUsed } = process.memoryUsage();
   const stats = await node.stats();
@@ -49,6 +55,7 @@ async function sample() {
       snapshotBytes: statSync(snapshot).size,
       rssMb: rss / 1e6,
       heapMb: heapUsed / 1e6,
+      threadHeapMb: threadHeap / 1e6,
       descriptors: readdirSync('/proc/self/fd').length,
       handles: process.getActiveResourcesInfo().length,
       members: stats.members,
