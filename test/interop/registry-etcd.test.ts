@@ -91,7 +91,7 @@ describeRegistry({
     });
 
     it('is mirrored and compared by the command line', async () => {
-      const { a } = registries();
+      const { a, b } = registries();
       const there = `etcd://127.0.0.1:${etcd.port}?tls=true`;
       const copies = `${there}&prefix=folkmoot/copies/&grpcPrefix=folkmoot/grpc-copies/`;
       const environment = {
@@ -101,6 +101,8 @@ describeRegistry({
       const begin = (command: string) =>
         new RunningSubcommand([command, '-from', there, '-to', copies], environment);
       const log = await a.register({ service: 'copied', port: 1, tags: ['v2'] });
+      // Once another registry sees it, the server has it.
+      await b.waitFor('copied');
       const missing = await begin('compare').end();
       expect(missing).toMatchObject({
         exitCode: 1,

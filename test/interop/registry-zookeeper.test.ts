@@ -36,7 +36,7 @@ describeRegistry({
   skip: !hasZooKeeper,
   also: (registries) => {
     it.concurrent('is mirrored and compared by the command line', async () => {
-      const { a } = registries();
+      const { a, b } = registries();
       const there = `zookeeper://127.0.0.1:${zooKeeper.tlsPort}?tls=true`;
       const copies = `${there}&path=/copies&curatorPath=/curator-copies`;
       const environment = {
@@ -47,6 +47,8 @@ describeRegistry({
       const sides = ['-from', there, '-to', copies, '-service', 'copied'];
       const begin = (command: string) => new RunningSubcommand([command, ...sides], environment);
       const log = await a.register({ service: 'copied', port: 1, tags: ['v2'] });
+      // Once another registry sees it, the server has it.
+      await b.waitFor('copied');
       expect(await begin('compare').end()).toMatchObject({ exitCode: 1, err: '' });
       const mirror = begin('mirror');
       await waitFor(() => mirror.out.includes('Copies: 1'));

@@ -17,7 +17,7 @@ class SlowResponse extends PassThrough {
 }
 
 it('holds a bounded part of the news for a page that does not read, and then tells it everything anew', async () => {
-  const response = new SlowResponse();
+  const response = new SlowResponse({ highWaterMark: 16 * 1024 });
   let count = 0;
   const all = () => `all ${(count += 1)}\n`;
   const page = new LivePage(response as unknown as ServerResponse, false, all);
