@@ -344,7 +344,7 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
       seen: 'a watch skips to the latest state',
       bounds: {
         'rpc/limits.ts': [
-          'the same, or {stateBytesPerSecondMax} a second of states beyond {promptStateBytesMax}',
+          '{unsentBytesMax} unread; states larger than {promptStateBytesMax} are sent at {stateBytesPerSecondMax} a second',
         ],
       },
     },

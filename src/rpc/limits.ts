@@ -22,7 +22,7 @@ export const rpcLimits = {
   streamsPerConnectionMax: 128,
   /** Bytes buffered on one connection for a client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
-  /** Size of a state, such as the instances of a watched service, after which the next one follows at once. */
+  /** States up to this size, such as the instances of a watched service, are sent without a pause. */
   promptStateBytesMax: 32 * 1024,
   /** Rate of larger states. Otherwise each of thousands of changes would encode thousands of instances. */
   stateBytesPerSecondMax: 8 * 1024 * 1024,

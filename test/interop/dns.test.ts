@@ -138,8 +138,16 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     const resolver = new Resolver();
     resolver.setServers([`127.0.0.1:${ports.dns}`]);
     expect((await resolver.resolve4('web.service.consul')).toSorted()).toEqual(addresses);
-    expect(await resolver.resolveSrv('v1.web.service.folkmoot')).toMatchObject([
-      { name: `7f000002.addr.${zoneOf('folkmoot')}`, port: ports.web, priority: 1, weight: 3 },
+    const records = await resolver.resolveSrv('v1.web.service.folkmoot');
+    // Only Node.js 24 names the type of a record.
+    expect(records.map((record) => ({ type: 'SRV', ...record }))).toEqual([
+      {
+        type: 'SRV',
+        name: `7f000002.addr.${zoneOf('folkmoot')}`,
+        port: ports.web,
+        priority: 1,
+        weight: 3,
+      },
     ]);
     expect(await resolver.resolvePtr('1.0.0.127.in-addr.arpa')).toEqual([
       `n1.node.${zoneOf('folkmoot')}`,

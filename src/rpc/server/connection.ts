@@ -106,7 +106,7 @@ export class ClientConnection implements Holder {
     else void this.#work(); // Never rejects.
   }
 
-  /** Nothing is awaited after the last look for a value, because a chunk that came meanwhile would be missed. */
+  /** Clears `#isWorking` right after the loop. An `await` in between could leave a new chunk unprocessed. */
   async #work(): Promise<void> {
     this.#isWorking = true;
     try {
