@@ -104,6 +104,8 @@ export class Context implements StepScope {
   isNameDisputed = false;
   /** Whether the state of another node was ever merged. */
   hasMerged = false;
+  /** Until when this node expects more nodes, because it has joined in a burst ({@link ./join-batch.ts}). */
+  burstEndsAt = -Infinity;
 
   readonly memberClock: LamportClock;
   readonly eventClock: LamportClock;

@@ -300,6 +300,8 @@ export class Engine {
         return this.#nameContests.due(ctx, timer.name, timer.token);
       case 'join-batch':
         return this.#joinBatch.due(ctx);
+      case 'join-intent':
+        return this.#joins.announce(ctx);
       case 'join-again':
         return this.#joins.again(ctx, timer);
       case 'delegate-deadline':

@@ -4,12 +4,20 @@
  */
 
 import type { Address } from '../model/address.ts';
+import { nodeStateNumbers } from '../model/member.ts';
 import type { PushPull } from '../model/message.ts';
 import type { Context } from './context.ts';
+import { isLive } from './context.ts';
+import { smallClusterNodes } from './final-sync.ts';
+import { sendInPackets } from './gossip.ts';
+import { aliveOf } from './nodes.ts';
 import { localState, mergeQuietly } from './push-pull.ts';
 
 /** Joins belong to one burst while they are less than this far apart. */
 const gapMs = 50;
+
+/** A small cluster waits less for a further join, because there a second batch costs little. */
+const smallGapMs = 20;
 
 /** The first joins of a burst are answered at once, so that a small cluster never waits. */
 const promptJoins = 4;
@@ -22,6 +30,9 @@ const batchJoinsMax = 128;
 
 /** A request with a larger Serf state is answered at once instead of being kept. */
 const stateBytesMax = 4_096;
+
+/** For this long, a node that has joined in a burst puts off its join intent. */
+export const burstMs = 1_000;
 
 interface JoinRequest {
   readonly stream: number;
@@ -59,7 +70,8 @@ export class JoinBatch {
   }
 
   #proceed(ctx: Context): void {
-    const dueAt = Math.min(this.#lastJoinAt + gapMs, this.#answerBy);
+    const isSmall = ctx.roster.size + this.#waiting.length <= smallClusterNodes;
+    const dueAt = Math.min(this.#lastJoinAt + (isSmall ? smallGapMs : gapMs), this.#answerBy);
     if (ctx.now >= dueAt || this.#waiting.length === batchJoinsMax) return this.#answer(ctx);
     if (!this.#isArmed) ctx.deadlines.arm(dueAt, { kind: 'join-batch' });
     this.#isArmed = true;
@@ -70,6 +82,22 @@ export class JoinBatch {
     for (const { message, from } of requests) mergeQuietly(ctx, message, from);
     const message = localState(ctx, true);
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
+    if (ctx.roster.size <= smallClusterNodes) introduce(ctx, requests);
+  }
+}
+
+/**
+ * Sends the newcomers' alive messages to all other members. The newcomers know each other already, so they
+ * do not pass these messages on, and gossip alone would often miss a member.
+ */
+function introduce(ctx: Context, requests: readonly JoinRequest[]): void {
+  const names = new Set(requests.flatMap(({ message }) => message.nodes.map(({ name }) => name)));
+  const live = [...ctx.members.values()].filter((member) => isLive(member));
+  const alives = live
+    .filter(({ name }) => names.has(name))
+    .map((member) => ctx.codec.encode(aliveOf(ctx, member)));
+  for (const member of live) {
+    if (!names.has(member.name) && !ctx.isSelf(member.name)) sendInPackets(ctx, member, alives);
   }
 }
 
@@ -81,4 +109,14 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
     userState.length <= stateBytesMax &&
     nodes.every(({ name }) => !ctx.members.has(name))
   );
+}
+
+/**
+ * Whether this node is a newcomer to a small cluster, and was answered in a batch. Other replies are made
+ * before the request is merged, so they do not list the newcomer yet.
+ */
+export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
+  if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;
+  const own = nodes.find(({ name }) => ctx.isSelf(name));
+  return own?.state === nodeStateNumbers.alive && own.incarnation === ctx.self.incarnation;
 }

@@ -6,6 +6,7 @@ import { nodeStateNumbers } from '../model/member.ts';
 import type { NodeEntry, PushPull, StreamMessage } from '../model/message.ts';
 import type { Context } from './context.ts';
 import type { ExchangeFailure, JoinTarget } from './input.ts';
+import { burstMs, isBatchReply } from './join-batch.ts';
 import { broadcastJoinIntent } from './members.ts';
 import type { AddressChecks } from './address-checks.ts';
 import type { JoinFailure } from './output.ts';
@@ -74,6 +75,7 @@ export class Joins {
       return this.#handleNameHolder(ctx, join, holder, message.nodes.length);
     const failure = emptyStateFailure(ctx, message, join.target);
     if (failure !== undefined) return this.failed(ctx, join, failure);
+    if (isBatchReply(ctx, message)) ctx.burstEndsAt = ctx.now + burstMs;
     const options = { ignoreOldEvents: running.ignoreOld, isEntering: true };
     mergeState(ctx, message, join.target, options, (refusal) => {
       if (refusal !== undefined) return this.failed(ctx, join, refusal);
@@ -90,6 +92,16 @@ export class Joins {
   ): void {
     this.#running.get(join.command)?.failures.push({ ...failure, target: join.target });
     this.#ended(ctx, join.command);
+  }
+
+  /**
+   * Broadcasts the join intent. In a burst it waits, because every node passes on every intent, and
+   * that would delay the alive messages, by which the nodes learn of each other.
+   */
+  announce(ctx: Context): void {
+    if (ctx.localState !== 'alive') return;
+    if (ctx.now < ctx.burstEndsAt) ctx.deadlines.arm(ctx.burstEndsAt, { kind: 'join-intent' });
+    else broadcastJoinIntent(ctx);
   }
 
   /** Contacts a target again. */
@@ -151,7 +163,7 @@ export class Joins {
     if (join.running > 0) return;
     this.#running.delete(command);
     if (join.ignoreOld) releaseHeldEvents(ctx);
-    if (join.joined.length > 0 && ctx.localState === 'alive') broadcastJoinIntent(ctx);
+    if (join.joined.length > 0) this.announce(ctx);
     const { joined, failures } = join;
     const value = { kind: 'join', joined, failures } as const;
     ctx.outputs.push({ kind: 'answered', id: command, result: { ok: true, value } });

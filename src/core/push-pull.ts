@@ -118,12 +118,15 @@ export function mergeState(
 }
 
 /**
- * Whether the new nodes in a large state need no gossip. A newcomer learns only what the cluster knows
+ * Whether the new nodes in a state need no gossip. A newcomer learns only what the cluster knows
  * already, and in a starting fleet every node fetches them itself. Gossip about thousands of nodes
  * would fill all packets for minutes.
+ *
+ * In a small cluster a newcomer does gossip them, because Go agents that joined just before it rely on
+ * that. The exception is a burst of joins, in which the seed has told the others ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
-  if (nodes.length <= smallClusterNodes) return false;
+  if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
   return !ctx.hasMerged || (!join && ctx.earlySync.isGrowing(ctx));
 }
 

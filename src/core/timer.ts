@@ -67,5 +67,7 @@ export type Timer =
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** Joins that wait for their reply may be due. */
   | { readonly kind: 'join-batch' }
+  /** The burst in which this node has joined is probably over. */
+  | { readonly kind: 'join-intent' }
   /** The time of a query is over. */
   | { readonly kind: 'query-deadline'; readonly query: number };

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from './harness.ts';
@@ -29,12 +29,21 @@ function joined(count: number, everyMs = 0, seed = new Harness()): Harness {
 
 it('answers four joins at once, and the rest of a burst together when it is over', () => {
   const seed = joined(7, 10);
-  seed.advance(49);
+  seed.advance(19);
   expect(replies(seed)).toEqual([1, 2, 3, 4]);
   seed.advance(1);
   expect(replies(seed)).toEqual([1, 2, 3, 4, 8, 8, 8]);
+  seed.advance(30);
   join(seed, 8);
   expect(replies(seed)).toHaveLength(8);
+});
+
+it('waits longer for a further join in a large cluster', () => {
+  const seed = joined(64);
+  seed.advance(49);
+  expect(replies(seed)).toHaveLength(4);
+  seed.advance(1);
+  expect(replies(seed)).toHaveLength(64);
 });
 
 it('answers joins that are far apart at once', () => {
@@ -81,4 +90,69 @@ it('merges the state as it was received, though its buffer is reused', () => {
   state.fill(0);
   seed.advance(50);
   expect(seed.engine.clocks.memberTime).toBe(70);
+});
+
+it('sends the newcomers of a batch to the members that were answered before', () => {
+  const seed = joined(7, 0, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
+  seed.advance(50);
+  const told = seed.sent.flatMap(({ to, message }) =>
+    message.kind === 'alive' ? [`${to.port}: ${message.node}`] : [],
+  );
+  expect(told).toEqual(
+    [8_001, 8_002, 8_003, 8_004].flatMap((port) => [5, 6, 7].map((n) => `${port}: n${n}`)),
+  );
+});
+
+it('leaves that to gossip and push/pulls in a large cluster', () => {
+  const seed = joined(64, 0, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
+  seed.advance(50);
+  expect(replies(seed).at(-1)).toBe(65);
+  expect(seed.sent).toEqual([]);
+});
+
+describe('a newcomer', () => {
+  /** Node `a` joins `b`, whose reply lists `b`, `c` and these entries. */
+  function newcomer(...listed: ReturnType<typeof alive>[]): Harness {
+    const node = new Harness();
+    node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
+    const nodes = [alive('b'), alive('c'), ...listed].map((one) => ({
+      ...one,
+      name: one.node,
+      state: 0,
+    }));
+    const message = { kind: 'push-pull', join: true, nodes, userState: new Uint8Array() } as const;
+    node.input({ kind: 'exchange-replied', exchange: node.exchanges()[0]?.exchange ?? 0, message });
+    return node;
+  }
+
+  const doings = (node: Harness) => ({
+    gossips: node.sentOf('alive').some((message) => message.node === 'c'),
+    announces: node.sentSerf('join-intent').length > 0,
+  });
+
+  it('of a batch gossips nobody else, and puts off its intent for a second', () => {
+    const node = newcomer(alive('a'));
+    expect(node.result(1)?.ok).toBe(true);
+    node.advance(999);
+    expect(doings(node)).toEqual({ gossips: false, announces: false });
+    node.advance(1);
+    expect(doings(node)).toEqual({ gossips: false, announces: true });
+  });
+
+  it.each([
+    ['that was answered alone', []],
+    ['that finds its earlier process in the reply', [alive('a', 5)]],
+  ])('%s does both at once', (_, listed) => {
+    const node = newcomer(...listed);
+    node.advance(200);
+    expect(doings(node)).toEqual({ gossips: true, announces: true });
+  });
+
+  it('of a batch that leaves at once sends no join intent after that', () => {
+    const node = newcomer(alive('a'));
+    node.command({ kind: 'leave' });
+    node.advance(2_000);
+    expect(node.sentSerf('leave-intent')).not.toEqual([]);
+    expect(node.sentSerf('join-intent')).toEqual([]);
+  });
 });
