@@ -60,8 +60,14 @@ export class FreezeGuard {
     return this.#freeze.asObservable();
   }
 
+  /** The state that was emitted last. */
   get freeze(): Freeze {
-    return this.#next;
+    return this.#freeze.value;
+  }
+
+  /** Whether failed members are held now. */
+  get isFrozen(): boolean {
+    return this.#actor.getSnapshot().value === 'frozen';
   }
 
   get freezes(): number {
@@ -80,14 +86,14 @@ export class FreezeGuard {
     this.#forgetBefore(at - this.#options.freezeWindowMs);
     this.#failures.set(name, { at, members });
     const [first] = this.#failures.values();
-    const wasFrozen = this.#isFrozen;
+    const wasFrozen = this.isFrozen;
     this.#send({
       type: 'failed',
       at: this.#options.clock.now(),
       failed: this.#failures.size + this.#options.suspects(),
       members: first?.members ?? members,
     });
-    if (!this.#isFrozen) return [];
+    if (!this.isFrozen) return [];
     const added = wasFrozen ? [name] : [...this.#failures.keys()];
     for (const held of added) this.#held.add(held);
     this.#next = this.#described();
@@ -99,13 +105,13 @@ export class FreezeGuard {
     this.#failures.delete(name);
     if (!this.#held.delete(name)) return [];
     const released = this.#fewerFailed();
-    if (this.#isFrozen) this.#next = this.#described();
+    if (this.isFrozen) this.#next = this.#described();
     return [name, ...released];
   }
 
   /** Notes that a suspicion has ended without a failure. */
   memberRefuted(): readonly string[] {
-    return this.#isFrozen ? this.#fewerFailed() : [];
+    return this.isFrozen ? this.#fewerFailed() : [];
   }
 
   /** Notes that this process did not run for `forMs` milliseconds. */
@@ -113,7 +119,7 @@ export class FreezeGuard {
     if (forMs < pauseMsMin) return;
     this.#pausedForMs = forMs;
     this.#send({ type: 'paused', at: this.#options.clock.now() });
-    if (this.#isFrozen) this.#next = this.#described();
+    if (this.isFrozen) this.#next = this.#described();
   }
 
   /** Emits the state on `freeze$` if it has changed. */
@@ -137,15 +143,11 @@ export class FreezeGuard {
     }
   }
 
-  get #isFrozen(): boolean {
-    return this.#actor.getSnapshot().value === 'frozen';
-  }
-
   #send(event: FreezeEvent): void {
     if (this.#isClosed) return;
     this.#actor.send(event);
     this.#cancelTimer();
-    if (!this.#isFrozen) return;
+    if (!this.isFrozen) return;
     const { clock, suspects, freezeMsMax } = this.#options;
     const { context } = this.#actor.getSnapshot();
     const waitMs = Math.max(0, thawsAt(context) - clock.now());
@@ -153,14 +155,14 @@ export class FreezeGuard {
       const at = clock.now();
       const isLasting = suspects() > 0 && at < context.since + freezeMsMax;
       this.#send({ type: isLasting ? 'suspected' : 'time-passed', at });
-      if (!this.#isFrozen) this.#options.thawed(this.#thaw());
+      if (!this.isFrozen) this.#options.thawed(this.#thaw());
     });
   }
 
   /** Ends the freeze if the remaining failures are no longer a mass failure. Returns the released members. */
   #fewerFailed(): readonly string[] {
     this.#send({ type: 'returned', failed: this.#held.size + this.#options.suspects() });
-    return this.#isFrozen ? [] : this.#thaw();
+    return this.isFrozen ? [] : this.#thaw();
   }
 
   #thaw(): readonly string[] {

@@ -28,6 +28,9 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly paused$: Observable<{ readonly forMs: number }>;
 }
 
+/** A freeze may hold or release thousands of members at once. So many of them are updated in one tick. */
+export const ownersPerSliceMax = 200;
+
 export class ServiceView {
   readonly index: ServiceIndex;
   readonly guard: FreezeGuard;
@@ -38,6 +41,9 @@ export class ServiceView {
   #suspects = 0;
   readonly #changed = new Subject<ServiceChanges>();
   readonly #subscription = new Subscription();
+  /** Members that were held or released, and whose instances do not show that yet. */
+  readonly #outdated = new Set<string>();
+  #cancelSlice: (() => void) | undefined;
   #hasEnded = false;
 
   constructor(options: ServiceViewOptions) {
@@ -51,7 +57,7 @@ export class ServiceView {
       freezeMsMax,
       suspects: () => this.#suspects,
       thawed: (names) => {
-        this.#commit(names);
+        this.#commit(this.#slice(names));
       },
     });
     this.index = new ServiceIndex(
@@ -102,6 +108,7 @@ export class ServiceView {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#subscription.unsubscribe();
+    this.#cancelSlice?.();
     this.guard.close();
     this.#changed.complete();
   }
@@ -112,16 +119,34 @@ export class ServiceView {
     const status = member?.status;
     const presentBefore = this.#present;
     this.#note(name, status);
-    const held: string[] = [name];
+    let held: readonly string[] = [];
     if (before === 'failed' && status !== 'failed') {
-      held.push(...this.guard.memberReturned(name));
+      held = this.guard.memberReturned(name);
     } else if (status === 'failed' && isPresent(before)) {
       const at = member?.goneSince ?? this.#options.clock.now();
-      held.push(...this.guard.memberFailed(name, at, presentBefore));
+      held = this.guard.memberFailed(name, at, presentBefore);
     } else if (before === 'suspect' && status !== 'suspect') {
-      held.push(...this.guard.memberRefuted());
+      held = this.guard.memberRefuted();
     }
-    this.#commit(held);
+    this.#commit([name, ...this.#slice(held)]);
+  }
+
+  /** Notes that these members are outdated, and returns those to update now. The others follow in later ticks. */
+  #slice(names: readonly string[]): readonly string[] {
+    for (const name of names) this.#outdated.add(name);
+    if (this.#cancelSlice !== undefined) return [];
+    const slice: string[] = [];
+    for (const name of this.#outdated) {
+      this.#outdated.delete(name);
+      if (slice.push(name) === ownersPerSliceMax) break;
+    }
+    if (this.#outdated.size > 0) {
+      this.#cancelSlice = this.#options.clock.after(0, () => {
+        this.#cancelSlice = undefined;
+        this.#commit(this.#slice([]));
+      });
+    }
+    return slice;
   }
 
   #note(name: string, status: MemberStatus | undefined): void {
@@ -135,7 +160,8 @@ export class ServiceView {
 
   #commit(owners: Iterable<string>): void {
     const services = this.index.refresh(owners);
-    this.guard.emitState();
+    // A freeze is shown before its first stale instance, and until its last one has gone.
+    if (this.guard.isFrozen || this.#outdated.size === 0) this.guard.emitState();
     if (services.size > 0) this.#changed.next(services);
   }
 }

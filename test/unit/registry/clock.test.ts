@@ -30,7 +30,7 @@ it.each([
   });
   const startedAt = performance.now();
   for (const name of ['a', 'b', 'c', 'd']) guard.memberFailed(name, systemClock.now(), 10);
-  expect(guard.freeze.isFrozen).toBe(true);
+  expect(guard.isFrozen).toBe(true);
   const trueNow = Date.now;
   vi.spyOn(Date, 'now').mockImplementation(() => trueNow() + byMs);
   // A further failure asks the clock again for how long to wait.

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { Freeze, Registry } from '../../../src/registry/api.ts';
 import type { RegistryOptions } from '../../../src/registry/registry-options.ts';
+import { ownersPerSliceMax } from '../../../src/registry/service-view.ts';
 import { FakeNode } from './fake-node.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];
@@ -180,6 +181,52 @@ describe('a mass failure', () => {
     node.shutdown();
     expect(node.clock.timers).toBe(0);
     expect(registry.resolve('log')).toHaveLength(9);
+  });
+});
+
+describe('a freeze of hundreds of members', () => {
+  const crowd = Array.from({ length: 1_499 }, (_, index) => `m${index}`);
+
+  /** The last of 451 failures among 1,500 members begins the freeze. */
+  async function frozen() {
+    const node = new FakeNode();
+    const registry = await node.open();
+    for (const name of crowd) {
+      node.setMember(name, 'alive');
+      node.offer(name, 'log');
+    }
+    fail(node, ...crowd.slice(0, 450));
+    const seen: string[] = [];
+    const stale = () => registry.resolve('log').filter(({ isStale }) => isStale).length;
+    registry.freeze$.subscribe(({ isFrozen }) => seen.push(`frozen: ${isFrozen}, ${stale()}`));
+    registry.watch('log').subscribe(() => seen.push(`${stale()}`));
+    fail(node, 'm450');
+    return { node, registry, seen };
+  }
+
+  it('begins and ends in slices, and is shown as long as any instance is stale', async () => {
+    const { node, seen } = await frozen();
+    expect(ownersPerSliceMax).toBe(200);
+    expect(seen.splice(0)).toEqual(['frozen: false, 0', '0', 'frozen: true, 201', '201']);
+    node.clock.pass(0);
+    expect(seen.splice(0)).toEqual(['401', '451']);
+    node.clock.pass(10_000);
+    expect(seen).toEqual(['251', '51', 'frozen: false, 0', '0']);
+  });
+
+  it('that ends between two slices leaves nothing stale', async () => {
+    const { node, registry } = await frozen();
+    node.setMember('m449', 'alive');
+    expect(registry.resolve('log').find((one) => one.node === 'm449')?.isStale).toBe(false);
+    node.clock.pass(0);
+    expect(registry.freeze.isFrozen).toBe(false);
+    expect(registry.resolve('log')).toHaveLength(crowd.length - 450);
+  });
+
+  it('leaves no timer when the node is shut down between two slices', async () => {
+    const { node } = await frozen();
+    node.shutdown();
+    expect(node.clock.timers).toBe(0);
   });
 });
 
