@@ -127,18 +127,24 @@ export function struct<T extends object>(shapes: {
   // The names come from `shapes`, so each value has the type of its shape.
   const shapeOf = new Map<string, ValueShape<unknown>>(Object.entries(shapes));
   const get = (name: string): ValueShape<unknown> => shapeOf.get(name) as ValueShape<unknown>;
+  const declared = fields.declared.map((name) => ({ name, shape: get(name) }));
+  const sorted = fields.sorted.map((name, index) => ({
+    name,
+    key: fields.keys[index] as Uint8Array,
+    shape: get(name),
+  }));
   const zero = (): Record<string, unknown> => {
     const value: Record<string, unknown> = {};
-    for (const name of fields.declared) value[name] = get(name).zero();
+    for (const { name, shape } of declared) value[name] = shape.zero();
     return value;
   };
   return {
     zero: () => zero() as T,
     write(writer, value) {
-      writer.map(fields.sorted.length);
-      for (const [index, name] of fields.sorted.entries()) {
-        writer.plain(fields.keys[index] as Uint8Array);
-        get(name).write(writer, (value as Record<string, unknown>)[name]);
+      writer.map(sorted.length);
+      for (const { name, key, shape } of sorted) {
+        writer.plain(key);
+        shape.write(writer, (value as Record<string, unknown>)[name]);
       }
     },
     read(reader) {

@@ -18,13 +18,19 @@ interface Interval {
   readonly values: Readonly<Record<MetricKind, Map<string, Aggregate>>>;
 }
 
+/** Returns the name under which a metric is shown. */
+export type FullName = (kind: MetricKind, name: string) => string;
+
 export class InMemory {
   readonly #now: () => number;
+  readonly #fullName: FullName;
   /** Oldest first. */
   readonly #intervals: Interval[] = [];
 
-  constructor(now: () => number) {
+  /** Only a dump calls `fullName`, because joining texts costs more than counting. */
+  constructor(now: () => number, fullName: FullName = (_, name) => name) {
     this.#now = now;
+    this.#fullName = fullName;
   }
 
   add(kind: MetricKind, name: string, value: number): void {
@@ -50,15 +56,15 @@ export class InMemory {
     const current = this.#current(this.#now());
     return this.#intervals
       .filter((interval) => interval !== current)
-      .flatMap(linesOf)
+      .flatMap((interval) => linesOf(interval, this.#fullName))
       .join('');
   }
 
   #current(now: number): Interval {
-    const startedAt = now - (now % metricTimes.intervalMs);
     const latest = this.#intervals.at(-1);
     // If the clock was set back, the latest interval continues.
-    if (latest !== undefined && latest.startedAt >= startedAt) return latest;
+    if (latest !== undefined && now < latest.startedAt + metricTimes.intervalMs) return latest;
+    const startedAt = now - (now % metricTimes.intervalMs);
     const values = { count: new Map(), sample: new Map(), gauge: new Map() };
     const interval: Interval = { startedAt, values };
     this.#intervals.push(interval);
@@ -79,10 +85,12 @@ function aggregateOf(value: number, now: number): Aggregate {
   };
 }
 
-function linesOf({ startedAt, values }: Interval): readonly string[] {
+function linesOf({ startedAt, values }: Interval, fullName: FullName): readonly string[] {
   const start = goTime(startedAt);
   const lines = (letter: string, kind: MetricKind, text: (one: Aggregate) => string): string[] =>
-    [...values[kind]].map(([name, one]) => `[${start}][${letter}] '${name}': ${text(one)}\n`);
+    [...values[kind]].map(
+      ([name, one]) => `[${start}][${letter}] '${fullName(kind, name)}': ${text(one)}\n`,
+    );
   return [
     ...lines('G', 'gauge', ({ last }) => last.toFixed(3)),
     ...lines('C', 'count', aggregateText),

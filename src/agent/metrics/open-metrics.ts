@@ -40,7 +40,7 @@ class RunningMetrics implements Metrics {
   readonly #gaugePrefix: string;
 
   constructor({ hostName, now }: MetricsOptions, sinks: readonly MetricSink[]) {
-    this.#memory = new InMemory(now);
+    this.#memory = new InMemory(now, (kind, name) => this.#fullName(kind, name));
     this.#sinks = sinks;
     this.isSent = sinks.length > 0;
     // Gauges contain the host name, because those of several hosts would overwrite each other at
@@ -49,15 +49,15 @@ class RunningMetrics implements Metrics {
   }
 
   count(name: string, value = 1): void {
-    this.#add('count', `${prefix}.${name}`, value);
+    this.#add('count', name, value);
   }
 
   sample(name: string, value: number): void {
-    this.#add('sample', `${prefix}.${name}`, value);
+    this.#add('sample', name, value);
   }
 
   gauge(name: string, value: number): void {
-    this.#add('gauge', `${this.#gaugePrefix}.${name}`, value);
+    this.#add('gauge', name, value);
   }
 
   dump(): string {
@@ -72,8 +72,12 @@ class RunningMetrics implements Metrics {
     if (!Number.isFinite(value)) return;
     this.#memory.add(kind, name, value);
     if (!this.isSent) return;
-    const line = metricLine(kind, name, value);
+    const line = metricLine(kind, this.#fullName(kind, name), value);
     for (const sink of this.#sinks) sink.push(line);
+  }
+
+  #fullName(kind: MetricKind, name: string): string {
+    return `${kind === 'gauge' ? this.#gaugePrefix : prefix}.${name}`;
   }
 }
 

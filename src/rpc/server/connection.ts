@@ -111,7 +111,9 @@ export class ClientConnection implements Holder {
     this.#isWorking = true;
     try {
       for (let value = this.#next(); value !== undefined; value = this.#next()) {
-        const verdict = await this.#session.take(value);
+        const taken = this.#session.take(value);
+        // An `await` costs more than an answer from a cache.
+        const verdict = typeof taken === 'string' ? taken : await taken;
         if (this.#isOver) break;
         if (verdict === 'close') this.end();
         else if (this.#isBehind) await this.#drained();

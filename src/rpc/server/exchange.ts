@@ -9,6 +9,9 @@ import type { ClientStreams } from './streams.ts';
 /** What happens to the connection after a request. */
 export type AfterRequest = 'go-on' | 'close';
 
+/** The result of a handler; a promise only if it has to wait. */
+export type Handled = AfterRequest | Promise<AfterRequest>;
+
 export interface Exchange<Body = unknown> {
   readonly seq: Uint64;
   readonly backend: RpcBackend;

@@ -6,7 +6,7 @@ import { parseLogLevel } from '../log-level.ts';
 import { rpcErrors } from '../protocol.ts';
 import type { CommandName, RequestOf, ResponseOf } from '../protocol.ts';
 import { errorText } from './error-text.ts';
-import type { AfterRequest, Exchange } from './exchange.ts';
+import type { AfterRequest, Exchange, Handled } from './exchange.ts';
 import { memberFilter } from './member-filter.ts';
 import { tooManyStreams } from './streams.ts';
 
@@ -14,7 +14,7 @@ type Handlers = {
   readonly [C in Exclude<CommandName, 'handshake' | 'auth'>]: (
     exchange: Exchange<ResponseOf<C>>,
     body: RequestOf<C>,
-  ) => Promise<AfterRequest>;
+  ) => Handled;
 };
 
 const noBytes = new Uint8Array(0);
@@ -36,18 +36,18 @@ export const handlers: Handlers = {
     }
   },
 
-  async members({ answer, cache }) {
+  members({ answer, cache }) {
     return answer('', cache.body());
   },
 
-  async 'members-filtered'({ answer, cache }, body) {
+  'members-filtered'({ answer, cache }, body) {
     const isMeant = memberFilter(body);
     // An invalid regular expression closes the connection, as with Go agents.
     if (isMeant === undefined) return 'close';
     return answer('', cache.bodyOf(isMeant));
   },
 
-  async stream({ seq, answer, streams }, { Type }) {
+  stream({ seq, answer, streams }, { Type }) {
     const filters = parseEventFilters(Type);
     if (filters === undefined) return answer(rpcErrors.invalidFilter);
     if (streams.has(seq)) return answer(rpcErrors.streamExists);
@@ -57,7 +57,7 @@ export const handlers: Handlers = {
     return 'go-on';
   },
 
-  async monitor({ seq, answer, backend, streams }, { LogLevel }) {
+  monitor({ seq, answer, backend, streams }, { LogLevel }) {
     const level = parseLogLevel(LogLevel);
     if (level === undefined) return answer(`Unknown log level: ${LogLevel.toUpperCase()}`);
     if (streams.hasMonitor) return answer(rpcErrors.monitorExists);
@@ -66,7 +66,7 @@ export const handlers: Handlers = {
     return 'go-on';
   },
 
-  async stop({ answer, streams }, { Stop }) {
+  stop({ answer, streams }, { Stop }) {
     streams.stop(Stop);
     return answer('');
   },
@@ -122,12 +122,13 @@ export const handlers: Handlers = {
   'remove-key': (exchange, { Key }) => runKeys(exchange, 'remove', Key),
   'list-keys': (exchange) => runKeys(exchange, 'list', ''),
 
-  async stats({ answer, statsCache }) {
-    try {
-      return answer('', await statsCache.body(performance.now()));
-    } catch (error) {
-      return answer(errorText(error), new Map());
-    }
+  stats({ answer, statsCache }) {
+    const body = statsCache.body(performance.now());
+    if (body instanceof Uint8Array) return answer('', body);
+    return body.then(
+      (bytes) => answer('', bytes),
+      (error: unknown) => answer(errorText(error), new Map()),
+    );
   },
 
   async 'get-coordinate'({ answer, backend }, { Node }) {

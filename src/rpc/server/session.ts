@@ -24,7 +24,7 @@ import {
 import type { CommandName, RequestOf } from '../protocol.ts';
 import type { ValueShape } from '../shape.ts';
 import type { EventCache } from './event-cache.ts';
-import type { AfterRequest, Exchange } from './exchange.ts';
+import type { AfterRequest, Exchange, Handled } from './exchange.ts';
 import { runExtension } from './extend.ts';
 import { isExtensionName } from './extensions.ts';
 import type { RpcExtension, RpcExtensions } from './extensions.ts';
@@ -99,7 +99,7 @@ export class Session {
   }
 
   /** Processes the next value of the connection. Throws a `WireError` if the value cannot be decoded. */
-  take(value: Uint8Array): AfterRequest | Promise<AfterRequest> {
+  take(value: Uint8Array): Handled {
     const pending = this.#pending;
     if (pending === undefined) return this.#takeHeader(value);
     this.#pending = undefined;
@@ -119,7 +119,7 @@ export class Session {
     this.#streams.close();
   }
 
-  #takeHeader(value: Uint8Array): AfterRequest | Promise<AfterRequest> {
+  #takeHeader(value: Uint8Array): Handled {
     const header = decodeValue(requestHeader, value);
     const { Command: name = this.#lastCommand, Seq: seq = this.#lastSeq } = header;
     this.#lastCommand = name;
@@ -151,13 +151,18 @@ export class Session {
     return isExtensionName(name) ? this.#options.extensions.get(name) : undefined;
   }
 
-  async #run(command: CommandName, seq: Uint64, body: unknown): Promise<AfterRequest> {
+  #run(command: CommandName, seq: Uint64, body: unknown): Handled {
     // The body was decoded with the shape of this command.
     if (command === 'handshake') return this.#shakeHands(seq, body as RequestOf<'handshake'>);
     if (command === 'auth') return this.#authenticate(seq, body as RequestOf<'auth'>);
     const shape: ValueShape<unknown> | undefined = commands[command].response;
     const exchange = this.#exchange(shape, seq);
-    const verdict = await (handlers[command] as Handler)(exchange, body);
+    const handled = (handlers[command] as Handler)(exchange, body);
+    if (typeof handled === 'string') return this.#finish(command, handled);
+    return handled.then((verdict) => this.#finish(command, verdict));
+  }
+
+  #finish(command: CommandName, verdict: AfterRequest): AfterRequest {
     if (command !== 'stats') this.#options.statsCache.clear();
     if (verdict === 'close') this.#options.commandRefused?.();
     return verdict;
@@ -213,7 +218,7 @@ export class Session {
   }
 }
 
-type Handler = (exchange: Exchange, body: unknown) => Promise<AfterRequest>;
+type Handler = (exchange: Exchange, body: unknown) => Handled;
 
 /** Compares in a time that reveals neither where the texts differ, nor the length of the secret. */
 function isSameSecret(given: string, secret: string): boolean {

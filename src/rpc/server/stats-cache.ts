@@ -13,7 +13,8 @@ export const statsAgeMsMax = 10;
 interface KeptStats {
   readonly at: number;
   readonly revision: number;
-  readonly body: Promise<Uint8Array>;
+  /** A promise until it has been read. */
+  body: Uint8Array | Promise<Uint8Array>;
 }
 
 export class StatsCache {
@@ -24,14 +25,19 @@ export class StatsCache {
     this.#backend = backend;
   }
 
-  body(now: number): Promise<Uint8Array> {
+  body(now: number): Uint8Array | Promise<Uint8Array> {
     const { revision } = this.#backend;
     if (
       this.#kept === undefined ||
       this.#kept.revision !== revision ||
       now - this.#kept.at > statsAgeMsMax
     ) {
-      this.#kept = { at: now, revision, body: this.#read() };
+      const kept: KeptStats = {
+        at: now,
+        revision,
+        body: this.#read().then((body) => (kept.body = body)),
+      };
+      this.#kept = kept;
     }
     return this.#kept.body;
   }
