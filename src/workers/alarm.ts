@@ -10,8 +10,11 @@
 /** After this many event loop ticks, deadlines are checked even if every tick has read something. */
 export const drainTicksMax = 256;
 
-/** The alarm goes off at least this often, to detect a pause soon and measure it precisely. */
-export const heartbeatMs = 500;
+/**
+ * The alarm goes off at least this often, so a pause is measured too short by this much at most. It equals
+ * the probe interval of the lan profile, where an idle node then needs no extra wake-up.
+ */
+export const heartbeatMs = 1_000;
 
 /** If the alarm is later than this, the process was paused. */
 export const pauseThresholdMs = 200;
