@@ -5,7 +5,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { Script } from 'node:vm';
 
 import { CachedCode } from './code-cache.ts';
@@ -51,7 +51,7 @@ class BundleLoader {
     const module = { exports: {} };
     const folder = dirname(file);
     const require: Require = (id) =>
-      id.startsWith('.') ? this.load(join(folder, id)) : this.#require(id);
+      id.startsWith('.') ? this.load(pathIn(folder, id)) : this.#require(id);
     this.#modules.set(file, module);
     try {
       run(module.exports, require, module, file, folder);
@@ -79,4 +79,9 @@ class BundleLoader {
     this.#scripts?.set(code, script);
     return script;
   }
+}
+
+/** Most imports name a file in the same folder. For some hundred of them, `join` would take milliseconds. */
+function pathIn(folder: string, id: string): string {
+  return id.lastIndexOf('/') === 1 ? `${folder}${sep}${id.slice(2)}` : join(folder, id);
 }

@@ -42,7 +42,8 @@ export const nodeDisk: Disk = {
       throw error;
     }
   },
-  rename,
+  // A call, so that the bundle loads `node:fs/promises` only when a snapshot is kept.
+  rename: (from, to) => rename(from, to),
   remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {
     const folder = await open(dirname(path), 'r');
