@@ -16,7 +16,7 @@ export interface BenchArguments {
   readonly isFromCache: boolean;
 }
 
-const allKinds: readonly Kind[] = ['go', 'ours', 'mixed', 'embedded', 'plain', 'hedged'];
+const allKinds: readonly Kind[] = ['go', 'ours', 'mixed', 'embedded', 'plain', 'hedged', 'bare'];
 
 export const usage = `npm run bench -- [scenario …] [options]
 

@@ -115,6 +115,7 @@ function kindAt(kind: Kind, place: number): AgentKind {
     case 'embedded':
     case 'plain':
     case 'hedged':
+    case 'bare':
       throw new Error(`the kind ${kind} has no agents`);
     default:
       return kind satisfies never;

@@ -1,6 +1,6 @@
 /** Runs the benchmarks that were asked for, and writes down what came of them. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { saveAfterMs } from '../src/loader/bundle-loader.ts';
@@ -64,8 +64,15 @@ async function run(plan: BenchArguments): Promise<number> {
   return hasFailures ? 1 : 0;
 }
 
-/** Many benchmarks kill their agents before these have saved their code, so earlier runs would decide the result. */
+/**
+ * Gives the agents a code cache of their own, saved by agents that have joined. Otherwise the result would
+ * depend on what the first run after the build happened to do.
+ */
 function fillCodeCache(peer: Peer): Promise<void> {
+  const folder = join(cache, 'code');
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  process.env['XDG_CACHE_HOME'] = folder;
   return withCluster({ kind: 'ours', nodes: 3, profile: 'lan', peer }, async (cluster) => {
     await cluster.knit();
     await pause(2 * saveAfterMs);

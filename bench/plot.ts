@@ -13,6 +13,7 @@ const colours: Readonly<Record<Kind, string>> = {
   embedded: '#0d9488',
   plain: '#6b7280',
   hedged: '#0d9488',
+  bare: '#78716c',
 };
 
 const labelWidth = 330;

@@ -5,9 +5,9 @@ import type { Profile } from './agent.ts';
 
 /**
  * Whose agents: Go's, ours, half of each; or processes that embed a node of ours. Whose client: a library's own
- * (`plain`), ours, or ours with hedging.
+ * (`plain`), ours, or ours with hedging. `bare`: a Node.js process that does no work.
  */
-export type Kind = 'go' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged';
+export type Kind = 'go' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
 
 export interface Figure {
   readonly unit: string;

@@ -11,6 +11,10 @@ const events = {};
 node.member$.subscribe(({ kind }) => (events[kind] = (events[kind] ?? 0) + 1));
 // Clients watch the services that they call.
 registry.watch('web').subscribe();
+registry.freeze$.subscribe(({ isFrozen }) => {
+  if (isFrozen) events.freeze = 1;
+  else events.thaw = events.freeze;
+});
 let delays;
 
 const requests = {

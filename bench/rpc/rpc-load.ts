@@ -38,7 +38,12 @@ export function shortMap(entries: Readonly<Record<string, Uint8Array>>): Buffer 
 /** A number that no body holds by accident: by it an answer is known, whatever its length. */
 const seq = Buffer.of(0xce, 0x7a, 0x3b, 0x5c, 0x1d);
 /** The header of an answer that is none of an error. */
-const success = shortMap({ Error: shortText(''), Seq: seq });
+export const success = shortMap({ Error: shortText(''), Seq: seq });
+
+/** The header of a request. */
+export function headerOf(command: string): Buffer {
+  return shortMap({ Command: shortText(command), Seq: seq });
+}
 
 /**
  * Runs it on a connection of its own. Run it in a process without other work: it measures itself too.
@@ -47,7 +52,7 @@ const success = shortMap({ Error: shortText(''), Seq: seq });
 export async function measureRpc(load: RpcLoad): Promise<RpcLoadReport> {
   const { address, command, body = Buffer.alloc(0), depth, durationMs, warmUpMs = 500 } = load;
   const socket = await open(address);
-  const request = Buffer.concat([shortMap({ Command: shortText(command), Seq: seq }), body]);
+  const request = Buffer.concat([headerOf(command), body]);
   const counter = new AnswerCounter(success);
   try {
     return await new Promise((resolve, reject) => {

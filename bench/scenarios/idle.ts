@@ -1,9 +1,10 @@
 /** What a cluster costs that nobody uses. */
 
+import { withBare } from '../bare.ts';
 import { withCluster } from '../cluster.ts';
 import { pause } from '../pause.ts';
 import { sized } from '../scenario.ts';
-import type { Scenario } from '../scenario.ts';
+import type { RunContext, Samples, Scenario } from '../scenario.ts';
 import { median, sum } from '../statistics.ts';
 import { cpuMs, memoryOf } from '../usage.ts';
 
@@ -15,8 +16,8 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    'Over 30 s, half a minute after all have joined; the first minute begins at that join. Proportional memory divides pages that processes share, such as the binary of Node or Serf, among them.',
-  kinds: ['go', 'ours'],
+    'Over 30 s, half a minute after all have joined; the first minute begins at that join. Proportional memory divides pages that processes share, such as the binary of Node or Serf, among them. Bare Node is one process with a thread and sockets that do nothing.',
+  kinds: ['go', 'ours', 'bare'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },
     'CPU in the first minute': { unit: 'ms', better: 'lower' },
@@ -27,23 +28,33 @@ export const idle: Scenario = {
     [1, 10, 30].map((nodes) => sized(nodes, profile)),
   ),
   quickCases: [sized(2, 'local')],
-  run: (context) =>
-    withCluster({ ...context, ...context.case }, async (cluster) => {
-      await cluster.knit();
-      const pids = cluster.agents.map(({ child }) => child.process.pid ?? 0);
-      const atJoinMs = sum(pids.map(cpuMs));
-      await pause(context.isQuick ? 200 : settleMs);
-      const startedAtMs = performance.now();
-      const before = pids.map(cpuMs);
-      await pause(context.isQuick ? 500 : measuredMs);
-      const used = pids.map((pid, index) => cpuMs(pid) - (before[index] ?? 0));
-      const minutes = (performance.now() - startedAtMs) / 60_000;
-      const memory = pids.map(memoryOf);
-      return {
-        'CPU per agent and minute': sum(used) / pids.length / minutes,
-        'CPU in the first minute': (sum(before) + sum(used) - atJoinMs) / pids.length,
-        'resident memory': median(memory.map(({ residentMb }) => residentMb)),
-        'proportional memory': median(memory.map(({ proportionalMb }) => proportionalMb)),
-      };
-    }),
+  run: (context) => (context.kind === 'bare' ? measureBare(context) : measureAgents(context)),
 };
+
+function measureAgents(context: RunContext): Promise<Samples> {
+  return withCluster({ ...context, ...context.case }, async (cluster) => {
+    await cluster.knit();
+    const pids = cluster.agents.map(({ child }) => child.process.pid ?? 0);
+    const atJoinMs = sum(pids.map(cpuMs));
+    await pause(context.isQuick ? 200 : settleMs);
+    const startedAtMs = performance.now();
+    const before = pids.map(cpuMs);
+    await pause(context.isQuick ? 500 : measuredMs);
+    const used = pids.map((pid, index) => cpuMs(pid) - (before[index] ?? 0));
+    const minutes = (performance.now() - startedAtMs) / 60_000;
+    const memory = pids.map(memoryOf);
+    return {
+      'CPU per agent and minute': sum(used) / pids.length / minutes,
+      'CPU in the first minute': (sum(before) + sum(used) - atJoinMs) / pids.length,
+      'resident memory': median(memory.map(({ residentMb }) => residentMb)),
+      'proportional memory': median(memory.map(({ proportionalMb }) => proportionalMb)),
+    };
+  });
+}
+
+function measureBare({ isQuick }: RunContext): Promise<Samples> {
+  return withBare(async ({ pid }) => {
+    await pause(isQuick ? 200 : settleMs);
+    return { 'resident memory': memoryOf(pid).residentMb };
+  });
+}

@@ -22,6 +22,8 @@ export const join: Scenario = {
   run: (context) =>
     withCluster({ ...context, ...context.case }, async (cluster) => {
       for (const watcher of cluster.watchers) watcher.watch();
+      // An agent takes requests in order, so its monitor runs once this one is answered.
+      await cluster.allList(1);
       return joinAtOnce(cluster);
     }),
 };

@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
+import { withBare } from '../bare.ts';
 import { withCrowdedAgent } from '../crowded.ts';
 import type { RpcLoad, RpcLoadReport } from '../rpc/rpc-load.ts';
 import type { Case, Samples, Scenario } from '../scenario.ts';
@@ -17,8 +18,8 @@ const rate = { unit: '1/s', better: 'higher' } as const;
 export const rpc: Scenario = {
   name: 'rpc',
   title: 'RPC: requests a second',
-  about: `\`members\` from one client, ${depth} requests under way at once, and one after the other, for 5 s after a warm-up. CPU time is the agent's own, for a pipelined request.`,
-  kinds: ['go', 'ours'],
+  about: `\`members\` from one client, ${depth} requests under way at once, and one after the other, for 5 s after a warm-up. CPU time is the agent's own, for a pipelined request. Bare Node answers with fixed bytes, and reads nothing.`,
+  kinds: ['go', 'ours', 'bare'],
   figures: {
     pipelined: rate,
     'one after the other': rate,
@@ -29,24 +30,26 @@ export const rpc: Scenario = {
   cases: [sizeOf(30), sizeOf(1_000)],
   quickCases: [sizeOf(5)],
   async run({ kind, peer, isQuick, case: { nodes: members, profile } }) {
+    const times = isQuick ? { durationMs: 200, warmUpMs: 100 } : { durationMs, warmUpMs };
+    const askStats = async (address: string): Promise<Samples> => {
+      const stats = { ...times, address, command: 'stats' };
+      return {
+        '`stats`, pipelined': (await ask({ ...stats, depth })).requestsPerSecond,
+        '`stats`, one after the other': (await ask({ ...stats, depth: 1 })).requestsPerSecond,
+      };
+    };
+    if (kind === 'bare') return withBare(({ rpcAddress }) => askStats(rpcAddress));
     const crowded = { kind: kind === 'go' ? 'go' : 'ours', peer, profile, members } as const;
     return withCrowdedAgent(crowded, async ({ agent }) => {
-      const base = {
-        address: agent.rpcAddress,
-        command: 'members',
-        durationMs: isQuick ? 200 : durationMs,
-        warmUpMs: isQuick ? 100 : warmUpMs,
-      };
+      const base = { ...times, address: agent.rpcAddress, command: 'members' };
       const single = await ask({ ...base, depth: 1 });
       const pid = agent.child.process.pid ?? 0;
       const beforeMs = cpuMs(pid);
       const many = await ask({ ...base, depth });
       const usedMs = cpuMs(pid) - beforeMs;
       const requests = (many.requestsPerSecond * (base.durationMs + base.warmUpMs)) / 1_000;
-      const stats = { ...base, command: 'stats' };
       return {
-        '`stats`, pipelined': (await ask({ ...stats, depth })).requestsPerSecond,
-        '`stats`, one after the other': (await ask({ ...stats, depth: 1 })).requestsPerSecond,
+        ...(await askStats(agent.rpcAddress)),
         pipelined: many.requestsPerSecond,
         'one after the other': single.requestsPerSecond,
         // Of the warm-up too, at much the same rate.

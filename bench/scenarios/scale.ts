@@ -12,7 +12,7 @@ export const scale: Scenario = {
   name: 'scale',
   title: 'Changes among thousands',
   about:
-    'One real process among members that are there by name only. All join at once, offer five services, and change a tag; then 30 % fail. CPU time is that of all threads for one member. Blocked: the longest stretch of the main thread. Sent: to pass a single change on, in virtual time. The watched service is on every member, the resolved one on every tenth.',
+    'One real process among members that are there by name only. All join at once, offer five services, and change a tag; then 30 % fail. With one more the registry freezes, and thaws ten seconds later. CPU time is that of all threads for one member. Blocked: the longest stretch of the main thread. Sent: to pass a single change on, in virtual time. The watched service is on every member, the resolved one on every tenth.',
   kinds: ['embedded'],
   figures: {
     ...Object.fromEntries(changes.map((change) => [`${change}, CPU time`, microseconds])),
@@ -23,12 +23,13 @@ export const scale: Scenario = {
     ...Object.fromEntries(
       changes.map((change) => [`${change}, blocked`, { unit: 'ms', better: 'lower' }]),
     ),
+    'freeze and thaw, blocked': { unit: 'ms', better: 'lower' },
     '`pick`': microseconds,
     '`resolve`': microseconds,
   },
   cases: [30, 300, 3_000, 10_000].map(sizeOf),
   quickCases: [sizeOf(10)],
-  async run({ case: { nodes } }) {
+  async run({ case: { nodes }, isQuick }) {
     const others = nodes - 1;
     const failing = Math.round(0.3 * nodes);
     const swarm = await Swarm.start(others);
@@ -47,6 +48,12 @@ export const scale: Scenario = {
         [`${change}, blocked`]: await swarm.ask('blockedMs'),
       };
     };
+    const measureFreeze = async (): Promise<Samples> => {
+      await swarm.ask('monitor');
+      // A quick run does not wait for the thaw.
+      await (isQuick ? swarm.fail(failing + 1) : swarm.freeze(failing + 1));
+      return { 'freeze and thaw, blocked': await swarm.ask('blockedMs') };
+    };
     try {
       return {
         ...(await measure('join', others, () => swarm.join())),
@@ -55,6 +62,7 @@ export const scale: Scenario = {
         '`pick`': await swarm.ask('pickUs'),
         '`resolve`': await swarm.ask('resolveUs'),
         ...(await measure('failure', failing, () => swarm.fail(failing))),
+        ...(await measureFreeze()),
         ...Object.fromEntries(
           changes.map((change) => [`${change}, sent`, changeBytes(change, nodes)]),
         ),

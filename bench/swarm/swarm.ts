@@ -83,6 +83,12 @@ export class Swarm implements AsyncDisposable {
     await this.#counted('member-failed', count);
   }
 
+  /** Fails members up to `count`, which must be enough for a freeze, and waits until that has ended. */
+  async freeze(count: number): Promise<void> {
+    await this.fail(count);
+    await this.#counted('thaw', 1);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#child.kill();
     await this.#crowd[Symbol.asyncDispose]();
