@@ -49,6 +49,11 @@ export class Narrator {
     if (before.nodeState === 'suspect') this.#suspectedAt = before.nodeStateSince;
   }
 
+  /** The node after the facts so far; `undefined` once it is forgotten. */
+  get member(): Member | undefined {
+    return this.#members.get(this.#name);
+  }
+
   /** After the facts so far. */
   get status(): KnownStatus {
     const member = this.#members.get(this.#name);

@@ -50,6 +50,7 @@ export class Timeline {
       steps.set(narrated, { name, status: narrator.status });
       this.#lastIndex = entry.index;
     }
+    for (const name of new Set(entries.map(({ fact }) => fact.name))) this.#dropPast(name);
     return [...steps].flatMap(
       ([
         {
@@ -64,6 +65,15 @@ export class Timeline {
         return matters ? [{ index, at: fact.at, name, status, text }] : [];
       },
     );
+  }
+
+  /** A page may stay open for months, while every deployment brings new names and addresses. */
+  #dropPast(name: string): void {
+    const member = this.#narrators.get(name)?.member;
+    if (member !== undefined && !this.#book.hasMoved(name)) return;
+    this.#book.forget(name);
+    if (member === undefined) this.#narrators.delete(name);
+    else this.#book.note(name, member);
   }
 
   #begin(name: string, before: Member | undefined): Narrator {

@@ -70,3 +70,26 @@ it('goes on from members whose beginning the journal has dropped', () => {
   const journal = journalOf([...arrival('db'), ...arrival('web'), left], 1);
   expect(new Timeline(journal, 'me').read()).toMatchObject([{ name: 'web', index: 5 }]);
 });
+
+it('no longer knows the address of a node that was forgotten or has moved', () => {
+  const at = (ip: string) => ({ ...claim(1), address: { ip, port: 7946 } });
+  const journal = journalOf([
+    ...arrival('web'),
+    fact({ kind: 'node-joined', name: 'gone', ...at('10.0.0.2') }),
+    fact({ kind: 'node-joined', name: 'moved', ...at('10.0.0.3') }),
+    fact({ kind: 'node-joined', name: 'moved', ...at('10.0.0.4') }),
+    fact({ kind: 'node-forgotten', name: 'gone' }),
+  ]);
+  const timeline = new Timeline(journal, 'me');
+  timeline.read();
+  const heardFrom = (via: string) => {
+    const cause = { kind: 'gossip', via } as const;
+    journal.append(fact({ kind: 'node-suspected', incarnation: 1, from: 'db', cause }));
+    return timeline.read()[0]?.text.replace(/.* from /, '');
+  };
+  expect(['10.0.0.2:7946', '10.0.0.3:7946', '10.0.0.4:7946'].map(heardFrom)).toEqual([
+    '10.0.0.2:7946.',
+    '10.0.0.3:7946.',
+    'moved (10.0.0.4:7946).',
+  ]);
+});
