@@ -4,11 +4,15 @@
  */
 
 import type { ServiceInstance } from '../registry/api.ts';
+import { SlicedQueue } from '../system/sliced-queue.ts';
 import { ReadyBody } from './answer.ts';
 import { entryOf, isPassing } from './service-entry.ts';
 import type { ShapeContext } from './shapes.ts';
 
 const closing = Buffer.from(']');
+
+/** After so many new texts, other work of the program may come first. */
+const textsPerStep = 50;
 
 interface EntryText {
   /** The JSON of the instance after a comma, so that lists are put together by copying. */
@@ -30,25 +34,40 @@ interface NodeBasis {
 export class EntryTexts {
   readonly #context: ShapeContext;
   readonly #texts = new WeakMap<ServiceInstance, EntryText>();
+  readonly #queue = new SlicedQueue();
+  /** How many texts were made so far. */
+  #made = 0;
 
   constructor(context: ShapeContext) {
     this.#context = context;
   }
 
-  /** The JSON of a list of these instances; with `passing` of those only that pass all checks. */
-  listOf(instances: readonly ServiceInstance[], passing: boolean): ReadyBody {
-    const parts: Buffer[] = [];
+  /** The JSON of a list of the current instances; with `passing` of those only that pass all checks. */
+  async listOf(current: () => readonly ServiceInstance[], passing: boolean): Promise<ReadyBody> {
+    const entries = await this.#queue.resultOf(this.#read(current));
+    return joined(entries.filter((entry) => entry.isPassing || !passing));
+  }
+
+  /** Makes the missing texts in steps. The result is of one moment, since it is read again after a pause. */
+  *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
+    const entries: EntryText[] = [];
+    const first = this.#made;
+    let pauses = 0;
+    for (const entry of this.#entriesOf(current())) {
+      entries.push(entry);
+      if (this.#made - first < (pauses + 1) * textsPerStep) continue;
+      pauses += 1;
+      yield;
+    }
+    return pauses === 0 ? entries : [...this.#entriesOf(current())];
+  }
+
+  *#entriesOf(instances: readonly ServiceInstance[]): Generator<EntryText, void, void> {
     let basis: NodeBasis | undefined;
     for (const instance of instances) {
       if (basis?.node !== instance.node) basis = this.#basisOf(instance.node);
-      const entry = this.#of(instance, basis);
-      if (entry.isPassing || !passing) parts.push(entry.bytes);
+      yield this.#of(instance, basis);
     }
-    if (parts.length === 0) return new ReadyBody(Buffer.from('[]'));
-    const list = Buffer.concat([...parts, closing]);
-    // In place of the first comma.
-    list.write('[');
-    return new ReadyBody(list);
   }
 
   #of(instance: ServiceInstance, basis: NodeBasis): EntryText {
@@ -64,6 +83,7 @@ export class EntryTexts {
       revision,
     };
     this.#texts.set(instance, made);
+    this.#made += 1;
     return made;
   }
 
@@ -72,6 +92,14 @@ export class EntryTexts {
     const maintenance = node === own.node ? own.maintenance : undefined;
     return { node, member: member(node), index: index(`node/${node}`), maintenance };
   }
+}
+
+function joined(entries: readonly EntryText[]): ReadyBody {
+  if (entries.length === 0) return new ReadyBody(Buffer.from('[]'));
+  const list = Buffer.concat([...entries.map(({ bytes }) => bytes), closing]);
+  // In place of the first comma.
+  list.write('[');
+  return new ReadyBody(list);
 }
 
 function isSame(one: NodeBasis, other: NodeBasis): boolean {

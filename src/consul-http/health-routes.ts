@@ -1,5 +1,6 @@
 /** The end points `health/…`: services with their checks, and lists of checks. */
 
+import type { ServiceInstance } from '../registry/api.ts';
 import { arrangement } from './arrangement.ts';
 import { isIn } from './catalog-routes.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';
@@ -39,13 +40,14 @@ function entries(...[name, query, cluster]: Parameters<ReadRoute>): ReturnType<R
   const mustPass = booleanOf(query.get('passing'));
   if (mustPass === undefined) throw new ConsulError(400, 'Invalid value for ?passing');
   const arrange = arrangement(query, cluster, filterFields.entry);
+  const instances = (): readonly ServiceInstance[] =>
+    cluster.instances(name).filter(isIn(cluster, query));
   return {
     key: `health/${wanted(name, 'service name')}`,
     read: () => {
-      const instances = cluster.instances(name).filter(isIn(cluster, query));
       const isPlain = !query.has('filter') && !query.has('near') && !query.has('pretty');
       if (isPlain) return cluster.entryTexts.listOf(instances, mustPass);
-      const found = instances
+      const found = instances()
         .map((instance) => entryOf(instance, cluster.context))
         .filter((entry) => !mustPass || isPassing(entry));
       return arrange(found, ({ Node }) => Node?.Node ?? '');

@@ -16,7 +16,7 @@ import type { EngineInstance } from './engine-instance.ts';
 import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
 import type { PendingRequests } from './pending-requests.ts';
 import type { QueryProgress, RuntimeListener } from './runtime.ts';
-import type { SlicedJob } from './sliced-queue.ts';
+import type { SlicedJob } from '../system/sliced-queue.ts';
 
 /** A large batch is delivered in steps of about these sizes, between which the event loop may run. */
 const factsPerStep = 16;

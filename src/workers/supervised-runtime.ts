@@ -32,8 +32,8 @@ import type {
   RuntimeStats,
 } from './runtime.ts';
 import { BatchDispatcher } from './batch-dispatcher.ts';
-import { SlicedQueue } from './sliced-queue.ts';
-import type { SlicedJob } from './sliced-queue.ts';
+import { SlicedQueue } from '../system/sliced-queue.ts';
+import type { SlicedJob } from '../system/sliced-queue.ts';
 
 /** The default limits and delays for restarting a lost engine. */
 export const supervisionDefaults: SupervisionOptions = {

@@ -15,6 +15,13 @@ export class SlicedQueue {
     if (this.#jobs.push(job) === 1) this.#run();
   }
 
+  /** As {@link add}, for a job that has a result. Its error rejects the promise. */
+  resultOf<T>(job: Generator<void, T, void>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.add(settling(job, resolve, reject));
+    });
+  }
+
   #run(): void {
     for (let job = this.#jobs[0]; job !== undefined; job = this.#jobs[0]) {
       try {
@@ -37,5 +44,17 @@ export class SlicedQueue {
     });
     this.#sliceEndsAt = performance.now() + sliceMs;
     return this.#sliceEndsAt;
+  }
+}
+
+function* settling<T>(
+  job: Generator<void, T, void>,
+  resolve: (result: T) => void,
+  reject: (error: unknown) => void,
+): SlicedJob {
+  try {
+    resolve(yield* job);
+  } catch (error) {
+    reject(error);
   }
 }
