@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { readdirSync, statSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createNode } from '../../dist/index.js';
 import { createRegistry } from '../../dist/registry/index.js';
 
@@ -26,7 +27,6 @@ node.member$.subscribe(() => (events += 1));
 const delays = [];
 node.event$.subscribe(({ payload }) => delays.push(Date.now() - Number(Buffer.from(payload))));
 const registry = await createRegistry(node);
-let offered;
 node.answer('who', () => 'here');
 
 const thread = new BroadcastChannel('thread-heap');
@@ -36,7 +36,7 @@ let turn = 0;
 setInterval(() => quietly(node.emit('beat', `${Date.now()}`)), eventEveryMs);
 setInterval(() => quietly(ask()), queryEveryMs);
 setInterval(() => quietly(node.setTags({ turn: `${(turn += 1)}` })), tagsEveryMs);
-setInterval(() => void offerAnew(), serviceEveryMs);
+void offerInTurns();
 setInterval(() => void sample(), sampleEveryMs);
 process.on('message', ({ leave }) => leave && void node.leave().then(() => process.exit(0)));
 process.on('disconnect', () => process.exit(0));
@@ -67,9 +67,13 @@ async function sample() {
   });
 }
 
-async function offerAnew() {
-  await offered?.deregister();
-  offered = await registry.register('web', { port: 8080, meta: { turn: `${turn}` } });
+/** A loop instead of an interval, because two registrations must not overlap. */
+async function offerInTurns() {
+  for (;;) {
+    const offered = await registry.register('web', { port: 8080, meta: { turn: `${turn}` } });
+    await sleep(serviceEveryMs);
+    await offered.deregister();
+  }
 }
 
 async function ask() {
