@@ -42,6 +42,8 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
+  /** The newcomers of this burst that were answered at once, until a batch introduces them. */
+  #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
   #answerBy = Infinity;
@@ -52,8 +54,12 @@ export class JoinBatch {
     if (ctx.localState !== 'alive' || !isFromNewcomer(ctx, message)) return false;
     this.#joinsInBurst = ctx.now - this.#lastJoinAt < gapMs ? this.#joinsInBurst + 1 : 1;
     this.#lastJoinAt = ctx.now;
+    if (this.#joinsInBurst === 1) this.#prompt = [];
     if (this.#waiting.length === 0) {
-      if (this.#joinsInBurst <= promptJoins) return false;
+      if (this.#joinsInBurst <= promptJoins) {
+        this.#prompt.push(...namesIn(message));
+        return false;
+      }
       this.#answerBy = ctx.now + Math.min(waitMsMax, ctx.options.streamTimeoutMs / 4);
     }
     // The state is copied, because the receive buffer is reused.
@@ -82,22 +88,30 @@ export class JoinBatch {
     for (const { message, from } of requests) mergeQuietly(ctx, message, from);
     const message = localState(ctx, true);
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
-    if (ctx.roster.size <= smallClusterNodes) introduce(ctx, requests);
+    const batch = requests.flatMap((request) => namesIn(request.message));
+    const prompt = this.#prompt.splice(0);
+    // For a large cluster that would be too many packets. Its members make extra push/pulls.
+    if (ctx.roster.size - batch.length > smallClusterNodes) return;
+    introduce(ctx, [...prompt, ...batch], new Set(batch));
   }
 }
 
+function namesIn({ nodes }: PushPull): readonly string[] {
+  return nodes.map(({ name }) => name);
+}
+
 /**
- * Sends the newcomers' alive messages to all other members. The newcomers know each other already, so they
- * do not pass these messages on, and gossip alone would often miss a member.
+ * Sends the newcomers' alive messages to the members outside the batch. Those in it know the newcomers
+ * already, so they do not pass these messages on, and gossip alone would often miss a member.
  */
-function introduce(ctx: Context, requests: readonly JoinRequest[]): void {
-  const names = new Set(requests.flatMap(({ message }) => message.nodes.map(({ name }) => name)));
-  const live = [...ctx.members.values()].filter((member) => isLive(member));
-  const alives = live
-    .filter(({ name }) => names.has(name))
-    .map((member) => ctx.codec.encode(aliveOf(ctx, member)));
-  for (const member of live) {
-    if (!names.has(member.name) && !ctx.isSelf(member.name)) sendInPackets(ctx, member, alives);
+function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySet<string>): void {
+  const alives = newcomers.flatMap((name) => {
+    const member = ctx.members.get(name);
+    return member?.nodeState === 'alive' ? [ctx.codec.encode(aliveOf(ctx, member))] : [];
+  });
+  for (const member of ctx.members.values()) {
+    if (!isLive(member) || batch.has(member.name) || ctx.isSelf(member.name)) continue;
+    sendInPackets(ctx, member, alives);
   }
 }
 

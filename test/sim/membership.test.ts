@@ -10,6 +10,18 @@ describe('a cluster', () => {
     expect(story('boot', boot(30))).toSurvive();
   });
 
+  it.each([
+    { members: 20, newcomers: 40 },
+    { members: 50, newcomers: 30 },
+  ])('of $members knows $newcomers newcomers before the next gossip', ({ members, newcomers }) => {
+    for (const seed of seeds) {
+      const simulation = createSimulation({ nodes: 0, seed, checks: 'sampled' });
+      simulation.startSettled(members);
+      simulation.startMany(newcomers, { everyMs: 0 });
+      expect(simulation.runUntilConverged({ everyMs: 10 })).toBeLessThan(100);
+    }
+  });
+
   it('forms under loss, duplicates and reordering', () => {
     expect(story('boot in a storm', boot(15))).toSurvive({
       network: { lossRate: 0.3, duplicateRate: 0.2, reorderRate: 0.3, reorderMs: 400 },

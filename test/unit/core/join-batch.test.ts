@@ -92,22 +92,28 @@ it('merges the state as it was received, though its buffer is reused', () => {
   expect(seed.engine.clocks.memberTime).toBe(70);
 });
 
-it('sends the newcomers of a batch to the members that were answered before', () => {
+it('sends the newcomers of a burst to the members that were answered before', () => {
   const seed = joined(7, 0, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
   seed.advance(50);
   const told = seed.sent.flatMap(({ to, message }) =>
     message.kind === 'alive' ? [`${to.port}: ${message.node}`] : [],
   );
   expect(told).toEqual(
-    [8_001, 8_002, 8_003, 8_004].flatMap((port) => [5, 6, 7].map((n) => `${port}: n${n}`)),
+    [8_001, 8_002, 8_003, 8_004].flatMap((port) =>
+      [1, 2, 3, 4, 5, 6, 7].map((n) => `${port}: n${n}`),
+    ),
   );
 });
 
-it('leaves that to gossip and push/pulls in a large cluster', () => {
-  const seed = joined(64, 0, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
+it.each([
+  { members: 64, receivers: 63 },
+  { members: 65, receivers: 0 },
+])('sends them to $receivers others if there are $members members', ({ members, receivers }) => {
+  const seed = joined(members - 5, 50, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
   seed.advance(50);
-  expect(replies(seed).at(-1)).toBe(65);
-  expect(seed.sent).toEqual([]);
+  for (let stream = 101; stream <= 110; stream += 1) join(seed, stream);
+  seed.advance(50);
+  expect(new Set(seed.sent.map(({ to }) => to.port)).size).toBe(receivers);
 });
 
 describe('a newcomer', () => {
