@@ -34,7 +34,8 @@ function isApartPossible() {
 /** In a network of its own: else somebody else's node could get the port of one that was killed, and its cluster. */
 function runApart() {
   const command = 'ip link set lo up && exec "$0" "$@"';
-  const self = [process.execPath, 'scripts/stress.mjs', ...process.argv.slice(2)];
+  const script = ['scripts/stress.mjs', ...process.argv.slice(2)];
+  const self = [process.execPath, ...process.execArgv, ...script];
   const env = { ...process.env, FOLKMOOT_STRESS: 'apart' };
   if (!show('unshare', ['--net', 'sh', '-c', command, ...self], { env })) process.exitCode = 1;
 }
