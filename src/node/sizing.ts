@@ -21,8 +21,8 @@ export interface RestingCost {
 }
 
 /** The cost of each periodic task, including the answer to the same task of another member. */
-const probe = { bytes: 240, cpuMs: 2.5 };
-const gossipInterval = { bytes: 28, cpuMs: 0.4 };
+const probe = { bytes: 240, cpuMs: 1.9 };
+const gossipInterval = { bytes: 28, cpuMs: 0.15 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };
 
 const memoryMb = { base: 72, perMember: 0.01, perInstance: 0.003 };
