@@ -204,9 +204,10 @@ it('shows why a driver must drain before it judges', () => {
   const hiccups: Operation[] = [
     ...boot(8),
     { kind: 'mark' },
-    ...Array.from({ length: 10 }, () => [
+    // Each pause begins later in the probe interval, so that some begin while an ack is on its way.
+    ...Array.from({ length: 11 }, (_, index) => [
       { kind: 'pause', node: 'n5', forMs: 1_500 } as const,
-      { kind: 'run', forMs: 4_000 } as const,
+      { kind: 'run', forMs: 4_000 + 100 * index } as const,
     ]).flat(),
   ];
   const suspected = (driver: 'draining' | 'naive'): number =>
