@@ -11,7 +11,7 @@ import type { ShapeContext } from './shapes.ts';
 
 const closing = Buffer.from(']');
 
-/** After so many new texts, other work of the program may come first. */
+/** The number of texts that are made before the event loop may run. */
 const textsPerStep = 50;
 
 interface EntryText {
@@ -48,7 +48,7 @@ export class EntryTexts {
     return joined(entries.filter((entry) => entry.isPassing || !passing));
   }
 
-  /** Makes the missing texts in steps. The result is of one moment, since it is read again after a pause. */
+  /** Makes the missing texts in steps. After a pause it reads the list again, so that the result is consistent. */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];
     const first = this.#made;

@@ -90,7 +90,7 @@ export class JoinBatch {
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    // For a large cluster that would be too many packets. Its members make extra push/pulls.
+    // Introductions to a large cluster would take too many packets; its members make extra push/pulls.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
     introduce(ctx, [...prompt, ...batch], new Set(batch));
   }
@@ -127,7 +127,8 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 
 /**
  * Whether this node is a newcomer to a small cluster, and was answered in a batch. Other replies are made
- * before the request is merged, so they do not list the newcomer yet.
+ * before the request is merged, so they do not list the newcomer yet. A process that restarts at its address
+ * before anyone has noticed looks the same; the cluster then knows all nodes of the reply already.
  */
 export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;

@@ -67,7 +67,7 @@ export class Timeline {
     );
   }
 
-  /** A page may stay open for months, while every deployment brings new names and addresses. */
+  /** Drops a forgotten node, or a node's former addresses, because a page may stay open for months. */
   #dropPast(name: string): void {
     const member = this.#narrators.get(name)?.member;
     if (member !== undefined && !this.#book.hasMoved(name)) return;

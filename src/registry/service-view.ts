@@ -28,7 +28,7 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly paused$: Observable<{ readonly forMs: number }>;
 }
 
-/** A freeze may hold or release thousands of members at once. So many of them are updated in one tick. */
+/** A freeze may hold or release thousands of members at once. One tick updates at most this many. */
 export const ownersPerSliceMax = 200;
 
 export class ServiceView {
