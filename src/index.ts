@@ -40,6 +40,7 @@ export type {
   JournalView,
   LeaveResult,
   NodeStats,
+  StopOptions,
   WaitOptions,
 } from './node/api.ts';
 export type { EventDefinition, QueryDefinition, QueryPayloads } from './node/definitions.ts';

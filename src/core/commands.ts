@@ -42,7 +42,7 @@ export class Commands {
       case 'join':
         return this.#parts.joins.start(ctx, id, command);
       case 'leave':
-        return this.#parts.leaving.start(ctx, id);
+        return this.#parts.leaving.start(ctx, id, command.isQuick === true);
       case 'force-leave':
         return this.#parts.announcements.forceLeave(ctx, id, command);
       case 'set-tags':

@@ -17,8 +17,11 @@ export interface JoinTarget extends Address {
 export type Command =
   /** Exchange states with each target; resolves when all were tried. */
   | { readonly kind: 'join'; readonly targets: readonly JoinTarget[]; readonly ignoreOld: boolean }
-  /** Leave the cluster gracefully; afterwards the local state is `left`. */
-  | { readonly kind: 'leave' }
+  /**
+   * Leave the cluster gracefully; afterwards the local state is `left`. `isQuick`: do not stay for the gossip
+   * longer than it takes to tell everybody.
+   */
+  | { readonly kind: 'leave'; readonly isQuick?: boolean }
   /** Make a failed member count as left, or with `prune` forget it at once. */
   | { readonly kind: 'force-leave'; readonly name: string; readonly prune: boolean }
   /** Send a user event to all members. */

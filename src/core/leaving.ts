@@ -19,7 +19,11 @@ const farewellsMax = 64;
  */
 const farewellMs = 40;
 
-type Stage = 'intent' | 'intent-sent' | 'dead' | 'propagate';
+/** How often a quick leave repeats its direct messages, in case a packet was lost. */
+const farewellRepeats = 2;
+
+/** `farewell` takes the place of `dead` and `propagate` in a quick leave that told every node directly. */
+type Stage = 'intent' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
 const cause: Cause = { kind: 'command', command: 'leave' };
 
@@ -28,13 +32,17 @@ export class Leaving {
   #intent: Uint8Array | undefined;
   #stage: Stage | undefined;
   #isComplete = true;
+  #isQuick = false;
+  #farewell: readonly Uint8Array[] = [];
+  #repeatsLeft = farewellRepeats;
 
   /** Leaves; a second call while leaving waits for the first. */
-  start(ctx: Context, command: number): void {
+  start(ctx: Context, command: number, isQuick: boolean): void {
     this.#commands.push(command);
     if (ctx.localState === 'left') return this.#finish(ctx);
     if (ctx.localState === 'leaving') return;
     ctx.localState = 'leaving';
+    this.#isQuick = isQuick;
     const time = ctx.memberClock.time;
     ctx.memberClock.increment();
     const node = ctx.options.name;
@@ -50,7 +58,7 @@ export class Leaving {
 
   /** Ends a stage whose time is over. */
   deadline(ctx: Context, stage: string): void {
-    this.#proceed(ctx, stage, stage === 'propagate' || stage === 'intent-sent');
+    this.#proceed(ctx, stage, stage !== 'intent' && stage !== 'dead');
   }
 
   /** Called after each step: stops waiting for broadcasts if there are no peers left. */
@@ -69,8 +77,15 @@ export class Leaving {
         return this.#broadcastDead(ctx);
       case 'intent-sent':
         return this.#broadcastDead(ctx);
-      case 'dead':
-        return this.#enter(ctx, 'propagate', ctx.hasPeers ? ctx.options.leavePropagateDelayMs : 0);
+      case 'dead': {
+        const isWaiting = ctx.hasPeers && !this.#isQuick;
+        return this.#enter(ctx, 'propagate', isWaiting ? ctx.options.leavePropagateDelayMs : 0);
+      }
+      case 'farewell':
+        sendToEach(ctx, this.#farewell);
+        this.#repeatsLeft -= 1;
+        if (this.#repeatsLeft > 0) return this.#enter(ctx, 'farewell', farewellMs);
+        return this.#enter(ctx, 'propagate', 0);
       case 'propagate':
         return this.#finish(ctx);
       case undefined:
@@ -87,10 +102,12 @@ export class Leaving {
     ctx.emit({ kind: 'node-left', name, at: ctx.now, cause, incarnation });
     nodeGone(ctx, name);
     if (!hasPeers) return this.#enter(ctx, 'propagate', 0);
-    this.#enter(ctx, 'dead', ctx.options.broadcastTimeoutMs);
     if (this.#intent !== undefined) {
-      sendToEach(ctx, [wrapUserMessage(this.#intent), ctx.codec.encode(dead)]);
+      this.#farewell = [wrapUserMessage(this.#intent), ctx.codec.encode(dead)];
     }
+    const hasToldAll = this.#farewell.length > 0 && sendToEach(ctx, this.#farewell);
+    if (hasToldAll && this.#isQuick) this.#enter(ctx, 'farewell', farewellMs);
+    else this.#enter(ctx, 'dead', ctx.options.broadcastTimeoutMs);
     broadcastMessage(ctx, dead, () => this.#proceed(ctx, 'dead', true));
   }
 

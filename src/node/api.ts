@@ -37,6 +37,11 @@ export interface ForceLeaveOptions extends WaitOptions {
   readonly prune?: boolean | undefined;
 }
 
+export interface StopOptions {
+  /** The longest time that the whole stop may take. Default 25,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** One address that could not be joined. */
 export interface FailedAddress {
   /** The address as it was passed to `join`. */
@@ -124,7 +129,19 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   readonly state: LocalNodeState;
   /** Resolves when the node is shut down, for whatever reason. Never rejects. */
   readonly closed: Promise<CloseReason>;
+  /**
+   * Whether this node knows its cluster: it has joined, or its seeds and its snapshot were tried and it is the
+   * first, and there are `minMembers`. Until then, a member that is missing in `members` may well exist. A node
+   * without these options is ready at once. It stays ready when it leaves: see `state` for that.
+   */
+  readonly isReady: boolean;
 
+  /**
+   * Resolves when the node is ready ({@link isReady}).
+   *
+   * @throws FolkmootError `ERR_STATE` if the node is shut down before that.
+   */
+  ready(options?: WaitOptions): Promise<void>;
   /**
    * Joins the cluster of the nodes at `addresses`: `host`, `host:port`, `[v6]:port` or a bare IPv6 address,
    * each optionally prefixed by `nodename/`; the default port is this node's own, or Consul's with the option `consul`. All addresses are tried,
@@ -144,6 +161,12 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * `leavePropagateDelayMs`. Further calls wait for the same leave.
    */
   leave(options?: WaitOptions): Promise<LeaveResult>;
+  /**
+   * Stops gracefully and quickly: drains and closes what `registry.serve` serves, leaves the cluster, and shuts
+   * down. Unlike `leave`, it does not stay for the gossip after it has told every member directly. Further calls
+   * wait for the same stop. A step that fails or takes too long is logged, and the stop goes on.
+   */
+  stop(options?: StopOptions): Promise<void>;
   /** Stops at once, without leaving the cluster: to the other members it looks like a crash. Idempotent. */
   shutdown(): Promise<void>;
   /**
@@ -171,8 +194,8 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   ref(): void;
   unref(): void;
   /**
-   * Leaves the cluster, within the time that `leave` may take, and shuts down. Idempotent; concurrent calls
-   * share one promise. Does not reject if the leave fails.
+   * As `stop`, but stays as long as `leave` does. Idempotent; concurrent calls share one promise. Does not reject
+   * if the leave fails.
    */
   [Symbol.asyncDispose](): Promise<void>;
 }

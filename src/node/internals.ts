@@ -8,6 +8,8 @@ import type { OwnerDelta } from '../model/catalogue-message.ts';
 import { optionError } from './option-values.ts';
 import type { NodeLogger } from './logger.ts';
 import type { Commander } from './pending-commands.ts';
+import type { Readiness } from './readiness.ts';
+import type { BeforeLeave } from './stopping.ts';
 import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
@@ -43,6 +45,11 @@ export interface NodeInternals {
   >;
   readonly feed: RegistryFeed;
   readonly timing: ProtocolTiming;
+  readonly readiness: Readiness;
+  /** What `stop` and disposal wait for before the node leaves. All of it runs at once. */
+  readonly beforeLeave: Set<BeforeLeave>;
+  /** What a join that reached somebody waits for before it resolves. */
+  afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
   /** When the node was created, by `processNow`. */
   readonly startedAt: number;
   /** What this process appends to the ids of its services, if it shares the node with others. */

@@ -2,6 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
+import type { Command } from '../core/input.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
@@ -29,6 +30,7 @@ import type {
   JournalView,
   LeaveResult,
   NodeStats,
+  StopOptions,
   WaitOptions,
 } from './api.ts';
 import { withConsulTags } from './consul-option.ts';
@@ -43,12 +45,22 @@ import type { NodeParts } from './node-parts.ts';
 import { observingOf } from './observing.ts';
 import type { ObservingApi } from './observing.ts';
 import type { TagsInput } from './option-values.ts';
-import { optionError, parseBoolean, parseTags, refuseUnknown } from './option-values.ts';
+import {
+  optionError,
+  parseBoolean,
+  parseInteger,
+  parseTags,
+  refuseUnknown,
+} from './option-values.ts';
 import type { ResolvedOptions } from './options.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { Projection } from './projection.ts';
+import { Readiness } from './readiness.ts';
 import { RequestTally } from './request-tally.ts';
 import type { StartRuntime } from './start-runtime.ts';
+import { stopTimeoutMsDefault, windDown } from './stopping.ts';
+
+type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 
 /** How long a node may take to appear in its own member view once it listens: far more than it ever needs. */
 const arrivalTimeoutMs = 10_000;
@@ -101,7 +113,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   readonly #commands: PendingCommands;
   readonly #inbox: Inbox;
   #leave: Promise<LeaveResult> | undefined;
-  #disposal: Promise<void> | undefined;
+  #stop: Promise<void> | undefined;
   readonly closed: Promise<CloseReason>;
   /** What the registry and the servers need of the node. */
   readonly [internals]: NodeInternals;
@@ -173,6 +185,21 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     return this.#projection.lifecycle.state$;
   }
 
+  get isReady(): boolean {
+    return this[internals].readiness.isReady;
+  }
+
+  async ready(options: WaitOptions = {}): Promise<void> {
+    refuseUnknown('ready', options, ['signal']);
+    admitSignal(options.signal);
+    if (this.isReady) return;
+    const { lifecycle } = this.#projection;
+    if (lifecycle.state === 'shutdown') throw lifecycle.error ?? lifecycle.refusal('get ready');
+    await this.#commands.during(() =>
+      abortable(this[internals].readiness.reached(), options.signal),
+    );
+  }
+
   join(addresses: readonly string[], options: JoinOptions = {}): Promise<JoinResult> {
     const info = (): OperationInfo => ({
       name: 'folkmoot join',
@@ -203,6 +230,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
       ignoreOld,
     } as const;
     const value = await abortable(this.#commands.run(command), signal);
+    if (value.joined.length > 0) await this[internals].afterJoin?.(signal);
     const reachedItself = value.failures.some(({ reason }) => reason === 'itself');
     return this.#joined(joinResult(value, others, failures), isListed || reachedItself);
   }
@@ -227,11 +255,15 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     refuseUnknown('leave', options, ['signal']);
     const { signal } = options;
     admitSignal(signal);
-    if (this.#leave === undefined) {
-      this.#projection.lifecycle.demandAlive('leave');
-      this.#leave = this.#runLeave();
-    }
-    return abortable(this.#leave, signal);
+    return abortable(this.#leaveOnce({ kind: 'leave' }), signal);
+  }
+
+  async stop(options: StopOptions = {}): Promise<void> {
+    refuseUnknown('stop', options, ['timeoutMs']);
+    const given = options.timeoutMs ?? stopTimeoutMsDefault;
+    const timeoutMs = parseInteger('timeoutMs', given, { min: 0, max: 2 ** 31 - 1 });
+    this.#stop ??= this.#runStop({ kind: 'leave', isQuick: true }, timeoutMs);
+    return this.#stop;
   }
 
   async shutdown(): Promise<void> {
@@ -284,8 +316,11 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#disposal ??= this.#dispose();
-    return this.#disposal;
+    const { broadcastTimeoutMs, leavePropagateDelayMs } = this.#options.runtime.engine;
+    const leaveMs = 2 * broadcastTimeoutMs + leavePropagateDelayMs + disposeSlackMs;
+    const servingMs = this[internals].beforeLeave.size > 0 ? stopTimeoutMsDefault : 0;
+    this.#stop ??= this.#runStop({ kind: 'leave' }, servingMs + leaveMs);
+    return this.#stop;
   }
 
   /** A short form, which identifies the node in log lines. */
@@ -294,25 +329,26 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     return { name, address: formatAddress(address), state, members: this.members.size };
   }
 
-  async #runLeave(): Promise<LeaveResult> {
+  #leaveOnce(command: LeaveCommand): Promise<LeaveResult> {
+    if (this.#leave === undefined) this.#projection.lifecycle.demandAlive('leave');
+    return (this.#leave ??= this.#runLeave(command));
+  }
+
+  async #runLeave(command: LeaveCommand): Promise<LeaveResult> {
     const { lifecycle } = this.#projection;
     lifecycle.send({ type: 'leave' });
     await lifecycle.settled();
-    const { complete } = await this.#commands.run({ kind: 'leave' });
+    const { complete } = await this.#commands.run(command);
     lifecycle.send({ type: 'leave-finished' });
     return { complete };
   }
 
-  async #dispose(): Promise<void> {
-    const { broadcastTimeoutMs, leavePropagateDelayMs } = this.#options.runtime.engine;
-    const limitMs = 2 * broadcastTimeoutMs + leavePropagateDelayMs + disposeSlackMs;
-    if (this.state !== 'shutdown' && this.state !== 'left') {
-      try {
-        await this.leave({ signal: AbortSignal.timeout(limitMs) });
-      } catch (error) {
-        this.#options.logger.warn({ err: error }, 'shutting down without having left');
-      }
-    }
+  async #runStop(command: LeaveCommand, timeoutMs: number): Promise<void> {
+    const { beforeLeave, log } = this[internals];
+    const leave = async (): Promise<void> => {
+      if (this.state !== 'shutdown') await this.#leaveOnce(command);
+    };
+    await windDown({ beforeLeave, leave, log }, timeoutMs);
     await this.shutdown();
   }
 
@@ -348,6 +384,8 @@ function internalsOfParts({ options, projection, runtime, commands }: NodeParts)
     },
     feed: projection.services,
     timing: options.runtime.engine,
+    readiness: new Readiness(),
+    beforeLeave: new Set(),
     startedAt: processNow(),
     requests: new RequestTally(),
   };

@@ -1,0 +1,49 @@
+/** Stops a node in order: what it serves first, then the leave, then its sockets. */
+
+import { abortable } from './abort.ts';
+import type { NodeLogger } from './logger.ts';
+
+/** Work that has to end before the node leaves. `deadline` is aborted when its time is over. */
+export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
+
+/** The default of `timeoutMs`. Kubernetes kills a pod 30 s after SIGTERM. */
+export const stopTimeoutMsDefault = 25_000;
+
+/** The most of the timeout that is kept for the leave, if the work before it takes all its time. */
+const leaveReserveMsMax = 1_000;
+
+export interface StopSteps {
+  readonly beforeLeave: Iterable<BeforeLeave>;
+  readonly leave: () => Promise<unknown>;
+  readonly log: NodeLogger;
+}
+
+/** Resolves when the node can be shut down, within `timeoutMs`. Never rejects. */
+export async function windDown(steps: StopSteps, timeoutMs: number): Promise<void> {
+  const reserveMs = Math.min(leaveReserveMsMax, timeoutMs / 4);
+  const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];
+  const timers = [
+    setTimeout(() => work.abort(timeUp()), timeoutMs - reserveMs),
+    // Work that was told of its deadline gets a moment to close its connections and deregister.
+    setTimeout(() => grace.abort(timeUp()), timeoutMs - reserveMs / 2),
+    setTimeout(() => all.abort(timeUp()), timeoutMs),
+  ];
+  const attempt = async (step: () => Promise<unknown>, text: string, signal: AbortSignal) => {
+    try {
+      await abortable(step(), signal);
+    } catch (error) {
+      steps.log.warn({ err: error }, text);
+    }
+  };
+  const stopping = Array.from(steps.beforeLeave, (step) =>
+    attempt(() => step(work.signal), 'a service did not stop cleanly', grace.signal),
+  );
+  // Without such work the node is leaving as soon as the call returns.
+  if (stopping.length > 0) await Promise.all(stopping);
+  await attempt(steps.leave, 'shutting down without having left', all.signal);
+  for (const timer of timers) clearTimeout(timer);
+}
+
+function timeUp(): DOMException {
+  return new DOMException('The time for stopping is over.', 'TimeoutError');
+}
