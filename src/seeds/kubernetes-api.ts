@@ -1,0 +1,162 @@
+/** Lists pods at the Kubernetes API server, with the service account of the pod that this process runs in. */
+
+import { readFile } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
+import { join } from 'node:path';
+
+import { formatAddress } from '../model/address.ts';
+import { decodeText, reasonOf } from '../system/read-text.ts';
+import type { Pod } from './kubernetes-pod.ts';
+
+/** Pods that one request to the Kubernetes API server asks for. A page is parsed in one go, on the main thread. */
+const pagePodsMax = 250;
+
+/** Pages of one list of pods; a longer list fails the look-up. */
+const pagesMax = 200;
+
+/** Bytes of one page of pods; a larger one fails the look-up. */
+const pageBytesMax = 64 * 1024 * 1024;
+
+/** What the kubelet gives to every container. */
+export interface PodEnvironment {
+  readonly variables: Readonly<Record<string, string | undefined>>;
+  /** The folder with the service account's `token`, `ca.crt` and `namespace`. */
+  readonly accountFolder: string;
+}
+
+export interface PodQuery {
+  /** `undefined`: the namespace of this pod. */
+  readonly namespace: string | undefined;
+  readonly labelSelector: string;
+  readonly fieldSelector: string;
+}
+
+interface Access {
+  readonly host: string;
+  readonly port: string;
+  readonly token: string;
+  readonly ca: string;
+}
+
+/** A `PodList`, or the `Status` that explains a refusal. */
+interface Body {
+  readonly items?: readonly Pod[] | null;
+  readonly metadata?: { readonly continue?: string };
+  readonly message?: unknown;
+}
+
+export function ownPod(): PodEnvironment {
+  return { variables: process.env, accountFolder: '/var/run/secrets/kubernetes.io/serviceaccount' };
+}
+
+/** Yields the pods that match, page by page. Errors name the cause and, where it is known, the remedy. */
+export async function* listPods(
+  query: PodQuery,
+  environment: PodEnvironment,
+  signal: AbortSignal,
+): AsyncGenerator<Pod> {
+  // The kubelet replaces the token before it expires, so every look-up reads it anew.
+  const access = await accessOf(environment);
+  const namespace = query.namespace ?? (await accountFile(environment, 'namespace'));
+  let next = '';
+  for (let pages = 0; pages < pagesMax; pages += 1) {
+    const { status, body } = await get(access, pathOf(namespace, query, next), signal);
+    if (status !== 200) throw refusal(status, body, namespace);
+    const pods = body?.items === null ? [] : body?.items;
+    if (!Array.isArray(pods)) throw new Error(`${serverOf(access)} sent no list of pods`);
+    yield* pods as readonly Pod[];
+    next = body?.metadata?.continue ?? '';
+    if (next === '') return;
+  }
+  throw new Error(`the list of pods has more than ${pagesMax} pages: narrow label_selector`);
+}
+
+async function accessOf(environment: PodEnvironment): Promise<Access> {
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment.variables;
+  if (!host || !port) {
+    throw new Error(
+      'this process runs in no Kubernetes pod: KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is not set',
+    );
+  }
+  const token = await accountFile(environment, 'token');
+  return { host, port, token, ca: await accountFile(environment, 'ca.crt') };
+}
+
+async function accountFile({ accountFolder }: PodEnvironment, name: string): Promise<string> {
+  try {
+    return decodeText(await readFile(join(accountFolder, name))).trim();
+  } catch (cause) {
+    const isForbidden = (cause as NodeJS.ErrnoException).code === 'EACCES';
+    const remedy = isForbidden ? 'securityContext.fsGroup' : 'automountServiceAccountToken: true';
+    throw new Error(
+      `the service account's ${name} cannot be read (${reasonOf(cause)}): set ${remedy} in the pod`,
+      { cause },
+    );
+  }
+}
+
+function pathOf(namespace: string, query: PodQuery, next: string): string {
+  const { labelSelector, fieldSelector } = query;
+  const parameters = { labelSelector, fieldSelector, limit: String(pagePodsMax), continue: next };
+  const search = new URLSearchParams(Object.entries(parameters).filter(([, text]) => text !== ''));
+  return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods?${search.toString()}`;
+}
+
+async function get(
+  access: Access,
+  path: string,
+  signal: AbortSignal,
+): Promise<{ status: number; body: Body | undefined }> {
+  // Loading TLS takes time that programs outside Kubernetes need not spend.
+  const { request } = await import('node:https');
+  const { host, port, ca, token } = access;
+  const headers = {
+    Accept: 'application/json',
+    Authorization: `Bearer ${token}`,
+    'User-Agent': 'folkmoot',
+  };
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      // Without the global agent, no proxy of the program sees the token, and no idle connection stays.
+      request({ host, port, path, ca, headers, signal, agent: false }, resolve)
+        .on('error', reject)
+        .end();
+    });
+    return { status: response.statusCode ?? 0, body: await bodyOf(response) };
+  } catch (cause) {
+    signal.throwIfAborted();
+    throw new Error(`the request to ${serverOf(access)} failed: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+/** `undefined` if the answer is no JSON, as the error page of a load balancer is. */
+async function bodyOf(response: IncomingMessage): Promise<Body | undefined> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > pageBytesMax) throw new Error(`the answer has more than ${pageBytesMax} bytes`);
+    chunks.push(chunk);
+  }
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString()) as Body;
+  } catch {
+    return undefined;
+  }
+}
+
+function refusal(status: number, body: Body | undefined, namespace: string): Error {
+  const said = typeof body?.message === 'string' ? ` (${body.message.slice(0, 400)})` : '';
+  const remedies: Readonly<Record<number, string>> = {
+    400: ': check label_selector and field_selector',
+    401: ": it does not accept the service account's token",
+    403:
+      `: bind the service account to a Role in the namespace ${namespace} with the rule ` +
+      '{ apiGroups: [""], resources: ["pods"], verbs: ["list"] }',
+  };
+  return new Error(`the Kubernetes API server answered ${status}${said}${remedies[status] ?? ''}`);
+}
+
+function serverOf({ host, port }: Access): string {
+  return `the Kubernetes API server at ${formatAddress({ ip: host, port: Number(port) })}`;
+}

@@ -1,0 +1,69 @@
+/** Decides at which address a pod is joined, if at all. */
+
+import { formatAddress, parseIp } from '../model/address.ts';
+
+/** The fields of a Kubernetes pod that matter here. */
+export interface Pod {
+  readonly metadata?: {
+    readonly annotations?: Readonly<Record<string, string>>;
+    readonly deletionTimestamp?: string;
+  };
+  readonly spec?: {
+    readonly containers?: readonly Container[];
+    readonly initContainers?: readonly Container[];
+  };
+  readonly status?: { readonly phase?: string; readonly podIP?: string; readonly hostIP?: string };
+}
+
+interface Container {
+  readonly ports?: readonly {
+    readonly name?: string;
+    readonly containerPort?: number;
+    readonly hostPort?: number;
+  }[];
+}
+
+export interface AddressChoice {
+  /** Whether pods are joined at the address and port of their host. */
+  readonly isHostNetwork: boolean;
+  /** The port of pods without the annotation; `undefined` leaves it to the node, which takes its own. */
+  readonly port: number | undefined;
+}
+
+/** go-discover's annotation for a pod's gossip port: a number, or the name of a container's port. */
+const portAnnotation = 'consul.hashicorp.com/auto-join-port';
+
+/** Returns `ip` or `ip:port`, or `undefined` for a pod that cannot be joined. */
+export function seedOf(pod: Pod, choice: AddressChoice): string | undefined {
+  const ip = parseIp((choice.isHostNetwork ? pod.status?.hostIP : pod.status?.podIP) ?? '');
+  if (ip === undefined || !mayGossip(pod)) return undefined;
+  const annotation = pod.metadata?.annotations?.[portAnnotation] ?? '';
+  if (annotation === '') {
+    return choice.port === undefined ? ip : formatAddress({ ip, port: choice.port });
+  }
+  const port = namedPort(pod, annotation, choice) ?? parsePort(annotation);
+  return port === undefined ? undefined : formatAddress({ ip, port });
+}
+
+/** Parses a decimal port from 1 to 65535. */
+export function parsePort(text: string): number | undefined {
+  const port = /^\d{1,5}$/.test(text) ? Number(text) : 0;
+  return port >= 1 && port <= 65_535 ? port : undefined;
+}
+
+/**
+ * Readiness does not count, because a pod only becomes ready by joining. A pending pod may be running already: its
+ * status lags, and sidecars start in that phase. A pod that has ended keeps an address that another may have by now.
+ */
+function mayGossip({ metadata, status }: Pod): boolean {
+  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  return !hasEnded && metadata?.deletionTimestamp === undefined;
+}
+
+function namedPort({ spec }: Pod, name: string, choice: AddressChoice): number | undefined {
+  return [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]
+    .flatMap(({ ports }) => ports ?? [])
+    .filter((port) => port.name === name)
+    .map((port) => (choice.isHostNetwork ? port.hostPort : port.containerPort))
+    .find((port) => port !== undefined && port > 0);
+}

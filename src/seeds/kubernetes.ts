@@ -1,0 +1,71 @@
+/** The seed source `provider=k8s`: the addresses of the pods that match a selector. Its keys are go-discover's. */
+
+import { refuseUnknown } from '../model/known-options.ts';
+import { optionError } from '../model/option-error.ts';
+import { listPods, ownPod } from './kubernetes-api.ts';
+import type { PodEnvironment } from './kubernetes-api.ts';
+import { parsePort, seedOf } from './kubernetes-pod.ts';
+import type { LookUp } from './source.ts';
+
+/** `port` is Folkmoot's addition. */
+const keys = ['namespace', 'label_selector', 'field_selector', 'host_network', 'port'];
+
+/**
+ * Makes the look-up for the settings of a `provider=k8s` seed. An empty value counts as none, as in go-discover.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an unknown key or an invalid value.
+ */
+export function kubernetesSource(
+  settings: ReadonlyMap<string, string>,
+  environment: PodEnvironment = ownPod(),
+): LookUp {
+  refuseKubeconfig(settings.get('kubeconfig') ?? '');
+  const given = Object.fromEntries([...settings].filter(([key]) => key !== 'kubeconfig'));
+  refuseUnknown('k8s', given, keys);
+  const query = {
+    namespace: namespaceOf(given['namespace'] ?? ''),
+    labelSelector: given['label_selector'] ?? '',
+    fieldSelector: given['field_selector'] ?? '',
+  };
+  const choice = {
+    isHostNetwork: isHostNetworkOf(given['host_network'] ?? ''),
+    port: portOf(given['port'] ?? ''),
+  };
+  return async (signal) => {
+    const seeds = new Set<string>();
+    for await (const pod of listPods(query, environment, signal)) {
+      const seed = seedOf(pod, choice);
+      if (seed !== undefined) seeds.add(seed);
+    }
+    return [...seeds];
+  };
+}
+
+function refuseKubeconfig(path: string): void {
+  if (path === '') return;
+  throw optionError(
+    'k8s.kubeconfig',
+    path,
+    "Folkmoot only uses the pod's service account. Outside a pod, let kubectl list the addresses: " +
+      'exec=kubectl get pods -l app=web -o jsonpath={.items[*].status.podIP}',
+  );
+}
+
+function namespaceOf(text: string): string | undefined {
+  if (text === '') return undefined;
+  if (/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(text)) return text;
+  throw optionError('k8s.namespace', text, 'Use up to 63 lowercase letters, digits and hyphens.');
+}
+
+/** Takes what Go's `strconv.ParseBool` takes. */
+function isHostNetworkOf(text: string): boolean {
+  if (/^(?:1|t|true)$/i.test(text)) return true;
+  if (/^(?:0|f|false|)$/i.test(text)) return false;
+  throw optionError('k8s.host_network', text, 'Use true or false.');
+}
+
+function portOf(text: string): number | undefined {
+  const port = parsePort(text);
+  if (port !== undefined || text === '') return port;
+  throw optionError('k8s.port', text, 'Use a number from 1 to 65535.');
+}
