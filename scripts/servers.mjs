@@ -1,10 +1,11 @@
 /**
- * Gets the servers of other projects that tests run against. Their packages would start them on this machine when
- * installed, so they are only unpacked, into `.cache/peers`.
+ * Gets the servers of other projects that tests run against. Debian's packages would start them on this machine when
+ * installed, so they are only unpacked, into `.cache/peers`. What Debian lacks comes from conda-forge.
  */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { installFromCondaForge } from './conda-forge.mjs';
 import { debianArchive, unpack } from './debian-archive.mjs';
 import { capture, find, root } from './run.mjs';
 
@@ -37,6 +38,13 @@ const wanted = [
     folder: 'lib/systemd',
     isOptional: true,
   },
+  ...[
+    { id: 'traefik', packageName: 'traefik', versionFlag: 'version' },
+    { id: 'kube-apiserver', packageName: 'kubernetes-server', versionFlag: '--version' },
+    { id: 'kube-controller-manager', packageName: 'kubernetes-server', versionFlag: '--version' },
+    { id: 'kubectl', packageName: 'kubernetes-client', versionFlag: '--help' },
+    { id: 'docker-compose', packageName: 'docker-compose', versionFlag: 'version' },
+  ].map((server) => ({ ...server, isFromCondaForge: true, folder: 'bin', isOptional: true })),
 ];
 
 /** For each program `{ id, status: 'ready' | 'unavailable', binary?, version?, reason?, isOptional? }`. */
@@ -63,7 +71,8 @@ export function servers() {
 }
 
 /** Why it could not be had, or `undefined`. */
-function get({ packageName, suite }, directory) {
+function get({ packageName, suite, isFromCondaForge }, directory) {
+  if (isFromCondaForge) return installFromCondaForge(packageName, directory);
   const archive = debianArchive();
   if (archive === undefined) return 'the apt sources of this machine name no Debian archive';
   console.log(`Downloading ${packageName} …`);

@@ -12,7 +12,17 @@ export interface Peer {
 
 /** A server of another project, or a tool that comes with it. */
 export type Server =
-  'consul' | 'etcd' | 'prometheus' | 'prometheus-with-consul' | 'promtool' | 'systemd-resolved';
+  | 'consul'
+  | 'etcd'
+  | 'prometheus'
+  | 'prometheus-with-consul'
+  | 'promtool'
+  | 'systemd-resolved'
+  | 'traefik'
+  | 'kube-apiserver'
+  | 'kube-controller-manager'
+  | 'kubectl'
+  | 'docker-compose';
 
 export interface PeerRecord {
   readonly id: Peer['id'] | 'namespaces' | 'released' | Server;
