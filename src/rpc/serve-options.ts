@@ -27,6 +27,7 @@ const names = [
   'connectionsMax',
   'heldBytesMax',
   'extensions',
+  'reword',
   'beforeTags',
   'monitor',
   'shutdown',

@@ -10,6 +10,7 @@ import { limitRules } from '../../node/number-rules.ts';
 import { defaultLimits } from '../../node/profiles.ts';
 import type { ConfigKey, Range } from './config-key.ts';
 import { consulKeys } from './consul-keys.ts';
+import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
 
 const anyTime: Range = { min: 0, max: timerMsMax };
 
@@ -331,7 +332,22 @@ export const configKeys = {
     own: true,
   },
   services: { name: 'services', kind: 'services', help: 'services to register', own: true },
+  dataDir: {
+    name: 'data_dir',
+    kind: 'text',
+    flag: 'data-dir',
+    help: 'folder that keeps what clients have registered over restarts',
+    own: true,
+  },
+  allowedCidrs: {
+    name: 'allowed_cidrs',
+    kind: 'texts',
+    help: 'the networks that members may be in; else any',
+    own: true,
+  },
   ...consulKeys,
+  ...nodeLimitKeys,
+  ...registryLimitKeys,
 } as const satisfies Readonly<Record<string, ConfigKey>>;
 
 export type ConfigName = keyof typeof configKeys;

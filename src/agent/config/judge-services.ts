@@ -1,12 +1,16 @@
 /** Validates the services in the configuration before the agent joins a cluster. */
 
 import type { ServiceInput } from '../../registry/api.ts';
-import { registryDefaults } from '../../registry/registry-options.ts';
+import type { RegistryLimits } from '../../registry/registry-options.ts';
 import { resolveService } from '../../registry/service-options.ts';
+import { reasonOf } from '../../system/read-text.ts';
 import { configError } from './config-error.ts';
+import { configKeys } from './config-keys.ts';
+import { inKeys } from './in-keys.ts';
 
 export interface ServicesSetting {
   readonly zone: string;
+  readonly limits: RegistryLimits;
   /** The source that declared the services, for error messages. */
   readonly where: string;
 }
@@ -14,14 +18,13 @@ export interface ServicesSetting {
 /** @throws FolkmootError `ERR_OPTION`, naming the service and what is wrong with it. */
 export function judgeServices(
   services: readonly ServiceInput[],
-  { zone, where }: ServicesSetting,
+  { zone, limits, where }: ServicesSetting,
 ): void {
-  const { limits } = registryDefaults;
   const max = limits.servicesPerNodeMax;
   if (services.length > max) {
     throw configError(
       where,
-      `${services.length} services are too many for one node: ${max} at most.`,
+      `${services.length} services are too many for one node: ${max} at most. Raise ${configKeys.registryServicesPerNodeMax.name}.`,
     );
   }
   // A placeholder: the address makes no difference to the validation.
@@ -30,8 +33,7 @@ export function judgeServices(
     try {
       resolveService(service, setting);
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      throw configError(`${where}: ${labelOf(service, index)}`, reason, cause);
+      throw configError(`${where}: ${labelOf(service, index)}`, inKeys(reasonOf(cause)), cause);
     }
   }
   byId(services, where);

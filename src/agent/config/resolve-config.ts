@@ -5,7 +5,13 @@
 
 import { formatAddress, isLoopback, sameAddress } from '../../model/address.ts';
 import type { LimitsInput, NodeOptions } from '../../node/options.ts';
-import { parseKey, parseLabel, parseName, parseTags } from '../../node/option-values.ts';
+import {
+  parseCidrs,
+  parseKey,
+  parseLabel,
+  parseName,
+  parseTags,
+} from '../../node/option-values.ts';
 import { logLevels, parseLogLevel } from '../../rpc/log-level.ts';
 import type { LogLevel } from '../../rpc/log-level.ts';
 import type { RpcServerOptions } from '../../rpc/server/rpc-server.ts';
@@ -15,11 +21,13 @@ import type { AgentConfig } from './agent-config.ts';
 import { configError, named } from './config-error.ts';
 import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
+import { serfLimits } from './in-keys.ts';
+import { nodeLimits } from './limit-keys.ts';
 import { resolveConsul } from './resolve-consul.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveHttp } from './resolve-http.ts';
 import { resolveDiscovery, resolveJoin } from './resolve-joins.ts';
-import { atLeast, whole } from './resolve-numbers.ts';
+import { atLeast, whole, wholes } from './resolve-numbers.ts';
 import { interfaceOf, resolveAddresses, systemNetwork } from './resolve-addresses.ts';
 import type { AgentAddresses, HostNetwork } from './resolve-addresses.ts';
 import { resolveRegistry } from './resolve-registry.ts';
@@ -65,6 +73,7 @@ export async function resolveConfig(
       ...resolveConsul(merged, { name, tags }),
       label: named(merged, 'label', () => parseLabel(config.label ?? '')),
       compression: config.disableCompression === true ? false : config.enableCompression,
+      ...resolveCidrs(merged),
       limits: resolveLimits(merged, warnings),
     } satisfies NodeOptions,
     rpc: resolveRpc(merged, addresses),
@@ -180,19 +189,18 @@ function resolveSnapshot({ snapshotPath, rejoinAfterLeave }: AgentConfig): NodeO
   return { snapshot: { path: snapshotPath, rejoinAfterLeave: rejoinAfterLeave === true } };
 }
 
+function resolveCidrs(merged: MergedConfig): NodeOptions {
+  const { allowedCidrs } = merged.config;
+  if (allowedCidrs === undefined) return {};
+  named(merged, 'allowedCidrs', () => parseCidrs(allowedCidrs));
+  return { allowedCidrs };
+}
+
 function resolveLimits(merged: MergedConfig, warnings: string[]): LimitsInput {
   const { config } = merged;
-  const given = {
-    userEventBytesMax: whole(merged, 'userEventSizeLimit'),
-    queryBytesMax: whole(merged, 'querySizeLimit'),
-    queryResponseBytesMax: whole(merged, 'queryResponseSizeLimit'),
-    reconnectIntervalMs: whole(merged, 'reconnectIntervalMs'),
-    reconnectTimeoutMs: whole(merged, 'reconnectTimeoutMs'),
-    tombstoneTimeoutMs: whole(merged, 'tombstoneTimeoutMs'),
-  };
-  const defined = Object.entries(given).filter(([, value]) => value !== undefined);
+  const names = [...Object.entries(serfLimits), ...nodeLimits.map((name) => [name, name] as const)];
   return {
-    ...Object.fromEntries(defined),
+    ...wholes(merged, names),
     broadcastTimeoutMs: atLeast(merged, 'broadcastTimeoutMs', warnings),
     nameConflictResolution: config.disableNameResolution !== true,
     coordinates: config.disableCoordinates !== true,

@@ -29,6 +29,18 @@ export function whole(
   );
 }
 
+/** The numbers that are set, each under the name of the option that its key stands for. */
+export function wholes(
+  merged: MergedConfig,
+  keys: readonly (readonly [option: string, name: RangedName])[],
+): Readonly<Record<string, number>> {
+  const values = keys.flatMap(([option, name]) => {
+    const value = whole(merged, name);
+    return value === undefined ? [] : [[option, value] as const];
+  });
+  return Object.fromEntries(values);
+}
+
 /** Raises a value that is too short to the minimum, with a warning, as Serf does. */
 export function atLeast(
   merged: MergedConfig,

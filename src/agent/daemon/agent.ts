@@ -21,6 +21,7 @@ import type { RpcServerStats } from '../../rpc/server/rpc-server.ts';
 import type { AgentHost } from '../agent-host.ts';
 import type { AgentLog, Discovery, EventHandlers, Metrics } from '../agent-parts.ts';
 import { configError } from '../config/config-error.ts';
+import { inKeys } from '../config/in-keys.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import { eventText } from '../handlers/script-input.ts';
 import { logMembers } from '../log/serf-lines.ts';
@@ -172,7 +173,7 @@ async function openServices(
   if (plan === undefined) return { registry: undefined, services: undefined };
   const { createRegistry } = await import('../../registry/create-registry.ts');
   // The registry closes together with its node.
-  const registry = await createRegistry(node, { zone: plan.zone });
+  const registry = await createRegistry(node, { zone: plan.zone, limits: plan.limits });
   const services = new DeclaredServices(registry, plan.zone);
   await services.follow(plan.services);
   return { registry, services };
@@ -246,7 +247,7 @@ async function openRpc(
   const extensions = host.parts.rpcExtensions({ node, rpcStats, discovery, withoutRegistry });
   const server: RpcServer = new RpcServer(
     backend,
-    { ...resolved.rpc, extensions },
+    { ...resolved.rpc, extensions, reword: inKeys },
     {
       accepted: (from) => {
         metrics.count('agent.ipc.accept');

@@ -8,6 +8,7 @@ import type { NodeLogger } from '../../node/logger.ts';
 import type { LogLevel } from '../../rpc/log-level.ts';
 import { isShown } from '../../rpc/log-level.ts';
 import type { AgentLog, AgentLogOptions } from '../agent-parts.ts';
+import { fieldsInKeys, inKeys } from '../config/in-keys.ts';
 import { LogGate } from './log-gate.ts';
 import type { LogRecord } from './log-record.ts';
 import { journaldLine, logRecord, messageOf, serfLine, syslogPriorities } from './log-record.ts';
@@ -57,7 +58,17 @@ class RunningLog implements AgentLog {
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
         this.#write(level, fields, text);
-    this.logger = { debug: of('debug'), info: of('info'), warn: of('warn'), error: of('error') };
+    // Warnings and errors say what to change, and an operator changes keys.
+    const withKeys =
+      (level: NodeLevel) =>
+      (fields: object, text: string): void =>
+        this.#write(level, fieldsInKeys(fields), inKeys(text));
+    this.logger = {
+      debug: of('debug'),
+      info: of('info'),
+      warn: withKeys('warn'),
+      error: withKeys('error'),
+    };
   }
 
   async openSyslog(facility: string, system: SyslogSystem | undefined): Promise<void> {

@@ -33,6 +33,8 @@ export interface RpcServerOptions {
   readonly heldBytesMax?: number;
   /** Commands that Serf does not have, by name. */
   readonly extensions?: RpcExtensions;
+  /** Rewords the error of a command before it is sent. An agent names its keys by this. */
+  readonly reword?: (error: string) => string;
 }
 
 /** Counters. They never decrease, except `connections` and `heldBytes`. */
@@ -183,6 +185,7 @@ export class RpcServer implements AsyncDisposable {
       statsCache: this.#statsCache,
       events: this.#events,
       extensions: this.#options.extensions ?? new Map(),
+      reword: this.#options.reword,
       held: this.#held,
       dropped: () => {
         this.#stats.recordsDropped += 1;

@@ -43,6 +43,8 @@ export interface SessionOptions {
   readonly extensions: RpcExtensions;
   /** Default `rpcLimits.queryQuietMs`. */
   readonly queryQuietMs?: number;
+  /** Rewords the error of a command before it is sent. */
+  readonly reword?: ((error: string) => string) | undefined;
   /** Called for the handshake and every request after it, whatever the outcome. */
   requested?(this: void, command: string): void;
   /** Called for each wrong auth key. */
@@ -169,7 +171,7 @@ export class Session {
   }
 
   #exchange<T>(shape: ValueShape<T> | undefined, seq: Uint64): Exchange<T> {
-    const { backend, cache, statsCache, send } = this.#options;
+    const { backend, cache, statsCache, send, reword } = this.#options;
     return {
       seq,
       backend,
@@ -177,7 +179,7 @@ export class Session {
       statsCache,
       streams: this.#streams,
       answer: (error, body) => {
-        const header = encodeHeader(seq, error);
+        const header = encodeHeader(seq, error === '' ? error : (reword?.(error) ?? error));
         if (shape === undefined || body === undefined) send([header]);
         else if (body instanceof Uint8Array) send([header, body]);
         else send([header, encodeValues(valueOf(shape, body))]);

@@ -8,9 +8,9 @@ import { resolve } from './resolve-stage.ts';
 describe('the registry', () => {
   it('is there when it is asked for, or has something in it', async () => {
     const services = [{ service: 'log', port: 80 }];
-    expect((await resolve({ registry: true })).registry).toEqual({ zone: '', services: [] });
-    expect((await resolve({ zone: 'z' })).registry).toEqual({ zone: 'z', services: [] });
-    expect((await resolve({ services })).registry).toEqual({ zone: '', services });
+    expect((await resolve({ registry: true })).registry).toMatchObject({ zone: '', services: [] });
+    expect((await resolve({ zone: 'z' })).registry).toMatchObject({ zone: 'z', services: [] });
+    expect((await resolve({ services })).registry).toMatchObject({ zone: '', services });
     const off = await resolve({ services, registry: false });
     expect(off.registry).toBeUndefined();
     expect(off.warnings).toEqual([
@@ -29,8 +29,11 @@ describe('the registry', () => {
       /two of the id/,
     ],
     [
-      { services: Array.from({ length: 65 }, (_, at) => ({ service: `s${at}`, port: 80 })) },
-      /64 at most/,
+      {
+        registryServicesPerNodeMax: 64,
+        services: Array.from({ length: 65 }, (_, at) => ({ service: `s${at}`, port: 80 })),
+      },
+      /64 at most. Raise registry_services_per_node_max/,
     ],
     [{ zone: 'z'.repeat(200) }, /zone: not valid: 'z+'\. Give a text of 0 to/],
   ])('has no part that is refused only once the node is in its cluster', async (config, text) => {

@@ -1,0 +1,70 @@
+/** An agent has a key for every limit, and its messages name that key. */
+
+import { describe, expect, it } from 'vitest';
+
+import { configKeys } from '../../../../src/agent/config/config-keys.ts';
+import { decodeConfig } from '../../../../src/agent/config/decode-config.ts';
+import { fieldsInKeys, inKeys } from '../../../../src/agent/config/in-keys.ts';
+import { limitRules } from '../../../../src/node/number-rules.ts';
+import { registryLimitRules } from '../../../../src/registry/registry-options.ts';
+import { resolve } from './resolve-stage.ts';
+
+/** Resolves a file that has one key, with the value of a limit as a user writes it. */
+function resolveWith(key: string, limit: string, value: number) {
+  const file = { registry: true, [key]: limit.endsWith('Ms') ? `${value}ms` : value };
+  return resolve(decodeConfig(JSON.stringify(file), 'a.json'));
+}
+
+describe('the keys for limits', () => {
+  it.each(Object.entries(registryLimitRules))('set %s of the registry', async (limit, { max }) => {
+    // The node has a limit of this name too, and messages mean that one.
+    const key = limit === 'tombstoneTimeoutMs' ? 'registry_tombstone_timeout' : inKeys(limit);
+    const { registry } = await resolveWith(key, limit, max);
+    expect(registry?.limits).toMatchObject({ [limit]: max });
+  });
+
+  it.each(Object.entries(limitRules))('set %s of the node', async (limit, { max }) => {
+    const { node } = await resolveWith(inKeys(limit), limit, max);
+    expect(node.limits).toMatchObject({ [limit]: max });
+  });
+
+  it('take 0 where that is a value', async () => {
+    const { node } = await resolveWith('leave_propagate_delay', 'leavePropagateDelayMs', 0);
+    expect(node.limits).toMatchObject({ leavePropagateDelayMs: 0 });
+  });
+
+  it('refuse a value outside the range by the name of the key', async () => {
+    await expect(resolveWith('packet_bytes_max', 'packetBytesMax', 100)).rejects.toThrow(
+      'a.json: packet_bytes_max: 100 is not possible. Give 1024 to 65000.',
+    );
+  });
+
+  it('say what they do', () => {
+    expect(Object.values(configKeys).filter(({ help }) => help === '')).toEqual([]);
+  });
+
+  it('are named when a configured service exceeds one', async () => {
+    const services = [{ service: 'web', port: 80, tags: ['a', 'b'] }];
+    await expect(resolve({ services, registryTagsMax: 1 })).rejects.toThrow(
+      'The limit registry_tags_max is 1, and this would be 2.',
+    );
+  });
+});
+
+describe('messages of an agent', () => {
+  it('name keys in place of options', () => {
+    expect(inKeys('shorten it, or raise queryResponseBytesMax')).toBe(
+      'shorten it, or raise query_response_size_limit',
+    );
+    expect(inKeys('Option limits.membersMax is not valid')).toBe('Option members_max is not valid');
+    expect(fieldsInKeys({ name: 'tagsMax', limits: { nodeBytesMax: 1 } })).toEqual({
+      name: 'tagsMax',
+      limits: { registry_node_bytes_max: 1 },
+    });
+  });
+
+  it('leave what a user wrote as it is', () => {
+    const text = "no service 'tagsMax' in /etc/membersMax.json";
+    expect(inKeys(text)).toBe(text);
+  });
+});
