@@ -17,7 +17,7 @@ export const catalogueBounds = {
   recordBytesMax: 4096,
   /** Bytes of the encoded check outputs of one instance. */
   outputsBytesMax: 256 * 1024,
-  /** Tags, items of metadata, or checks, in one record. */
+  /** Checks of one service. */
   recordItemsMax: 256,
   /** Services of one owner; together with its tombstones they fit into one delta. */
   servicesMax: 1024,

@@ -4,13 +4,20 @@
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
 /**
- * The part of a check that is announced: its status. The output stays with the owner and is fetched
- * on demand.
+ * The part of a check that is announced: what it is, and its status. The output stays with the owner
+ * and is fetched on demand.
  */
 export interface CheckSummary {
   /** Unique among the checks of one service instance. */
   readonly name: string;
   readonly status: CheckStatus;
+  /** What kind of check it is, such as `http` or `ttl`. Nodes before 0.3.0 do not say. */
+  readonly kind?: string;
+  /** Unique among the checks of its node. Absent if it equals the name. */
+  readonly id?: string;
+  /** A name for people. */
+  readonly title?: string;
+  readonly notes?: string;
 }
 
 /**
@@ -19,14 +26,22 @@ export interface CheckSummary {
  */
 export type ServiceMode = 'serving' | 'draining' | 'maintenance';
 
+/** A further address of an instance, such as the one for another network or protocol. */
+export interface TaggedAddress {
+  /** Any string: some clients put a URL here. */
+  readonly address: string;
+  readonly port: number;
+}
+
 /** One instance of a service. Immutable: each change creates a new record. */
 export interface ServiceRecord {
-  /** The service's name: a DNS label in lower case, at most 63 characters. */
+  /** The service's name as it was written. It is found in any letter case. */
   readonly service: string;
   /** Unique among the services of one node. */
   readonly id: string;
   /** An IP address or host name; empty: the address of the node itself. */
   readonly address: string;
+  /** 0: it has no port. */
   readonly port: number;
   readonly tags: readonly string[];
   /** A `Map`, because the keys come from the network. */
@@ -37,10 +52,31 @@ export interface ServiceRecord {
   readonly zone: string;
   readonly mode: ServiceMode;
   readonly checks: readonly CheckSummary[];
+  /** Further addresses by name. */
+  readonly taggedAddresses?: ReadonlyMap<string, TaggedAddress>;
+  /** The weight while its status is `warning`. Absent: the same as `weight`. */
+  readonly warningWeight?: number;
+  /** Consul's field of this name. It is only shown. */
+  readonly enableTagOverride?: boolean;
+  /** How long it is kept while the process of its node restarts. Absent: it ends with that process. */
+  readonly restartGraceMs?: number;
+  /** Present while this service is in maintenance; empty if no reason was given. */
+  readonly maintenanceReason?: string;
+  /** Present while its whole node is in maintenance; empty if no reason was given. */
+  readonly nodeMaintenanceReason?: string;
+  /** The worst status among the checks of its node. Absent while they all pass. */
+  readonly nodeHealth?: Exclude<CheckStatus, 'passing'>;
 }
 
+/**
+ * The checks and the maintenance of a node travel as one more record, with this service name and this
+ * id. It is not a service: nothing resolves or lists it.
+ */
+export const nodeRecordService = '';
+export const nodeRecordId = '_folkmoot-node';
+
 /** The latest result of a check, kept at its owner. */
-export interface CheckOutput extends CheckSummary {
+export interface CheckOutput extends Pick<CheckSummary, 'name' | 'status'> {
   /** What kind of check: `http`, `tcp`, `grpc`, `script`, `ttl`, `function`, `event-loop`. */
   readonly kind: string;
   /** Its latest output, truncated to `checkOutputBytesMax`. */
@@ -57,14 +93,38 @@ export function serviceStatus(checks: readonly CheckSummary[]): CheckStatus {
   return checks.some(({ status }) => status === 'warning') ? 'warning' : 'passing';
 }
 
-const serviceName = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
+/** The status of an instance: the worst of its own checks and those of its node. */
+export function recordStatus({
+  checks,
+  nodeHealth,
+}: Pick<ServiceRecord, 'checks' | 'nodeHealth'>): CheckStatus {
+  const own = serviceStatus(checks);
+  return nodeHealth === undefined || own === 'critical' ? own : nodeHealth;
+}
+
+/** The weight that an instance has in its present status. */
+export function weightOf(
+  instance: Pick<ServiceRecord, 'weight' | 'warningWeight'> & { readonly status: CheckStatus },
+): number {
+  const { status, weight, warningWeight = weight } = instance;
+  return status === 'warning' ? warningWeight : weight;
+}
+
+/** What names of services, tags and nodes are compared by, so that their letter case does not matter. */
+export function nameKey(name: string): string {
+  return name.toLowerCase();
+}
+
+/** Maximum number of characters in the name of a service. */
+export const serviceNameLengthMax = 255;
+const serviceName = new RegExp(String.raw`^[^\p{Cc}\p{Cs}]{1,${serviceNameLengthMax}}$`, 'u');
 /** What the weight of a DNS record can say. */
 export const weightMax = 65_535;
 /** Maximum length of a host name in DNS. */
 export const serviceAddressBytesMax = 253;
 const serviceAddress = new RegExp(String.raw`^[\w.:%-]{0,${serviceAddressBytesMax}}$`);
 
-/** Whether a text can name a service: a DNS label in lower case, so that DNS can serve it. */
+/** Whether a string can name a service: as in Consul nearly any can, but none with a control character. */
 export function isServiceName(text: string): boolean {
   return serviceName.test(text);
 }

@@ -3,7 +3,8 @@
 import type { Observable } from 'rxjs';
 
 import type { CatalogueStats } from '../catalogue/view.ts';
-import type { CheckOutput, CheckStatus, ServiceRecord } from '../model/service.ts';
+import type { CheckOutput, CheckStatus, ServiceRecord, TaggedAddress } from '../model/service.ts';
+import type { WaitOptions } from '../node/abort.ts';
 import type { RegistryLimits } from './registry-options.ts';
 import type { ServiceDefinition, ServiceMeta } from './service-definition.ts';
 import type { ServiceInput } from './service-options.ts';
@@ -25,20 +26,30 @@ export type ServiceChange = Partial<Omit<ServiceInput, 'service' | 'id'>>;
  * One instance of a service somewhere in the cluster: its record, and what this node knows of it. Immutable:
  * a change creates a new object.
  */
-export interface ServiceInstance<Meta = ServiceMeta> extends Omit<ServiceRecord, 'meta'> {
+export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
+  ServiceRecord,
+  'meta' | 'taggedAddresses'
+> {
   /** The member that offers it. */
   readonly node: string;
   /** IP address or host name, never empty. */
   readonly address: string;
+  /** The address with which it was registered. Absent if it has that of its node by default. */
+  readonly givenAddress?: string;
+  /** Further addresses by name. */
+  readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
   readonly meta: Meta;
-  /** The worst status of its checks. */
+  /** The worst status of its checks and of those of its node. */
   readonly status: CheckStatus;
   /**
    * The status of its member, as this node sees it. Instances of failed members are only shown while the
    * registry is frozen, or on request (`healthy: false`, `minHealthy`).
    */
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
-  /** Whether the instance is kept, because the registry is frozen, although its member has failed. */
+  /**
+   * Whether the instance is kept although its member has failed or restarted: because the registry is
+   * frozen, or for its `restartGraceMs`.
+   */
   readonly isStale: boolean;
   /** Orders the changes of one owner: `epoch` stands for the owner's process instance, `version` for the change. */
   readonly epoch: number;
@@ -49,7 +60,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<ServiceRecord,
 
 /** Which instances to return, and in which order. */
 export interface ResolveOptions {
-  /** Only instances with this tag, or with all of these tags. */
+  /** Only instances with this tag, or with all of these tags, in any letter case. */
   readonly tag?: string | readonly string[];
   /** Only instances in this zone. */
   readonly zone?: string;
@@ -107,6 +118,7 @@ export interface WaitForOptions extends ResolveOptions {
 
 /** A service by name, as `services$` lists it. */
 export interface ServiceSummary {
+  /** As its first instance writes it: names that differ only in letter case are one service. */
   readonly service: string;
   /** The number of all known instances. */
   readonly instances: number;
@@ -191,6 +203,17 @@ export interface RegistryStats extends CatalogueStats {
 export interface Registry extends AsyncDisposable {
   readonly limits: RegistryLimits;
   /**
+   * Whether the registry has the services of its cluster or server. Until then, an empty result of `resolve`
+   * does not mean that there are no instances.
+   */
+  readonly isReady: boolean;
+  /**
+   * Resolves when {@link isReady} is true.
+   *
+   * @throws the signal's reason; FolkmootError `ERR_STATE` when the node is shut down first.
+   */
+  ready(options?: WaitOptions): Promise<void>;
+  /**
    * Registers a service of this node. Resolves when it is registered here; the other nodes receive it a
    * moment later.
    *
@@ -198,7 +221,7 @@ export interface Registry extends AsyncDisposable {
    *   `ERR_STATE` if the id is registered already, or the node is not up.
    */
   register(service: ServiceInput): Promise<Registration>;
-  register(service: string, options: ServiceOptions): Promise<Registration>;
+  register(service: string, options?: ServiceOptions): Promise<Registration>;
   register<MetaIn extends ServiceMeta>(
     definition: ServiceDefinition<MetaIn, unknown>,
     options: DefinedServiceOptions<MetaIn>,

@@ -29,7 +29,10 @@ import { RoundRobin } from './round-robin.ts';
 import { TypedInstances } from './typed-instances.ts';
 
 /** What the registry needs of a node's public side. */
-export type RegistryNode = Pick<FolkmootNode, 'name' | 'address' | 'members' | 'state'>;
+export type RegistryNode = Pick<
+  FolkmootNode,
+  'name' | 'address' | 'members' | 'state' | 'isReady' | 'ready'
+>;
 
 /**
  * Opens the registry of a node, which makes the node take part in the catalogue of services. A node can have
@@ -138,6 +141,12 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     clock,
     view,
     source: memberSource({ node, internals, ask, store }),
+    readiness: {
+      get isReady() {
+        return node.isReady;
+      },
+      ready: (wait) => node.ready(wait),
+    },
     typed: new TypedInstances(log),
     tools: {
       node: node.name,

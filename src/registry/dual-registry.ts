@@ -4,6 +4,7 @@ import { Subject, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
+import type { WaitOptions } from '../node/abort.ts';
 import { optionError, refuseUnknown } from '../node/option-values.ts';
 import type {
   DrainOptions,
@@ -75,6 +76,14 @@ class TwoRegistries implements DualRegistry {
 
   get limits(): Registry['limits'] {
     return this.#read.limits;
+  }
+
+  get isReady(): boolean {
+    return this.#read.isReady;
+  }
+
+  ready(options?: WaitOptions): Promise<void> {
+    return this.#read.ready(options);
   }
 
   get services(): Registry['services'] {

@@ -14,7 +14,13 @@ export { registryDefaults } from './registry-options.ts';
 export type { CatalogueLimits } from '../catalogue/settings.ts';
 export type { CatalogueStats } from '../catalogue/view.ts';
 export type { CheckTiming, CheckTls } from '../checks/check-spec.ts';
-export type { CheckOutput, CheckStatus, CheckSummary, ServiceMode } from '../model/service.ts';
+export type {
+  CheckOutput,
+  CheckStatus,
+  CheckSummary,
+  ServiceMode,
+  TaggedAddress,
+} from '../model/service.ts';
 export type {
   ChangeSet,
   DrainOptions,

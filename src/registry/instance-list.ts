@@ -18,6 +18,11 @@ export class InstanceList {
     return this.#instances;
   }
 
+  /** The name of the service, as its first instance writes it. */
+  get name(): string {
+    return this.#instances[0]?.service ?? '';
+  }
+
   get size(): number {
     return this.#instances.length;
   }

@@ -3,6 +3,7 @@
 import { filter, map } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { nameKey } from '../model/service.ts';
 import { optionError } from '../node/option-values.ts';
 import type { ChangeSet, ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
 import type { InstanceKey } from './instance-list.ts';
@@ -35,7 +36,7 @@ export class Reader {
     const { view, typed, options, source } = this.#parts;
     if (typeof asked === 'string') {
       const service = source.parseName(asked);
-      const minHealthy = options.minHealthy.get(service) ?? 0;
+      const minHealthy = options.minHealthy.get(nameKey(service)) ?? 0;
       return {
         service,
         minHealthy,
@@ -49,7 +50,7 @@ export class Reader {
     const { name: service, minHealthy } = asked;
     return {
       service,
-      minHealthy: minHealthy > 0 ? minHealthy : (options.minHealthy.get(service) ?? 0),
+      minHealthy: minHealthy > 0 ? minHealthy : (options.minHealthy.get(nameKey(service)) ?? 0),
       read: () => typed.read(asked, view.index.instancesOf(service)),
       readOne: (instance) => typed.one(asked, instance),
     };
@@ -77,17 +78,18 @@ export class Reader {
   ): Observable<ChangeSet<Meta>> {
     const { view, clock } = this.#parts;
     const { service } = target;
+    const key = nameKey(service);
     return watch({
       service,
       changed$: view.changed$.pipe(
-        map((services) => services.get(service)),
+        map((services) => services.get(key)),
         filter((changes) => changes !== undefined),
       ),
       clock,
       settleMs,
       revision: () => view.index.revision,
       read: () => selected(target.read(), selection),
-      find: (key) => this.#find(target, selection, key),
+      find: (instance) => this.#find(target, selection, instance),
     });
   }
 
@@ -98,7 +100,8 @@ export class Reader {
   ): ServiceInstance<Meta> | undefined {
     const instance = this.#parts.view.index.instance(node, id);
     // The id may belong to another service by now.
-    const read = instance?.service === target.service ? target.readOne(instance) : undefined;
+    const isOfTarget = instance && nameKey(instance.service) === nameKey(target.service);
+    const read = isOfTarget ? target.readOne(instance) : undefined;
     return read && selected([read], selection)[0];
   }
 }

@@ -6,8 +6,15 @@ import { catalogueBounds } from '../model/catalogue-message.ts';
 import type { FreezeOptions } from '../machines/freeze-machine.ts';
 import { optionError, parseInteger, refuseUnknown } from '../node/option-values.ts';
 import type { NumberRule } from '../node/option-values.ts';
+import { nameKey } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
-import { instancesMax, parseServiceName, parseText, zoneBytesMax } from './service-values.ts';
+import {
+  instancesMax,
+  isObject,
+  parseServiceName,
+  parseText,
+  zoneBytesMax,
+} from './service-values.ts';
 
 /** The limits of the catalogue, and of the parts of one service record. */
 export interface RegistryLimits extends CatalogueLimits {
@@ -49,6 +56,7 @@ export interface RegistryOptions {
 export interface ResolvedRegistryOptions extends FreezeOptions {
   readonly zone: string;
   readonly limits: RegistryLimits;
+  /** By {@link nameKey}. */
   readonly minHealthy: ReadonlyMap<string, number>;
 }
 
@@ -57,10 +65,10 @@ export const registryDefaults = Object.freeze({
   zone: '',
   limits: Object.freeze({
     ...catalogueDefaults,
-    serviceIdBytesMax: 128,
-    metaBytesMax: 512,
-    tagsMax: 32,
-    checksMax: 16,
+    serviceIdBytesMax: 255,
+    metaBytesMax: 4096,
+    tagsMax: 4096,
+    checksMax: 256,
   }) satisfies RegistryLimits,
   freezeShare: 0.3,
   freezeWindowMs: 10_000,
@@ -83,7 +91,7 @@ export const registryLimitRules: Readonly<Record<keyof RegistryLimits, NumberRul
   tombstoneTimeoutMs: { min: 1_000, max: timerMsMax },
   serviceIdBytesMax: { min: 1, max: catalogueBounds.nameBytesMax },
   metaBytesMax: { min: 0, max: catalogueBounds.recordBytesMax },
-  tagsMax: { min: 0, max: catalogueBounds.recordItemsMax },
+  tagsMax: { min: 0, max: catalogueBounds.recordBytesMax },
   checksMax: { min: 0, max: catalogueBounds.recordItemsMax },
 };
 
@@ -121,7 +129,7 @@ export function parseZone(option: string, zone: unknown): string {
 
 /** Refuses everything but objects: a number or a string has no fields, and would silently set nothing. */
 function demandObject(option: string, input: unknown, example: string): void {
-  if (typeof input === 'object' && input !== null && !Array.isArray(input)) return;
+  if (isObject(input)) return;
   throw optionError(option, input, `Give an object such as ${example}.`);
 }
 
@@ -140,8 +148,8 @@ function parseMinHealthy(input: Readonly<Record<string, number>>): ReadonlyMap<s
   const minimums = new Map<string, number>();
   for (const [service, minimum] of Object.entries(input)) {
     const rule = { min: 0, max: instancesMax };
-    parseServiceName(service);
-    minimums.set(service, parseInteger(`minHealthy.${service}`, minimum, rule));
+    const key = nameKey(parseServiceName(service));
+    minimums.set(key, parseInteger(`minHealthy.${service}`, minimum, rule));
   }
   return minimums;
 }

@@ -5,14 +5,14 @@ import type { Observable } from 'rxjs';
 import type { CatalogueStats } from '../catalogue/view.ts';
 import type { FolkmootError } from '../model/error.ts';
 import type { CheckOutput } from '../model/service.ts';
-import type { Freeze, RegistryStats, ServiceInput, ServiceMeta } from './api.ts';
+import type { Freeze, Registry, RegistryStats, ServiceInput, ServiceMeta } from './api.ts';
 import type { Clock } from './clock.ts';
 import type { Registrations } from './registrations.ts';
 import type { ResolvedRegistryOptions } from './registry-options.ts';
 import type { ResolveTools } from './resolve.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import type { ServiceChanges, ServiceIndex } from './service-index.ts';
-import type { ResolvedService } from './service-options.ts';
+import type { NodeRecordInput, ResolvedService } from './service-options.ts';
 import type { TypedInstances } from './typed-instances.ts';
 
 /** What the registry reads: all known instances, and whether they are kept because something failed. */
@@ -43,6 +43,8 @@ export interface RegistrySource {
 export interface ServiceParser {
   /** Throws if the service is not valid. */
   resolveService(this: void, input: ServiceInput): ResolvedService;
+  /** As `resolveService`, for the record that has the checks of the node itself. */
+  resolveNodeRecord(this: void, input: NodeRecordInput): ResolvedService;
   /** As `resolveService`; also throws if the metadata does not fit the definition. */
   resolveDefined(
     this: void,
@@ -51,11 +53,13 @@ export interface ServiceParser {
   ): ResolvedService;
 }
 
-export interface RegistryParts extends ServiceParser {
+export interface RegistryParts extends Omit<ServiceParser, 'resolveNodeRecord'> {
   readonly options: Pick<ResolvedRegistryOptions, 'limits' | 'minHealthy'>;
   readonly clock: Clock;
   readonly view: RegistryView;
   readonly source: RegistrySource;
+  /** Absent if the registry is handed out only when it has read all services. */
+  readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;
   readonly registrations: Registrations;

@@ -1,5 +1,6 @@
 /** Counters for the strategy `round-robin`: one for each service and selection. */
 
+import { nameKey } from '../model/service.ts';
 import type { Selection } from './selection.ts';
 
 /** Maximum number of counters; beyond it, the least recently used one is dropped, and starts again at 0. */
@@ -10,7 +11,7 @@ export class RoundRobin {
 
   /** Returns 0, 1, 2 … for successive calls with the same service and selection. */
   next(service: string, { tags, zone, healthy }: Selection): number {
-    const key = JSON.stringify([service, healthy, zone, ...tags]);
+    const key = JSON.stringify([nameKey(service), healthy, zone, ...tags]);
     const count = this.#counters.get(key) ?? 0;
     // Deleted and set again, so that the first key is the least recently used.
     this.#counters.delete(key);

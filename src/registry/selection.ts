@@ -1,8 +1,10 @@
 /** Selects instances, and rates how reliable they are, before a strategy orders them. */
 
+import { nameKey } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from './api.ts';
 
 export interface Selection {
+  /** The {@link nameKey} of each. */
   readonly tags: readonly string[];
   /** `undefined`: any. */
   readonly zone: string | undefined;
@@ -14,13 +16,13 @@ export function selectionOf({
   zone,
   healthy = true,
 }: Pick<ResolveOptions, 'tag' | 'zone' | 'healthy'>): Selection {
-  return { tags: typeof tag === 'string' ? [tag] : tag, zone, healthy };
+  return { tags: typeof tag === 'string' ? [nameKey(tag)] : tag.map(nameKey), zone, healthy };
 }
 
 /** Whether an instance has the requested tags and zone, regardless of its state. */
 export function isMeant(instance: ServiceInstance<unknown>, { tags, zone }: Selection): boolean {
   if (zone !== undefined && instance.zone !== zone) return false;
-  return tags.every((tag) => instance.tags.includes(tag));
+  return tags.every((tag) => instance.tags.some((own) => nameKey(own) === tag));
 }
 
 /** Whether an instance is in a requested state. */

@@ -1,7 +1,7 @@
 /** All instances that are known here, by service. Who offers what comes from gossip, or from a server. */
 
-import { serviceStatus } from '../model/service.ts';
-import type { ServiceInstance, ServiceMeta, ServiceSummary } from './api.ts';
+import { nameKey, nodeRecordService, recordStatus } from '../model/service.ts';
+import type { ServiceInstance, ServiceSummary } from './api.ts';
 import type { KnownService } from './catalogue-store.ts';
 import { byNodeAndId, InstanceList } from './instance-list.ts';
 
@@ -25,6 +25,8 @@ export interface Offer {
 export type Offers = (owner: string) => Offer | undefined;
 
 interface Listed {
+  /** The {@link nameKey} of its service. */
+  readonly key: string;
   readonly known: KnownService;
   readonly instance: ServiceInstance;
 }
@@ -37,12 +39,12 @@ export interface InstanceChange {
   readonly now: ServiceInstance | undefined;
 }
 
-/** The services that changed, each with the instances that did. */
+/** The services that changed, by their {@link nameKey}, each with the instances that did. */
 export type ServiceChanges = ReadonlyMap<string, readonly InstanceChange[]>;
 
 export class ServiceIndex {
   readonly #offers: Offers;
-  /** Only services that have an instance. */
+  /** By {@link nameKey}; only services that have an instance. */
   readonly #services = new Map<string, InstanceList>();
   readonly #byOwner = new Map<string, ReadonlyMap<string, Listed>>();
   #revision = 0;
@@ -56,27 +58,29 @@ export class ServiceIndex {
     return this.#revision;
   }
 
-  /** The names of all services that have an instance. */
+  /** The {@link nameKey} of each service that has an instance. */
   get services(): Iterable<string> {
     return this.#services.keys();
   }
 
   /** All instances of a service in any state, ordered by node and id. The same array until one changes. */
   instancesOf(service: string): readonly ServiceInstance[] {
-    return this.#services.get(service)?.instances ?? none;
+    return this.#services.get(nameKey(service))?.instances ?? none;
   }
 
   /** The totals of a service's instances; `undefined` if it has none. */
   summaryOf(service: string): ServiceSummary | undefined {
-    const list = this.#services.get(service);
-    if (list === undefined) return undefined;
-    return { service, instances: list.size, healthy: list.healthy, tags: list.tags };
+    const list = this.#services.get(nameKey(service));
+    if (list === undefined || service === nodeRecordService) return undefined;
+    return { service: list.name, instances: list.size, healthy: list.healthy, tags: list.tags };
   }
 
   /** The instances that a node offers, ordered by id. */
   offeredBy(node: string): readonly ServiceInstance[] {
     const listed = this.#byOwner.get(node)?.values() ?? [];
-    return Array.from(listed, ({ instance }) => instance).sort(byNodeAndId);
+    return Array.from(listed, ({ instance }) => instance)
+      .filter(({ service }) => service !== nodeRecordService)
+      .sort(byNodeAndId);
   }
 
   instance(node: string, id: string): ServiceInstance | undefined {
@@ -99,18 +103,16 @@ export class ServiceIndex {
       if (changes === undefined) changed.set(service, [change]);
       else changes.push(change);
     };
-    for (const [id, { instance }] of before ?? []) {
-      const { service } = instance;
-      if (after.get(id)?.instance.service === service) continue;
-      this.#remove(instance);
-      note(service, { before: instance, now: undefined });
+    for (const [id, listed] of before ?? []) {
+      if (after.get(id)?.key === listed.key) continue;
+      this.#remove(listed);
+      note(listed.key, { before: listed.instance, now: undefined });
     }
-    for (const [id, { instance }] of after) {
-      const { service } = instance;
-      const old = before?.get(id)?.instance;
-      if (old === instance) continue;
-      this.#listOf(service).put(instance);
-      note(service, { before: old?.service === service ? old : undefined, now: instance });
+    for (const [id, { key, instance }] of after) {
+      const old = before?.get(id);
+      if (old?.instance === instance) continue;
+      this.#listOf(key).put(instance);
+      note(key, { before: old?.key === key ? old.instance : undefined, now: instance });
     }
     if (after.size === 0) this.#byOwner.delete(owner);
     else this.#byOwner.set(owner, after);
@@ -124,10 +126,10 @@ export class ServiceIndex {
     return list;
   }
 
-  #remove(instance: ServiceInstance): void {
-    const list = this.#listOf(instance.service);
+  #remove({ key, instance }: Listed): void {
+    const list = this.#listOf(key);
     list.remove(instance);
-    if (list.size === 0) this.#services.delete(instance.service);
+    if (list.size === 0) this.#services.delete(key);
   }
 
   #listOwner(
@@ -140,10 +142,7 @@ export class ServiceIndex {
       const state = offer?.stateOf(known) as InstanceState; // There is an offer if it has services.
       const old = before?.get(id);
       const isSameRecord = old !== undefined && old.known === known;
-      listed.set(
-        id,
-        isSameRecord ? inState(old, state) : { known, instance: instanceOf(owner, known, state) },
-      );
+      listed.set(id, isSameRecord ? inState(old, state) : listedAs(owner, known, state));
     }
     return listed;
   }
@@ -154,7 +153,7 @@ function inState(listed: Listed, state: InstanceState): Listed {
   if (isAsBefore(listed, state)) return listed;
   const { address, epoch, nodeStatus, isStale } = state;
   const instance = Object.freeze({ ...listed.instance, address, epoch, nodeStatus, isStale });
-  return { known: listed.known, instance };
+  return { ...listed, instance };
 }
 
 function isAsBefore({ instance }: Listed, state: InstanceState): boolean {
@@ -166,13 +165,17 @@ function isAsBefore({ instance }: Listed, state: InstanceState): boolean {
   );
 }
 
+function listedAs(node: string, known: KnownService, state: InstanceState): Listed {
+  return { key: nameKey(known.record.service), known, instance: instanceOf(node, known, state) };
+}
+
 function instanceOf(node: string, known: KnownService, state: InstanceState): ServiceInstance {
   const { version, time, record } = known;
   const { address, epoch, nodeStatus, isStale } = state;
   const {
     service,
     id,
-    address: _own,
+    address: givenAddress,
     port,
     tags,
     meta,
@@ -180,6 +183,7 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
     zone,
     mode,
     checks,
+    taggedAddresses,
     ...later
   } = record;
   return Object.freeze({
@@ -189,11 +193,11 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
     address,
     port,
     tags: Object.freeze([...tags]),
-    meta: metaOf(meta),
+    meta: objectOf(meta),
     weight,
     zone,
     mode,
-    status: serviceStatus(checks),
+    status: recordStatus(record),
     checks: Object.freeze([...checks]),
     nodeStatus,
     isStale,
@@ -201,16 +205,18 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
     version,
     time,
     // The order of these fields is that of the JSON which RPC clients get: new ones come last.
+    ...(givenAddress !== '' && { givenAddress }),
+    ...(taggedAddresses !== undefined && { taggedAddresses: objectOf(taggedAddresses) }),
     ...later,
   });
 }
 
 /**
- * Metadata as an object without a prototype: the keys come from the network, and inherited ones such as
- * `toString` are no metadata.
+ * A map as an object without a prototype: the keys come from the network, and inherited ones such as
+ * `toString` are not among them.
  */
-function metaOf(meta: ReadonlyMap<string, string>): ServiceMeta {
-  const texts: Record<string, string> = Object.create(null) as Record<string, string>;
-  for (const [key, value] of meta) texts[key] = value;
-  return Object.freeze(texts);
+function objectOf<T>(map: ReadonlyMap<string, T>): Readonly<Record<string, T>> {
+  const object = Object.create(null) as Record<string, T>;
+  for (const [key, value] of map) object[key] = value;
+  return Object.freeze(object);
 }

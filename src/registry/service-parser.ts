@@ -4,12 +4,13 @@ import { optionError } from '../node/option-values.ts';
 import type { ServiceInput, ServiceMeta } from './api.ts';
 import type { ServiceParser } from './registry-parts.ts';
 import type { ServiceDefinition } from './service-definition.ts';
-import { resolveService } from './service-options.ts';
+import { resolveNodeRecord, resolveService } from './service-options.ts';
 import type { ServiceSetting } from './service-options.ts';
 
 export function serviceParser(setting: ServiceSetting): ServiceParser {
   return {
     resolveService: (input) => resolveService(input, setting),
+    resolveNodeRecord: (input) => resolveNodeRecord(input, setting),
     resolveDefined: (definition, input) => {
       demandMeta(definition, input);
       return resolveService(input, setting);

@@ -4,7 +4,10 @@ import { filter } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
+import { nodeRecordService } from '../model/service.ts';
 import type { CheckOutput } from '../model/service.ts';
+import { admitSignal } from '../node/abort.ts';
+import type { WaitOptions } from '../node/abort.ts';
 import { optionError, parseInteger, refuseUnknown } from '../node/option-values.ts';
 import type {
   ChangeSet,
@@ -23,9 +26,11 @@ import type {
 } from './api.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, isText } from './service-values.ts';
+import { positionOf } from './instance-list.ts';
 import type { NamedCheck } from './local-registration.ts';
 import { Reader } from './reader.ts';
 import type { ReadTarget } from './reader.ts';
+import type { Registrations } from './registrations.ts';
 import type { RegistryParts } from './registry-parts.ts';
 import { parseSelection, resolveRequest } from './resolve-request.ts';
 import { selected } from './resolve.ts';
@@ -52,6 +57,21 @@ export class ServiceRegistry implements Registry {
     return this.#parts.options.limits;
   }
 
+  get isReady(): boolean {
+    return this.#parts.readiness?.isReady ?? true;
+  }
+
+  async ready(options: WaitOptions = {}): Promise<void> {
+    refuseUnknown('', options, ['signal']);
+    admitSignal(options.signal);
+    await this.#parts.readiness?.ready(options);
+  }
+
+  /** The services and checks of this node, for servers that register them by another protocol. */
+  get own(): Registrations {
+    return this.#parts.registrations;
+  }
+
   get registrations(): Registry['registrations'] {
     return this.#parts.registrations.view;
   }
@@ -64,7 +84,7 @@ export class ServiceRegistry implements Registry {
     return this.#summaries.services$;
   }
 
-  /** Emits the services that have changed, for servers that publish them by another protocol. */
+  /** Emits the services that have changed, by their names in lower case, for servers that publish them by another protocol. */
   get changed$(): Observable<ServiceChanges> {
     return this.#parts.view.changed$;
   }
@@ -82,6 +102,14 @@ export class ServiceRegistry implements Registry {
   /** The instances that a node offers, in any state. */
   offeredBy(node: string): readonly ServiceInstance[] {
     return this.#parts.view.index.offeredBy(node);
+  }
+
+  /** The checks and the maintenance of a node itself; `undefined` if it has neither. */
+  nodeRecord(node: string): ServiceInstance | undefined {
+    const records = this.listed(nodeRecordService);
+    // The id has a suffix if several processes share the node.
+    const found = records[positionOf({ node, id: '' }, records)];
+    return found?.node === node ? found : undefined;
   }
 
   /** The coordinates of the members, at most 10 s old while they are used. */
@@ -106,8 +134,7 @@ export class ServiceRegistry implements Registry {
     options?: ServiceOptions,
   ): Promise<Registration> {
     const { registrations, resolveService, resolveDefined } = this.#parts;
-    // Without options, the port is missing, which `resolveService` refuses.
-    const named = (service: string) => ({ ...options, service }) as ServiceInput;
+    const named = (service: string): ServiceInput => ({ ...options, service });
     if (typeof target === 'string') return registrations.register(named(target), resolveService);
     if (isDefinition(target)) {
       return registrations.register(named(target.name), (given) => resolveDefined(target, given));

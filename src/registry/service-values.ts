@@ -1,11 +1,10 @@
 /** Parses the names, texts and numbers of services, each within its bounds. */
 
 import { FolkmootError } from '../model/error.ts';
-import { isServiceName } from '../model/service.ts';
+import { isServiceName, serviceNameLengthMax } from '../model/service.ts';
 import { optionError } from '../node/option-values.ts';
 
-/** Tags and zones stand in DNS names, as labels. */
-export const serviceTagBytesMax = 63;
+/** Zones stand in DNS names, as labels. */
 export const zoneBytesMax = 63;
 /** Maximum of `minHealthy` and `min`. */
 export const instancesMax = 1_000_000;
@@ -22,7 +21,7 @@ export function limitError(
 }
 
 /**
- * Checks the name of a service. Names are DNS labels, so that DNS queries can use them as they are.
+ * Checks the name of a service.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */
@@ -31,13 +30,18 @@ export function parseServiceName(name: unknown): string {
   throw optionError(
     'service',
     name,
-    "Give a DNS label: 1 to 63 of a-z, 0-9 and '-', not '-' at either end.",
+    `Give a name of 1 to ${serviceNameLengthMax} characters, without control characters.`,
   );
 }
 
 /** Whether a value is a string that can be converted to UTF-8 and back: one without an unpaired surrogate. */
 export function isText(value: unknown): value is string {
   return typeof value === 'string' && !/\p{Surrogate}/u.test(value);
+}
+
+/** Whether a value has fields by name: an object that is not a list. */
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** @throws FolkmootError `ERR_OPTION`. */
@@ -60,7 +64,7 @@ export function parseText(
  * @throws FolkmootError `ERR_OPTION`.
  */
 export function parseTexts(option: string, value: unknown): Readonly<Record<string, string>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isObject(value)) {
     throw optionError(option, value, "Give an object of texts, such as { role: 'leader' }.");
   }
   const entries = Object.entries(value);
@@ -69,5 +73,5 @@ export function parseTexts(option: string, value: unknown): Readonly<Record<stri
     // The error does not contain the value, which may be a secret of the wrong type.
     throw optionError(`${option}.${key}`, `a ${typeof text}`, 'Names and values are texts.');
   }
-  return Object.fromEntries(entries);
+  return Object.fromEntries(entries) as Record<string, string>; // Each value was checked.
 }

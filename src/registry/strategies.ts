@@ -4,6 +4,7 @@ import { nearestFirst } from '../coordinates/proximity.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import { randomInteger } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
+import { weightOf } from '../model/service.ts';
 import type { ServiceInstance } from './api.ts';
 import { byRendezvous } from './rendezvous.ts';
 import type { Strategy } from './strategy.ts';
@@ -74,13 +75,13 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
   random: Random,
 ): T | undefined {
   let sum = 0;
-  for (const { weight } of instances) sum += weight;
+  for (const instance of instances) sum += weightOf(instance);
   if (sum === 0) return instances[randomInteger(random, instances.length)];
   let drawn = random() * sum;
   return (
-    instances.find(({ weight }) => (drawn -= weight) < 0) ??
+    instances.find((instance) => (drawn -= weightOf(instance)) < 0) ??
     // Rounded fractions may leave a little.
-    instances.findLast(({ weight }) => weight > 0)
+    instances.findLast((instance) => weightOf(instance) > 0)
   );
 }
 
@@ -115,10 +116,11 @@ function byWeight<T extends ServiceInstance<unknown>>(
   random: Random,
 ): readonly T[] {
   // 1 - random() is never 0, whose logarithm is infinite.
-  const timeOf = ({ weight }: T): number => -Math.log(1 - random()) / weight;
+  const timeOf = (weight: number): number =>
+    weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
   // Instances of weight 0 all have an infinite time: the shuffle before puts them into random order.
   return atRandom(instances, random)
-    .map((instance) => ({ instance, time: instance.weight > 0 ? timeOf(instance) : Infinity }))
+    .map((instance) => ({ instance, time: timeOf(weightOf(instance)) }))
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))
     .map(({ instance }) => instance);
 }

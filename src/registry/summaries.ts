@@ -42,7 +42,7 @@ export class ServiceSummaries {
   get services(): Summaries {
     this.#listed ??= shownMap(
       new Map(
-        [...this.#byName].sort(([a], [b]) => {
+        Array.from(this.#byName.values(), (one) => [one.service, one] as const).sort(([a], [b]) => {
           if (a === b) return 0;
           return a < b ? -1 : 1;
         }),
@@ -68,6 +68,7 @@ export class ServiceSummaries {
 function isSame(a: ServiceSummary | undefined, b: ServiceSummary | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return (
+    a.service === b.service &&
     a.instances === b.instances &&
     a.healthy === b.healthy &&
     (a.tags === b.tags ||

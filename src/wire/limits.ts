@@ -55,7 +55,7 @@ export const limits = {
   catalogueBodyBytesMax: catalogueBounds.recordBytesMax,
   catalogueOutputsBytesMax: catalogueBounds.outputsBytesMax,
   recordItemsMax: catalogueBounds.recordItemsMax,
-  checkNameBytesMax: 128,
+  checkNameBytesMax: 1024,
   checkKindBytesMax: 64,
   /** Size of the output of one check. */
   checkOutputBytesMax: 4096,

@@ -3,20 +3,24 @@
  * body.
  */
 
+import { portMax } from '../model/default-ports.ts';
 import type { Bytes } from '../model/message.ts';
-import { isServiceAddress, isServiceName, weightMax } from '../model/service.ts';
-import type { CheckSummary, ServiceMode, ServiceRecord } from '../model/service.ts';
-import { checkName, checkStatus } from './check-status.ts';
+import { isServiceAddress, isServiceName, nodeRecordService, weightMax } from '../model/service.ts';
+import type { CheckSummary, ServiceMode, ServiceRecord, TaggedAddress } from '../model/service.ts';
+import { timerMsMax } from '../model/timer.ts';
+import { checkStatus } from './check-status.ts';
 import { limits } from './limits.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
-import { list, readOrNothing, struct, uintUpTo } from './struct.ts';
+import { flag, list, optional, readOrNothing, struct, uintUpTo } from './struct.ts';
 import type { Shape } from './struct.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
-import { portMax } from '../model/default-ports.ts';
+
+/** Nothing in a record has a bound of its own: whatever fits into it is valid. */
+const { catalogueBodyBytesMax: bodyBytesMax } = limits;
 
 const text: Shape<string> = {
-  read: (reader) => reader.textAtMost(limits.catalogueBodyBytesMax),
+  read: (reader) => reader.textAtMost(bodyBytesMax),
   write: (writer, value) => {
     writer.text(value);
   },
@@ -36,18 +40,33 @@ function textThat(isValid: (value: string) => boolean, what: string): Shape<stri
   };
 }
 
-const meta: Shape<ReadonlyMap<string, string>> = {
-  read: (reader) => {
-    const size = reader.map();
-    if (size < 0 || size > limits.recordItemsMax) throw wireErrors.malformed;
-    const read = new Map<string, string>();
-    for (let index = 0; index < size; index += 1) read.set(text.read(reader), text.read(reader));
-    return read;
-  },
+function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
+  return {
+    read: (reader) => {
+      const size = reader.map();
+      if (size < 0) throw wireErrors.malformed;
+      const read = new Map<string, T>();
+      for (let index = 0; index < size; index += 1) read.set(text.read(reader), value.read(reader));
+      return read;
+    },
+    write: (writer, map) => {
+      writer.map(map.size);
+      for (const [key, item] of map) {
+        writer.text(key);
+        value.write(writer, item);
+      }
+    },
+  };
+}
+
+/** Releases before 0.3.0 would connect to port 0. They refuse this number, and so leave the record out. */
+const noPort = portMax + 1;
+
+const port: Shape<number> = {
+  read: (reader) => reader.uint(noPort) % noPort,
   write: (writer, value) => {
-    assertSendable(value.size <= limits.recordItemsMax, `${value.size} items of metadata`);
-    writer.map(value.size);
-    for (const pair of value) for (const part of pair) writer.text(part);
+    if (value === 0) writer.uint(noPort, noPort);
+    else writer.uint(value, portMax);
   },
 };
 
@@ -64,49 +83,111 @@ const mode: Shape<ServiceMode> = {
   },
 };
 
+const check = struct<CheckSummary>({
+  name: text,
+  status: checkStatus,
+  kind: optional(text),
+  id: optional(text),
+  title: optional(text),
+  notes: optional(text),
+});
+
 /**
  * The fields of a record, with what docs/REGISTRY-PROTOCOL.md says of them. Add new ones at the end, by
- * `appended(…)`.
+ * `optional(…)`.
  */
-const record = struct<Omit<ServiceRecord, 'id'>>({
-  /** `text`: a DNS label, `a-z`, `0-9`, `-` inside, 1 to 63 characters. */
-  service: textThat(isServiceName, 'the name of a service'),
+const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
+  /** `text`: 1 to 255 characters, none of them a control character; empty: the record of the node. */
+  service: textThat((name) => name === nodeRecordService || isServiceName(name), 'a service name'),
   /** `text`: an IP address or host name of `A-Za-z0-9_.:%-`, at most 253; empty: as the member. */
   address: textThat(isServiceAddress, 'an address'),
-  /** `count` up to 65,535. */
-  port: uintUpTo(portMax),
+  /** `count` from 1 to 65,535; 65,536: it has no port. */
+  port,
   /** `[text]`. */
-  tags: list(text, limits.recordItemsMax, 'tags'),
+  tags: list(text, bodyBytesMax, 'tags'),
   /** A msgpack **map** of `text` to `text`; of equal keys the last counts. */
-  meta,
+  meta: mapOf(text),
   /** `count` up to 65,535. */
   weight: uintUpTo(weightMax),
   /** `text`; empty: not said. */
   zone: text,
   /** `count`: 0 serving, 1 draining, 2 maintenance; any other counts as maintenance. */
   mode,
-  /** `[[name: text of at most 128 bytes, status]]`. */
-  checks: list(
-    struct<CheckSummary>({ name: checkName, status: checkStatus }),
-    limits.recordItemsMax,
-    'checks',
+  /** `[[name: text, status, kind?: text, id?: text, title?: text, notes?: text]]`. */
+  checks: list(check, bodyBytesMax, 'checks'),
+  /** Optional `text`: present while the service is in maintenance. */
+  maintenanceReason: optional(text),
+  /** Optional `text`: present while its node is in maintenance. */
+  nodeMaintenanceReason: optional(text),
+  /** Optional `count` up to 65,535. */
+  warningWeight: optional(uintUpTo(weightMax)),
+  /** Optional `count` below 2³¹. */
+  restartGraceMs: optional(uintUpTo(timerMsMax)),
+  /** Optional `bool`. */
+  enableTagOverride: optional(flag),
+  /** Optional **map** of `text` to `[address: text, port: count]`. */
+  taggedAddresses: optional(
+    mapOf(struct<TaggedAddress>({ address: text, port: uintUpTo(portMax) })),
   ),
 });
 
+/**
+ * The name and kind of the check that stands for `nodeHealth`. It travels as a check so that releases before
+ * 0.3.0 also take a service out whose node is critical.
+ */
+const nodeCheck = 'node';
+
 const writer = new MsgpackWriter();
 
-/** Throws a `RangeError` for a record that no reader would accept. */
-export function encodeServiceRecord(service: ServiceRecord): Bytes {
-  writer.reset();
-  record.write(writer, service);
-  const bytes = writer.finish();
-  const bytesMax = limits.catalogueBodyBytesMax;
-  assertSendable(bytes.length <= bytesMax, `a record of ${bytes.length} bytes, ${bytesMax} fit`);
+/**
+ * Encodes a record. A service that fitted into `bytesMax` when it was registered still fits after any change
+ * of its state: if there is no room to say why it is out, only its mode says that it is.
+ *
+ * Throws a `RangeError` for a record that no reader would accept.
+ */
+export function encodeServiceRecord(
+  service: ServiceRecord,
+  bytesMax: number = bodyBytesMax,
+): Bytes {
+  let bytes = written(service);
+  if (bytes.length > bytesMax) bytes = written(withoutReasons(service));
+  if (bytes.length > bytesMax) bytes = written(withModeOnly(service));
+  const { length } = bytes;
+  assertSendable(length <= bodyBytesMax, `a record of ${length} bytes, ${bodyBytesMax} fit`);
   return bytes;
+}
+
+/** The encoded size of a record, also of one that is too large to be sent. */
+export function serviceRecordBytes(service: ServiceRecord): number {
+  return written(service).length;
 }
 
 /** Decodes the service instance with this id; returns `undefined` if the bytes are invalid. */
 export function decodeServiceRecord(id: string, bytes: Uint8Array): ServiceRecord | undefined {
-  if (bytes.length > limits.catalogueBodyBytesMax) return undefined;
-  return readOrNothing(() => ({ id, ...record.read(new MsgpackReader(bytes)) }));
+  if (bytes.length > bodyBytesMax) return undefined;
+  const read = readOrNothing(() => ({ id, ...record.read(new MsgpackReader(bytes)) }));
+  const last = read?.checks.at(-1);
+  if (read === undefined || last?.kind !== nodeCheck || last.status === 'passing') return read;
+  return { ...read, checks: read.checks.slice(0, -1), nodeHealth: last.status };
+}
+
+function written(service: ServiceRecord): Bytes {
+  const { checks, nodeHealth: status } = service;
+  const ofNode = status === undefined ? [] : [{ name: nodeCheck, status, kind: nodeCheck }];
+  writer.reset();
+  record.write(writer, { ...service, checks: [...checks, ...ofNode] });
+  return writer.finish();
+}
+
+function withoutReasons(service: ServiceRecord): ServiceRecord {
+  return {
+    ...service,
+    ...(service.maintenanceReason !== undefined && { maintenanceReason: '' }),
+    ...(service.nodeMaintenanceReason !== undefined && { nodeMaintenanceReason: '' }),
+  };
+}
+
+function withModeOnly(service: ServiceRecord): ServiceRecord {
+  const { maintenanceReason: _own, nodeMaintenanceReason: _ofNode, nodeHealth, ...rest } = service;
+  return nodeHealth === 'critical' ? { ...rest, mode: 'maintenance' } : rest;
 }

@@ -1,8 +1,7 @@
 /**
  * Encodes the structs of this package's own messages: msgpack arrays with one item per field, in a fixed
  * order. Later versions append fields, and never remove, reorder or retype one. So an older reader skips
- * fields that it does not know, and a newer one uses the default of a field that an older writer did not
- * send.
+ * fields that it does not know, and a newer one does without a field that an older writer did not send.
  */
 
 import { limits } from './limits.ts';
@@ -36,43 +35,48 @@ export interface Shape<T> {
   readonly write: (writer: MsgpackWriter, value: T) => void;
 }
 
-interface AppendedShape<T> extends Shape<T> {
-  readonly absent: T;
-}
-
 /**
- * Marks a field that was added after the first release. `absent` is its value if the writer does not know the
- * field.
+ * Marks a field that may be absent, as all are that were added after the first release. It is written as nil
+ * then, or left out if no other field follows.
  */
-export function appended<T>(shape: Shape<T>, absent: T): Shape<T> {
-  const later: AppendedShape<T> = { ...shape, absent };
-  return later;
+export function optional<T>(shape: Shape<T>): Shape<T | undefined> & { readonly isOptional: true } {
+  return {
+    isOptional: true,
+    read: (reader) => (reader.isNil() ? undefined : shape.read(reader)),
+    write: (writer, value) => {
+      if (value === undefined) writer.nil();
+      else shape.write(writer, value);
+    },
+  };
 }
 
-/** Describes a struct for both reading and writing. Appended fields come last. */
+/** Describes a struct for both reading and writing. Optional fields come last. */
 export function struct<T extends object>(fields: {
-  readonly [Key in keyof T]-?: Shape<T[Key]>;
+  readonly [Key in keyof Required<T>]: Shape<T[Key]>;
 }): Shape<T> {
   const names = Object.keys(fields) as (keyof T)[];
-  const shapes: (Shape<T[keyof T]> & { readonly absent?: T[keyof T] })[] = Object.values(fields);
-  const required = shapes.filter((shape) => !('absent' in shape)).length;
-  if (shapes.slice(0, required).some((shape) => 'absent' in shape)) {
-    throw new Error('a field of the first release after an appended one');
+  const shapes: Shape<T[keyof T]>[] = Object.values(fields);
+  const required = shapes.filter((shape) => !('isOptional' in shape)).length;
+  if (shapes.slice(0, required).some((shape) => 'isOptional' in shape)) {
+    throw new Error('a required field after an optional one');
   }
   // Each struct starts as a copy of this object, so that V8 knows its layout before the first field is read.
-  const blank = Object.fromEntries(names.map((name, at) => [name, shapes[at]?.absent])) as T;
+  const blank = Object.fromEntries(names.slice(0, required).map((name) => [name, undefined])) as T;
   const readFields = (reader: MsgpackReader, length: number): T => {
     const value = { ...blank };
     for (let at = 0; at < names.length && at < length; at += 1) {
-      value[names[at] as keyof T] = (shapes[at] as Shape<T[keyof T]>).read(reader);
+      const field = (shapes[at] as Shape<T[keyof T]>).read(reader);
+      if (field !== undefined) value[names[at] as keyof T] = field;
     }
     return value;
   };
   return {
     read: (reader) => readStruct(reader, required, readFields, names.length),
     write: (writer, value) => {
-      writer.list(names.length);
-      for (let at = 0; at < names.length; at += 1) {
+      const last = names.findLastIndex((name) => value[name] !== undefined);
+      const length = Math.max(required, last + 1);
+      writer.list(length);
+      for (let at = 0; at < length; at += 1) {
         (shapes[at] as Shape<T[keyof T]>).write(writer, value[names[at] as keyof T]);
       }
     },

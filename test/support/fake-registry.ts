@@ -159,7 +159,7 @@ export class FakeRegistry {
       instanceAt({
         service,
         id,
-        port: input.port,
+        port: input.port ?? 0,
         tags: input.tags ?? [],
         ...(input.address !== undefined && { address: input.address }),
       }),
@@ -198,8 +198,9 @@ export function instanceAt(
   given: Partial<ServiceInstance> & Pick<ServiceInstance, 'port'>,
 ): ServiceInstance {
   const { service = 'log', address = '127.0.0.1', port } = given;
+  const { taggedAddresses: _none, ...record } = recordOf(service);
   return {
-    ...recordOf(service),
+    ...record,
     node: `${address}:${port}`,
     address,
     meta: {},

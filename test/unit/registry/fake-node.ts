@@ -24,6 +24,7 @@ import { internals } from '../../../src/node/internals.ts';
 import type { NodeInternals, RegistryFeed } from '../../../src/node/internals.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import { profiles } from '../../../src/node/profiles.ts';
+import { Readiness } from '../../../src/node/readiness.ts';
 import { RequestTally } from '../../../src/node/request-tally.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import { openRegistry } from '../../../src/registry/create-registry.ts';
@@ -104,9 +105,19 @@ export class FakeNode implements RegistryNode {
       },
       feed: this.feed,
       timing: profiles.lan,
+      readiness: new Readiness(),
+      beforeLeave: new Set(),
       startedAt: 0,
       requests: new RequestTally(),
     };
+  }
+
+  get isReady(): boolean {
+    return this[internals].readiness.isReady;
+  }
+
+  ready(): Promise<void> {
+    return this[internals].readiness.reached();
   }
 
   /** What the registrar was asked for, in order. */

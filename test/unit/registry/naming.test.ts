@@ -3,7 +3,7 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 
 import { defineService } from '../../../src/registry/index.ts';
-import type { Registry, ServiceMeta } from '../../../src/registry/index.ts';
+import type { Registration, Registry, ServiceMeta } from '../../../src/registry/index.ts';
 import { FakeNode } from './fake-node.ts';
 
 /** A schema as Zod would make one, as far as the compiler is concerned; it takes anything. */
@@ -35,14 +35,14 @@ describe('a service', () => {
     expect(registry.pick('b')?.tags).toEqual(['v1']);
   });
 
-  it('needs a port however it is named, and no second object beside the one', async () => {
+  it('needs no port however it is named, and takes no second object beside the one', async () => {
     const registry = await new FakeNode().open();
-    const register = registry.register.bind(registry) as (...given: unknown[]) => Promise<unknown>;
+    const register = registry.register.bind(registry) as (
+      ...given: unknown[]
+    ) => Promise<Registration>;
     for (const given of [['log'], [plain], [{ service: 'log' }], ['log', {}]]) {
-      await expect(register(...given)).rejects.toMatchObject({
-        code: 'ERR_OPTION',
-        details: { option: 'port' },
-      });
+      await using registration = await register(...given);
+      expect(registration.instance?.port).toBe(0);
     }
     await expect(register({ service: 'log', port: 1 }, { tags: [] })).rejects.toMatchObject({
       code: 'ERR_OPTION',

@@ -31,7 +31,7 @@ function refusal(code: string, message: RegExp) {
 }
 
 describe('a service', () => {
-  it('has defaults for everything but its name and port', () => {
+  it('has defaults for everything but its name', () => {
     expect(record({})).toEqual({
       service: 'log',
       id: 'log',
@@ -43,14 +43,24 @@ describe('a service', () => {
       zone: 'eu',
       mode: 'serving',
     });
-    expect(record({ tags: ['a', 'a', 'b'] }).tags).toEqual(['a', 'b']);
+  });
+
+  it('keeps its name and its tags as they are written', () => {
+    const tags = ['b', 'A', '', 'b', 'x'.repeat(1_024)];
+    expect(record({ service: 'Shop.node_exporter', tags })).toMatchObject({
+      service: 'Shop.node_exporter',
+      tags,
+    });
   });
 
   it.each([
-    [{ service: 'Log' }, /DNS label/],
-    [{ service: undefined }, /DNS label/],
+    [{ service: 'log\n' }, /without control characters/],
+    [{ service: 'x'.repeat(256) }, /1 to 255 characters/],
+    [{ service: '' }, /Give a name/],
+    [{ service: undefined }, /Give a name/],
+    [{ id: '_folkmoot-node' }, /reserved/],
     [{ id: '' }, /id/],
-    [{ port: 0 }, /port/],
+    [{ port: 65_536 }, /port/],
     [{ port: '80' }, /port/],
     [{ address: 'http://x' }, /without a port/],
     [{ address: '10.0.0.1/x' }, /address/],
@@ -59,8 +69,14 @@ describe('a service', () => {
     [{ address: '::' }, /Leave it out/],
     [{ address: '0.0.0.0' }, /Leave it out/],
     [{ tags: 'v1' }, /list/],
-    [{ tags: [''] }, /tags\[0\]/],
-    [{ tags: ['x'.repeat(64)] }, /1 to 63 bytes/],
+    [{ tags: [7] }, /tags\[0\]/],
+    [{ taggedAddresses: [] }, /addresses by name/],
+    [{ taggedAddresses: { wan: 'x' } }, /taggedAddresses\.wan/],
+    [{ taggedAddresses: { wan: { port: 1 } } }, /taggedAddresses\.wan\.address/],
+    [{ taggedAddresses: { wan: { address: 'x', port: -1 } } }, /taggedAddresses\.wan\.port/],
+    [{ warningWeight: 0.5 }, /warningWeight/],
+    [{ restartGraceMs: -1 }, /restartGraceMs/],
+    [{ enableTagOverride: 'yes' }, /enableTagOverride/],
     [{ meta: { a: 1 } }, /meta\.a/],
     [{ meta: ['a'] }, /object/],
     [{ meta: { a: '\ud800' } }, /meta\.a/],
@@ -73,10 +89,10 @@ describe('a service', () => {
   });
 
   it.each([
-    [{ id: 'x'.repeat(129) }, 'serviceIdBytesMax', 129, 128],
-    [{ meta: { a: 'x'.repeat(512) } }, 'metaBytesMax', 513, 512],
-    [{ tags: Array.from({ length: 33 }, (_, index) => `${index}`) }, 'tagsMax', 33, 32],
-    [{ checks: Array.from({ length: 17 }, () => ({ tcp: true })) }, 'checksMax', 17, 16],
+    [{ id: 'x'.repeat(256) }, 'serviceIdBytesMax', 256, 255],
+    [{ meta: { a: 'x'.repeat(4_096) } }, 'metaBytesMax', 4_097, 4_096],
+    [{ tags: Array.from({ length: 4_097 }, () => '') }, 'tagsMax', 4_097, 4_096],
+    [{ checks: Array.from({ length: 257 }, () => ({ tcp: true })) }, 'checksMax', 257, 256],
   ])(
     'is refused with ERR_SERVICE_LIMIT, the value and the limit: %#',
     (input, limit, value, max) => {
@@ -87,9 +103,11 @@ describe('a service', () => {
   );
 
   it('is refused when its encoded record is too large, its checks included', () => {
-    const tags = Array.from({ length: 20 }, (_, index) => `${index}`.padStart(50, 'x'));
-    expect(() => record({ tags })).toThrow(refusal('ERR_SERVICE_LIMIT', /recordBytesMax is 1024/));
-    const checks = Array.from({ length: 10 }, (_, index) => ({
+    const tags = Array.from({ length: 80 }, (_, index) => `${index}`.padStart(50, 'x'));
+    expect(() => record({ tags })).toThrow(
+      refusal('ERR_SERVICE_LIMIT', /recordBytesMax is 4096, and this would be 42\d\d/),
+    );
+    const checks = Array.from({ length: 40 }, (_, index) => ({
       name: `${index}`.padStart(100, 'x'),
       tcp: true,
     }));
@@ -210,16 +228,16 @@ describe('the options of the registry', () => {
         burstBytesMax: 32_768,
         changeSetsPerSecondMax: 5,
         changeSetsBurstMax: 20,
-        recordBytesMax: 1_024,
-        servicesPerNodeMax: 64,
-        nodeBytesMax: 65_536,
-        catalogueBytesMax: 16_777_216,
+        recordBytesMax: 4_096,
+        servicesPerNodeMax: 1_024,
+        nodeBytesMax: 4_194_304,
+        catalogueBytesMax: 67_108_864,
         tombstonesMax: 1_024,
         tombstoneTimeoutMs: 3_600_000,
-        serviceIdBytesMax: 128,
-        metaBytesMax: 512,
-        tagsMax: 32,
-        checksMax: 16,
+        serviceIdBytesMax: 255,
+        metaBytesMax: 4_096,
+        tagsMax: 4_096,
+        checksMax: 256,
       },
       minHealthy: new Map(),
       freezeShare: 0.3,

@@ -373,7 +373,7 @@ describe('the registry of a node', () => {
     const { openRegistry } = await import('../../../src/registry/create-registry.ts');
     const node = new FakeNode();
     const { name, address, members, state } = node;
-    const stranger = { name, address, members, state };
+    const stranger = { name, address, members, state, isReady: true, ready: () => node.ready() };
     await expect(openRegistry(stranger, {}, node.clock)).rejects.toMatchObject({
       code: 'ERR_OPTION',
     });

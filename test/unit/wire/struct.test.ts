@@ -2,13 +2,17 @@ import { describe, expect, it } from 'vitest';
 
 import { MsgpackReader } from '../../../src/wire/msgpack-reader.ts';
 import { MsgpackWriter } from '../../../src/wire/msgpack-writer.ts';
-import { appended, flag, struct, uintUpTo } from '../../../src/wire/struct.ts';
+import { flag, optional, struct, uintUpTo } from '../../../src/wire/struct.ts';
 import type { Shape } from '../../../src/wire/struct.ts';
 import { fromHex, toHex } from './vectors.ts';
 
 const count = uintUpTo(0xff);
 const released = struct({ port: count });
-const later = struct({ port: count, weight: appended(count, 1), isLocal: appended(flag, false) });
+const later = struct<{ port: number; weight?: number; isLocal?: boolean }>({
+  port: count,
+  weight: optional(count),
+  isLocal: optional(flag),
+});
 
 function written<T>(shape: Shape<T>, value: T): string {
   const writer = new MsgpackWriter();
@@ -17,10 +21,19 @@ function written<T>(shape: Shape<T>, value: T): string {
 }
 
 describe('a struct that got another field', () => {
-  it('is read where the writer did not know the field: it has its default', () => {
+  it('is read where the writer did not know the field: it is absent', () => {
     const read = (hex: string) => later.read(new MsgpackReader(fromHex(hex)));
-    expect(read(written(released, { port: 80 }))).toEqual({ port: 80, weight: 1, isLocal: false });
-    expect(read('925007')).toEqual({ port: 80, weight: 7, isLocal: false });
+    expect(read(written(released, { port: 80 }))).toStrictEqual({ port: 80 });
+    expect(read('925007')).toStrictEqual({ port: 80, weight: 7 });
+  });
+
+  it('is written without absent fields at its end, and with nil for those before another', () => {
+    expect(written(later, { port: 80 })).toBe(written(released, { port: 80 }));
+    expect(written(later, { port: 80, isLocal: true })).toBe('9350c0c3');
+    expect(later.read(new MsgpackReader(fromHex('9350c0c3')))).toStrictEqual({
+      port: 80,
+      isLocal: true,
+    });
   });
 
   it('is read by who does not know the field, and what follows it too', () => {
@@ -35,6 +48,6 @@ describe('a struct that got another field', () => {
   });
 
   it('has its later fields last, for readers go by their order', () => {
-    expect(() => struct({ weight: appended(count, 1), port: count })).toThrow('appended');
+    expect(() => struct({ weight: optional(count), port: count })).toThrow('optional');
   });
 });
