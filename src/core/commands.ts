@@ -74,6 +74,7 @@ export class Commands {
         return this.#keys(ctx, id, command);
       case 'open-catalogue':
       case 'put-services':
+      case 'sync-catalogue':
       case 'fetch-outputs':
         return this.#parts.catalogue.run(id, command);
       default:

@@ -80,6 +80,8 @@ export type Command =
       readonly services: readonly { readonly id: string; readonly body: Uint8Array | null }[];
       readonly awaitSpread: boolean;
     }
+  /** Answered when the services of all live members are known, or cannot be had. */
+  | { readonly kind: 'sync-catalogue' }
   /** Fetch the latest check outputs of a service instance from its owner. */
   | { readonly kind: 'fetch-outputs'; readonly owner: string; readonly id: string }
   /** Replace all tags. */

@@ -58,7 +58,11 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   if ((!isKnown || addressChanged) && !isIpAllowed(ip, ctx.options.allowedCidrs)) {
     return ctx.drop('not-allowed');
   }
-  if (!isKnown && ctx.roster.size >= ctx.options.membersMax) return ctx.drop('overload');
+  if (!isKnown && ctx.roster.size >= ctx.options.membersMax) {
+    const text = 'a new member is ignored, because there are too many: raise membersMax';
+    ctx.noteThrottled('warn', text, { member: alive.node, max: ctx.options.membersMax });
+    return ctx.drop('overload');
+  }
   vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
 }
 

@@ -1,6 +1,7 @@
 /** The outputs of an engine: actions that its driver carries out, in order. */
 
 import type { Address } from '../model/address.ts';
+import type { OwnerHead } from '../model/catalogue-message.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { Fact } from '../model/fact.ts';
 import type { LamportTime } from '../model/lamport.ts';
@@ -35,6 +36,8 @@ export type CommandValue =
   | { readonly kind: 'put-services'; readonly version: number; readonly complete: boolean }
   /** The encoded check outputs; `null`: the owner has no such service. */
   | { readonly kind: 'fetch-outputs'; readonly body: Uint8Array | null }
+  /** `heads`: what is known now; the driver may not have passed all of it on yet. */
+  | { readonly kind: 'sync-catalogue'; readonly heads: readonly OwnerHead[] }
   | { readonly kind: 'user-event'; readonly time: LamportTime }
   | { readonly kind: 'query'; readonly summary: QueryOutcome }
   | { readonly kind: 'end-query' }

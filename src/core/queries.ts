@@ -43,7 +43,7 @@ export class Queries {
     const { query } = prepared;
     const encoded = ctx.codec.encodeSerf(query);
     const bytesMax = Math.min(ctx.options.queryBytesMax, gossipBytesMax(ctx));
-    if (encoded.length > bytesMax) return queryTooLarge(encoded.length, bytesMax);
+    if (encoded.length > bytesMax) return queryTooLarge(ctx, encoded.length, bytesMax);
     this.#own.register(ctx, prepared, handlers);
     if (this.handle(ctx, query)) ctx.queryBroadcasts.add(encoded);
     return query.time as number;
@@ -97,10 +97,11 @@ export class Queries {
   }
 }
 
-function queryTooLarge(bytes: number, bytesMax: number): ErrorRecord {
+function queryTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
+  const limit = bytesMax < gossipBytesMax(ctx) ? 'queryBytesMax' : 'packetBytesMax';
   return {
     code: 'ERR_QUERY_SIZE',
-    message: `the query takes ${bytes} bytes encoded, and at most ${bytesMax} can be asked: shorten name, payload or filters`,
+    message: `the query takes ${bytes} bytes encoded, and at most ${bytesMax} can be asked: shorten name, payload or filters, or raise ${limit}`,
     details: { bytes, bytesMax },
   };
 }

@@ -3,7 +3,7 @@
 import type { JoinTarget } from './input.ts';
 
 /**
- * Tasks of the catalogue: regular and early pushes, regular and early digests, pulls, publishing
+ * Tasks of the catalogue: regular and early pushes, regular and early digests, pulls, catching up after a join, publishing
  * own changes, the timeout of a change, and the removal of old tombstones.
  */
 export type CatalogueTask =
@@ -12,6 +12,7 @@ export type CatalogueTask =
   | 'digest'
   | 'early-digest'
   | 'pull'
+  | 'catch-up'
   | 'publish'
   | 'put-deadline'
   | 'collect';

@@ -72,17 +72,19 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
     gossipBytesMax(ctx),
   );
   // An event that fits into no packet would stay in the queue forever.
-  if (encoded.length > bytesMax) return eventTooLarge(encoded.length, bytesMax);
+  if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
   handleUserEvent(ctx, event);
   ctx.eventBroadcasts.add(encoded);
   return time;
 }
 
-function eventTooLarge(bytes: number, bytesMax: number): ErrorRecord {
+function eventTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
+  const limit = bytesMax < gossipBytesMax(ctx) ? 'userEventBytesMax' : 'packetBytesMax';
+  const raise = bytesMax < userEventBytesHardMax ? `, or raise ${limit}` : '';
   return {
     code: 'ERR_EVENT_SIZE',
-    message: `the event takes ${bytes} bytes encoded, and at most ${bytesMax} can be gossiped: shorten name or payload, or send a reference to the data`,
+    message: `the event takes ${bytes} bytes encoded, and at most ${bytesMax} can be gossiped: shorten name or payload, or send a reference to the data${raise}`,
     details: { bytes, bytesMax },
   };
 }
