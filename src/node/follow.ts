@@ -1,0 +1,156 @@
+/** Runs a function of the program once for each peer, for as long as that peer is there. */
+
+import { backOffMs } from '../model/back-off.ts';
+import { optionError } from '../model/option-error.ts';
+import { admitSignal } from './abort.ts';
+import type { NodeLogger } from './logger.ts';
+
+/**
+ * What `follow` runs for each peer. `signal` is aborted when the peer is gone or has moved, and when following
+ * ends. After an error it is aborted too, and the call is repeated with back-off.
+ */
+export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | PeerHandler<Peer>;
+
+export interface PeerHandler<Peer> {
+  /** Called as a function that is given to `follow` is. */
+  join(peer: Peer, signal: AbortSignal): unknown;
+  /** Called once for each `join` that has not failed. The next `join` of this peer waits for it. */
+  leave(peer: Peer): unknown;
+}
+
+export interface FollowOptions {
+  /** Ends the following, as `stop` does. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What `follow` returns. Disposal stops it. */
+export interface Following<Peer> extends AsyncDisposable {
+  /** The peers that are followed now. */
+  readonly peers: readonly Peer[];
+  /** Aborts all signals, and resolves when each `leave` has ended. Idempotent; never rejects. */
+  stop(): Promise<void>;
+}
+
+const retries = { firstMs: 100, maxMs: 5_000 };
+
+/** A call that has run for this long had worked, so the back-off starts anew. */
+const workedAfterMs = 10_000;
+
+/** A peer that stops breaks its connections just before it is known to be gone, which is worth no warning. */
+const firstWarnedFailure = 3;
+const warnEveryFailures = 60;
+
+interface Run<Peer> {
+  /** The latest state of the peer, which the next call gets. */
+  peer: Peer;
+  readonly place: string;
+  failures: number;
+  /** The call that runs or has returned; `undefined` before the first and after a failure. */
+  call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
+  retry: NodeJS.Timeout | undefined;
+}
+
+export class Followers<Peer> implements Following<Peer> {
+  readonly #handler: PeerHandler<Peer>;
+  readonly #log: NodeLogger;
+  readonly #runs = new Map<string, Run<Peer>>();
+  readonly #leaves = new Map<string, Promise<void>>();
+  readonly #stopped = new AbortController();
+
+  /** @throws FolkmootError `ERR_OPTION`; the reason of a signal that is aborted already. */
+  constructor(follower: Follower<Peer>, { signal }: FollowOptions, log: NodeLogger) {
+    this.#handler = handlerOf(follower);
+    this.#log = log;
+    admitSignal(signal);
+    signal?.addEventListener('abort', () => void this.stop(), { signal: this.#stopped.signal });
+  }
+
+  get peers(): readonly Peer[] {
+    return Array.from(this.#runs.values(), ({ peer }) => peer);
+  }
+
+  /** Calls `cleanUp` when following ends, or at once if it has. */
+  onStop(cleanUp: () => void): void {
+    const { signal } = this.#stopped;
+    if (signal.aborted) cleanUp();
+    else signal.addEventListener('abort', cleanUp);
+  }
+
+  /** The peer `key` is there. If its `place` differs from the one before, it is followed anew. */
+  present(key: string, place: string, peer: Peer): void {
+    if (this.#stopped.signal.aborted) return;
+    const known = this.#runs.get(key);
+    if (known?.place === place) {
+      known.peer = peer;
+      return;
+    }
+    this.gone(key);
+    const run: Run<Peer> = { peer, place, failures: 0, call: undefined, retry: undefined };
+    this.#runs.set(key, run);
+    void this.#call(key, run); // Never rejects.
+  }
+
+  gone(key: string): void {
+    const run = this.#runs.get(key);
+    if (run === undefined) return;
+    this.#runs.delete(key);
+    clearTimeout(run.retry);
+    if (run.call === undefined) return;
+    const { peer, controller } = run.call;
+    controller.abort();
+    const leaving = this.#leave(key, peer).then(() => void this.#leaves.delete(key));
+    this.#leaves.set(key, leaving);
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+    for (const key of this.#runs.keys()) this.gone(key);
+    await Promise.all(this.#leaves.values());
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  async #call(key: string, run: Run<Peer>): Promise<void> {
+    await this.#leaves.get(key);
+    if (this.#runs.get(key) !== run) return;
+    const { peer } = run;
+    const controller = new AbortController();
+    const beganAt = performance.now();
+    run.call = { peer, controller };
+    try {
+      await this.#handler.join(peer, controller.signal);
+    } catch (error) {
+      if (controller.signal.aborted) return;
+      run.call = undefined;
+      run.failures = performance.now() - beganAt < workedAfterMs ? run.failures + 1 : 1;
+      this.#retry(key, run, error);
+      controller.abort();
+    }
+  }
+
+  #retry(key: string, run: Run<Peer>, error: unknown): void {
+    const { failures } = run;
+    const isWarned = failures % warnEveryFailures === firstWarnedFailure;
+    const fields = { peer: key, failures, err: error };
+    this.#log[isWarned ? 'warn' : 'debug'](fields, 'following a peer failed; trying again');
+    const delayMs = backOffMs(failures, retries, Math.random);
+    run.retry = setTimeout(() => void this.#call(key, run), delayMs).unref();
+  }
+
+  async #leave(key: string, peer: Peer): Promise<void> {
+    try {
+      await this.#handler.leave(peer);
+    } catch (error) {
+      this.#log.warn({ peer: key, err: error }, 'the leave handler of a peer failed');
+    }
+  }
+}
+
+function handlerOf<Peer>(follower: Follower<Peer>): PeerHandler<Peer> {
+  if (typeof follower === 'function') return { join: follower, leave: () => undefined };
+  if (typeof follower?.join === 'function' && typeof follower.leave === 'function') return follower;
+  const remedy = 'Give a function (peer, signal), or an object with the functions join and leave.';
+  throw optionError('follower', follower, remedy);
+}
