@@ -1,5 +1,6 @@
 /** The cluster as the agent has told it. An object that has not changed stays the same, so that its row is not drawn again. */
 
+import { nameKey, nodeRecordService } from '../src/model/service.ts';
 import type {
   AllMessage,
   LiveMessage,
@@ -24,9 +25,12 @@ export class ShownCluster {
   /** How far the clock of the agent is ahead of that of the browser. */
   aheadMs = 0;
   readonly nodes = new Map<string, ShownNode>();
+  /** The checks and the maintenance of the nodes that have any. */
+  readonly nodeRecords = new Map<string, ShownInstance>();
   /** What happened, the latest last. */
   steps: readonly ShownStep[] = [];
   #stepsMax = stepsMax;
+  /** Names that differ only in letter case are one service. */
   readonly #byService = new Map<string, Map<string, ShownInstance>>();
   readonly #byNode = new Map<string, Map<string, ShownInstance>>();
   readonly #services = new Map<string, ServiceOverview>();
@@ -40,7 +44,8 @@ export class ShownCluster {
         this.nodes.delete(name);
         this.#nodeSummaries.delete(name);
       }
-      for (const [service, node, id] of message.goneInstances) this.#remove(service, node, id);
+      for (const [service, node, id] of message.goneInstances)
+        this.#remove(nameKey(service), node, id);
     }
     this.freeze = message.freeze;
     this.#tell(message.steps);
@@ -57,7 +62,7 @@ export class ShownCluster {
   }
 
   instancesOf(service: string): readonly ShownInstance[] {
-    return [...(this.#byService.get(service) ?? none).values()];
+    return [...(this.#byService.get(nameKey(service)) ?? none).values()];
   }
 
   instancesOn(node: string): readonly ShownInstance[] {
@@ -65,11 +70,12 @@ export class ShownCluster {
   }
 
   services(): readonly ServiceOverview[] {
-    return [...this.#byService].map(([service, instances]) => {
-      const known = this.#services.get(service);
+    return [...this.#byService].map(([key, instances]) => {
+      const known = this.#services.get(key);
       if (known !== undefined) return known;
-      const summary = summaryOfService(service, [...instances.values()]);
-      this.#services.set(service, summary);
+      const all = [...instances.values()];
+      const summary = summaryOfService(all[0]?.service ?? key, all);
+      this.#services.set(key, summary);
       return summary;
     });
   }
@@ -78,7 +84,11 @@ export class ShownCluster {
     return [...this.nodes.values()].map((node) => {
       const known = this.#nodeSummaries.get(node.name);
       if (known !== undefined) return known;
-      const summary = summaryOfNode(node, this.instancesOn(node.name));
+      const summary = summaryOfNode(
+        node,
+        this.instancesOn(node.name),
+        this.nodeRecords.get(node.name),
+      );
       this.#nodeSummaries.set(node.name, summary);
       return summary;
     });
@@ -100,7 +110,7 @@ export class ShownCluster {
   #begin({ observer, datacenter, steps: [first] }: AllMessage): void {
     this.observer = observer;
     this.datacenter = datacenter;
-    for (const map of [this.nodes, this.#byService, this.#byNode]) map.clear();
+    for (const map of [this.nodes, this.nodeRecords, this.#byService, this.#byNode]) map.clear();
     this.#services.clear();
     this.#nodeSummaries.clear();
     // They go on, unless the agent was started again, or more has happened than it sent.
@@ -109,14 +119,19 @@ export class ShownCluster {
   }
 
   #add(instance: ShownInstance): void {
-    const { service, node } = instance;
+    const { node } = instance;
+    const service = nameKey(instance.service);
     const place = placeOf(instance);
-    into(this.#byService, service).set(place, instance);
-    into(this.#byNode, node).set(JSON.stringify([service, place]), instance);
+    if (service === nodeRecordService) this.nodeRecords.set(node, instance);
+    else {
+      into(this.#byService, service).set(place, instance);
+      into(this.#byNode, node).set(JSON.stringify([service, place]), instance);
+    }
     this.#forget(service, node);
   }
 
   #remove(service: string, node: string, id: string): void {
+    if (service === nodeRecordService) this.nodeRecords.delete(node);
     const place = placeOf({ node, id });
     const instances = this.#byService.get(service);
     instances?.delete(place);

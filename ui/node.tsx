@@ -5,6 +5,7 @@ import type { JSX } from 'preact';
 import { troubleOf } from '../src/model/service-summary.ts';
 import type { ShownReasons } from '../src/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
+import { Outputs } from './outputs.tsx';
 import { Mark, Rows, Tags, When } from './parts.tsx';
 import { linkTo } from './route.ts';
 import { tagText } from './nodes.tsx';
@@ -28,6 +29,7 @@ export function Node({ cluster, route }: ViewProps): JSX.Element {
         )}
       </div>
       <Why name={name} cluster={cluster} />
+      <NodeChecks name={name} cluster={cluster} />
       {node !== undefined && <NodeServices name={name} cluster={cluster} />}
     </>
   );
@@ -36,6 +38,18 @@ export function Node({ cluster, route }: ViewProps): JSX.Element {
 interface OfNodeProps {
   readonly name: string;
   readonly cluster: ShownCluster;
+}
+
+function NodeChecks({ name, cluster }: OfNodeProps): JSX.Element | null {
+  const own = cluster.nodeRecords.get(name);
+  if (own === undefined) return null;
+  return (
+    <>
+      <h2>Checks of the node</h2>
+      {own.mode === 'maintenance' && <p>It is {troubleOf(own)}</p>}
+      {own.checks.length > 0 && <Outputs instance={own} />}
+    </>
+  );
 }
 
 function NodeServices({ name, cluster }: OfNodeProps): JSX.Element {

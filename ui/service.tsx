@@ -60,6 +60,8 @@ function worstFirst(a: ShownInstance, b: ShownInstance): number {
 
 function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.Element {
   const { node, id, service, address, tags, zone, checks, meta, nodeStatus } = instance;
+  const { taggedAddresses, maintenanceReason, nodeMaintenanceReason } = instance;
+  const reason = maintenanceReason || nodeMaintenanceReason;
   const isIll = troubleOf(instance) !== '' && checks.length > 0 && nodeStatus !== 'failed';
   // Until the reader decides: open if a check has something to say.
   const [choice, setChoice] = useState<boolean>();
@@ -69,12 +71,20 @@ function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.E
       <tr class={isOpen ? 'open' : ''}>
         <td class="status">
           <Mark is={statusOf(instance)} />
+          {reason && <div class="also">{reason}</div>}
         </td>
         <th scope="row">
           <a href={linkTo(['nodes', node])}>{node}</a>
           {id !== service && <span class="also"> {id}</span>}
         </th>
-        <td class="address">{address}</td>
+        <td class="address">
+          {address}
+          {taggedAddresses.map(([name, tagged]) => (
+            <div class="also" key={name}>
+              {name}: {tagged}
+            </div>
+          ))}
+        </td>
         <td class="checks">
           {checks.length === 0 ? (
             <span class="also">none</span>

@@ -1,6 +1,6 @@
 /** One line for each service and each node. */
 
-import { conditionOf, troublesText } from '../src/model/service-summary.ts';
+import { conditionOf, troubleOf, troublesText } from '../src/model/service-summary.ts';
 import type { ServiceCondition } from '../src/model/service-summary.ts';
 import type { ShownInstance, ShownNode } from '../src/ui/protocol.ts';
 
@@ -24,10 +24,17 @@ export function summaryOfService(
   return { ...conditionOf(service, instances, usable), tags: [...tags].toSorted() };
 }
 
-export function summaryOfNode(node: ShownNode, instances: readonly ShownInstance[]): NodeSummary {
+/** `own`: the checks and the maintenance of the node itself. */
+export function summaryOfNode(
+  node: ShownNode,
+  instances: readonly ShownInstance[],
+  own: ShownInstance | undefined,
+): NodeSummary {
+  const services = instances.length;
   // A failed node says itself why its services are out of order.
-  const trouble = node.status === 'failed' ? '' : troublesText(instances, ({ service }) => service);
-  return { node, services: instances.length, trouble };
+  if (node.status === 'failed') return { node, services, trouble: '' };
+  const ofNode = own === undefined ? '' : troubleOf(own);
+  return { node, services, trouble: ofNode || troublesText(instances, ({ service }) => service) };
 }
 
 /** Where an instance is: unique within its service. */

@@ -6,6 +6,7 @@ import type { HelpConfiguration } from 'commander';
 import { nearestText } from '../model/known-options.ts';
 import type { RpcClientOptions } from '../rpc/client/rpc-options.ts';
 import type { CommandContext } from './commands/command-context.ts';
+import { escapedAsJson } from './commands/printable.ts';
 import type { Subcommand } from './commands/subcommand.ts';
 import { loadSubcommand, loadSubcommands } from './commands/subcommands.ts';
 import { valueOf, withoutEffect } from './config/variables.ts';
@@ -139,8 +140,9 @@ export class CommandLine {
       signal,
     };
     return {
-      out,
-      err,
+      out: (text) =>
+        out(terminal !== undefined && typeof text === 'string' ? escapedAsJson(text) : text),
+      err: (text) => err(isErrTerminal ? escapedAsJson(text) : text),
       terminal,
       isErrTerminal,
       argumentBytes: this.#host.argumentBytes,

@@ -82,7 +82,7 @@ const host: Omit<ProgramHost, 'terminal'> = {
     becomeService();
     const [{ start }, { processSignals }] = await Promise.all([
       import('./start.ts'),
-      import('./signals.ts'),
+      import('../system/signals.ts'),
     ]);
     return start(flags, {
       out: (line) => {

@@ -15,6 +15,7 @@ import { reload } from './daemon/reload.ts';
 import type { Reloaded } from './daemon/reload.ts';
 import type { AgentHost, AgentSignal } from './agent-host.ts';
 import type { AgentFlags } from './config/agent-flags.ts';
+import { inKeys } from './config/in-keys.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
 
 export type AgentCommandLine = Pick<AgentFlags, 'files' | 'flags'> &
@@ -50,7 +51,7 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
     return await running.run();
   } catch (error) {
     if (!FolkmootError.is(error)) throw error;
-    console.complain(error.message);
+    console.complain(inKeys(error.message));
     return 1;
   } finally {
     stop.abort();

@@ -20,12 +20,13 @@ import { gossipPort } from '../model/default-ports.ts';
 import type { NodeOptions } from '../node/options.ts';
 import type { MemberEvent, SuspicionEvent } from '../streams/member-events.ts';
 import { inFlags } from './commands/in-flags.ts';
+import { printable } from './commands/printable.ts';
 import type { LineKind } from './event-line.ts';
 import { formatLine } from './event-line.ts';
 import { freePort } from './free-port.ts';
 import { howToJoin } from './how-to-join.ts';
 import type { StartFlags } from './start-flags.ts';
-import type { Signals } from './signals.ts';
+import type { Signals } from '../system/signals.ts';
 
 /** What the command needs from its process. Tests replace it. */
 export interface Surroundings {
@@ -113,7 +114,9 @@ function announce(node: FolkmootNode, flags: StartFlags, { out, version }: Surro
     return;
   }
   const encryption = flags.encrypt === undefined ? 'not encrypted' : 'encrypted';
-  out(`folkmoot ${version}: ${node.name} at ${address}, ${flags.profile} profile, ${encryption}`);
+  out(
+    `folkmoot ${version}: ${printable(node.name)} at ${address}, ${flags.profile} profile, ${encryption}`,
+  );
   for (const line of howToJoin(node, flags)) out(line);
   out('');
 }
@@ -157,7 +160,7 @@ async function join(
   { out, err }: Surroundings,
 ): Promise<void> {
   const { joined, failures } = await node.join(flags.join, { ignoreOld: flags.ignoreOld });
-  for (const failure of failures) err(describeFailure(failure));
+  for (const failure of failures) err(printable(describeFailure(failure)));
   if (flags.json) return;
   const through = joined.map(formatAddress).join(', ');
   out(through === '' ? 'joined nobody but this node itself' : `joined through ${through}`);
@@ -178,7 +181,7 @@ async function stopOnSignal(node: FolkmootNode, { signals, err }: Surroundings):
   const reason = await node.closed;
   forget();
   if (reason.kind === 'shutdown') return reason.hasLeft ? 0 : 1;
-  err(reason.error.message);
+  err(printable(reason.error.message));
   return 1;
 }
 

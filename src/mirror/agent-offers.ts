@@ -7,6 +7,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { CheckStatus } from '../model/service.ts';
 import type { ServiceChange, ServiceInput } from '../registry/api.ts';
 import type { RpcClient } from '../rpc/client/rpc-client.ts';
+import type { ExtensionName } from '../rpc/server/extensions.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
 /** The name of that check. */
@@ -15,6 +16,13 @@ const lifeCheck = 'mirror';
 /** How many renewals fit into a TTL. */
 const renewalsPerTtl = 3;
 
+/** The fields of a copy that came with 0.3.0. */
+const wideFields: ReadonlySet<string> = new Set([
+  'taggedAddresses',
+  'warningWeight',
+  'enableTagOverride',
+] satisfies (keyof ServiceInput)[]);
+
 export class AgentOffers implements CopyTarget {
   readonly #client: RpcClient;
   readonly #ttlMs: number;
@@ -22,6 +30,10 @@ export class AgentOffers implements CopyTarget {
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
   #renewing: Promise<void> | undefined;
+  /** Resolves when the replacements that have begun are over. */
+  #replaced: Promise<unknown> = Promise.resolve();
+  /** Whether the agent is older than 0.3.0, and knows no {@link wideFields}. */
+  #isNarrow = false;
 
   /** `client` has to reconnect by itself. It is closed with the offers. */
   constructor(client: RpcClient, ttlMs: number) {
@@ -35,9 +47,15 @@ export class AgentOffers implements CopyTarget {
     }, ttlMs / renewalsPerTtl);
   }
 
-  async register(input: ServiceInput): Promise<OfferedCopy> {
+  async register(input: ServiceInput, orphan?: string): Promise<OfferedCopy> {
     const id = input.id ?? input.service;
-    await this.#put(id, input);
+    if (orphan === undefined) await this.#put(id, input);
+    else {
+      // One after another, so that one free place on the agent is enough for a takeover.
+      const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
+      this.#replaced = replaced.catch(() => undefined);
+      await replaced;
+    }
     this.#inputs.set(id, input);
     return {
       update: (change) => this.#update(id, change),
@@ -57,6 +75,19 @@ export class AgentOffers implements CopyTarget {
     await this.#client.close();
   }
 
+  async #replace(orphan: string, id: string, input: ServiceInput): Promise<void> {
+    try {
+      await this.#put(id, input);
+    } catch (error) {
+      if (!isRefused(error) || !error.message.includes('The limit ')) throw error;
+      // There is no room for both, not even for a moment.
+      await this.#deregister(orphan);
+      return this.#put(id, input);
+    }
+    // If this fails, it expires.
+    return this.#deregister(orphan).catch(() => undefined);
+  }
+
   async #update(id: string, change: ServiceChange): Promise<void> {
     const input = { ...this.#inputs.get(id), ...change } as ServiceInput; // Registered before.
     await this.#change(id, input);
@@ -65,13 +96,13 @@ export class AgentOffers implements CopyTarget {
 
   async #change(id: string, input: ServiceInput): Promise<void> {
     const { service: _service, id: _id, ...fields } = this.#withLife(input);
-    await this.#client.ask('folkmoot-update', { ...fields, id });
+    await this.#send('folkmoot-update', { ...fields, id });
   }
 
   /** Registers a service. The agent may have it already, if the answer to an earlier request was lost. */
   async #put(id: string, input: ServiceInput): Promise<void> {
     try {
-      await this.#client.ask('folkmoot-register', this.#withLife(input));
+      await this.#send('folkmoot-register', this.#withLife(input));
     } catch (refusal) {
       if (!isRefused(refusal)) throw refusal;
       try {
@@ -80,6 +111,21 @@ export class AgentOffers implements CopyTarget {
         throw refusal;
       }
     }
+  }
+
+  /** Sends a service, without the fields that the agent does not know. */
+  async #send(command: ExtensionName, service: object): Promise<void> {
+    if (!this.#isNarrow) {
+      try {
+        await this.#client.ask(command, service);
+        return;
+      } catch (error) {
+        if (!isRefused(error) || !error.message.includes('There is no option ')) throw error;
+        this.#isNarrow = true;
+      }
+    }
+    const known = Object.entries(service).filter(([name]) => !wideFields.has(name));
+    await this.#client.ask(command, Object.fromEntries(known));
   }
 
   async #report(id: string, check: string, status: CheckStatus): Promise<void> {
@@ -136,6 +182,6 @@ export class AgentOffers implements CopyTarget {
 }
 
 /** Whether the agent has refused the request. */
-function isRefused(error: unknown): boolean {
+function isRefused(error: unknown): error is FolkmootError {
   return FolkmootError.is(error) && error.code === 'ERR_RPC';
 }

@@ -11,7 +11,7 @@ export interface MirrorCandidate {
   readonly since: number;
 }
 
-/** A registration needs a port, and a mirror listens on none: this one is reserved, and nobody uses it. */
+/** A mirror listens on no port, but agents before 0.3.0 need one. This one is reserved, and nobody uses it. */
 const noPort = 1;
 
 export function candidateInput({ name, group, since }: MirrorCandidate): ServiceInput {
@@ -25,19 +25,23 @@ export function chosenMirror(
   group: string,
 ): string | undefined {
   const candidates = target
-    .filter(
-      ({ service, meta, status, nodeStatus, isStale }) =>
-        service === mirrorService &&
-        meta['group'] === group &&
-        status !== 'critical' &&
-        (nodeStatus !== 'failed' || isStale),
-    )
-    .map(({ id, meta }) => ({
-      name: id.slice(mirrorService.length + 1),
-      since: Number(meta['since']),
-    }));
+    .filter((instance) => isCandidate(instance) && instance.meta['group'] === group)
+    .map((instance) => ({ name: nameOf(instance), since: Number(instance.meta['since']) }));
   const [first] = candidates.toSorted(
     (a, b) => a.since - b.since || (a.name < b.name ? -1 : Number(a.name > b.name)),
   );
   return first?.name;
+}
+
+/** The names of all mirrors that run, of any group. */
+export function candidateNames(target: readonly ServiceInstance[]): readonly string[] {
+  return target.filter(isCandidate).map(nameOf);
+}
+
+function isCandidate({ service, status, nodeStatus, isStale }: ServiceInstance): boolean {
+  return service === mirrorService && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
+}
+
+function nameOf({ id }: ServiceInstance): string {
+  return id.slice(mirrorService.length + 1);
 }

@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { ServiceInput } from '../registry/api.ts';
 import type { CheckStatus } from '../model/service.ts';
+import { endpointKey } from '../registry/comparison.ts';
+import { reasonOf } from '../model/check-result.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
 /** How many copies are written at once. */
@@ -32,6 +34,7 @@ export class Copier {
   /** Why a copy could not be written, by its id. */
   #failures: ReadonlyMap<string, string> = new Map();
   #wanted: ReadonlyMap<string, ServiceInput> = new Map();
+  #orphans: ReadonlyMap<string, string> = new Map();
   #isDue = false;
   #writing: Promise<void> | undefined;
 
@@ -44,8 +47,15 @@ export class Copier {
     return this.#kept.size;
   }
 
-  /** Resolves when all has been tried. Call it again with the same copies to repeat what failed. */
-  async keep(wanted: ReadonlyMap<string, ServiceInput>): Promise<void> {
+  /**
+   * Resolves when all has been tried. Call it again with the same copies to repeat what failed. `orphans`: the ids of
+   * the copies that new ones replace, by endpoint.
+   */
+  async keep(
+    wanted: ReadonlyMap<string, ServiceInput>,
+    orphans: ReadonlyMap<string, string> = new Map(),
+  ): Promise<void> {
+    this.#orphans = orphans;
     this.#wanted = wanted;
     this.#isDue = true;
     this.#writing ??= this.#write().finally(() => {
@@ -89,7 +99,9 @@ export class Copier {
         await kept?.offer.deregister();
         this.#kept.delete(id);
       } else if (kept === undefined) {
-        this.#kept.set(id, { offer: await offers.register(input), input, reportedAt: now() });
+        const orphan = this.#orphans.get(endpointKey({ address: '', port: 0, ...input }));
+        const offer = await offers.register(input, orphan);
+        this.#kept.set(id, { offer, input, reportedAt: now() });
       } else {
         const isDue = now() - kept.reportedAt >= reportAgainMs;
         await change(kept, input, isDue);
@@ -97,7 +109,7 @@ export class Copier {
       }
       return undefined;
     } catch (error) {
-      return error instanceof Error ? error.message : String(error);
+      return reasonOf(error);
     }
   }
 
@@ -124,7 +136,9 @@ async function change(
 ): Promise<void> {
   if (!isDeepStrictEqual(definitionOf(before), definitionOf(input))) {
     const { service: _service, id: _id, ...fields } = input;
-    await offer.update(fields);
+    // `null` resets a field that the copy no longer has.
+    const lost = Object.keys(before).filter((name) => !(name in input));
+    await offer.update({ ...Object.fromEntries(lost.map((name) => [name, null])), ...fields });
   }
   const told = statusesOf(before);
   for (const [check, status] of statusesOf(input)) {

@@ -2,13 +2,16 @@
 
 import { createHash } from 'node:crypto';
 
+import type { CheckSummary } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 import type { ServiceInput, ServiceInstance } from '../registry/api.ts';
 import { byEndpoint, endpointKey, isCopy, mirrorMark } from '../registry/comparison.ts';
-import { registryDefaults } from '../registry/registry-options.ts';
+import { candidateNames } from './candidates.ts';
 
 /** What the ids of all copies begin with, before the name of the mirror. */
 const idPrefix = 'mirror-';
+
+const nodeCheck = 'node of the original';
 
 /**
  * The copies by id. Copies of other mirrors are not copied again, and what stands on the target in its own right needs
@@ -42,18 +45,34 @@ export function replacedCopies(
   return new Set(replaced.map(({ id }) => id));
 }
 
+/**
+ * The ids of the copies that mirrors which have ended have left on the target, by their {@link endpointKey}. They
+ * would expire by themselves, but may take the room that the next mirror's copies need.
+ */
+export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<string, string> {
+  const prefixes = candidateNames(target).map((name) => `${idPrefix}${name}/`);
+  const orphans = target.filter(
+    (copy) => isCopy(copy) && !prefixes.some((prefix) => copy.id.startsWith(prefix)),
+  );
+  return new Map(orphans.map((copy) => [endpointKey(copy), copy.id]));
+}
+
+/** The longest id that agents before 0.3.0 take. */
+const idBytesMax = 128;
+
 /** Readable if it is short enough for every registry. */
 function copyId(mirror: string, { node, id }: ServiceInstance): string {
   const original = `${node}/${id}`;
   const prefix = `${idPrefix}${mirror}/`;
-  if (Buffer.byteLength(prefix + original) <= registryDefaults.limits.serviceIdBytesMax) {
+  if (Buffer.byteLength(prefix + original) <= idBytesMax) {
     return prefix + original;
   }
   return prefix + createHash('sha256').update(original).digest('hex');
 }
 
 function copyOf(instance: ServiceInstance, id: string): ServiceInput {
-  const { service, address, port, tags, meta, weight, zone, mode, node, checks } = instance;
+  const { service, address, port, tags, meta, weight, zone, mode, node } = instance;
+  const { taggedAddresses, warningWeight, enableTagOverride } = instance;
   return {
     service,
     id,
@@ -64,11 +83,19 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
     weight,
     zone,
     mode,
+    ...(taggedAddresses !== undefined && { taggedAddresses }),
+    ...(warningWeight !== undefined && { warningWeight }),
+    ...(enableTagOverride !== undefined && { enableTagOverride }),
     // Only the mirror reports them, at each change.
-    checks: checks.map(({ name, status }) => ({
+    checks: checksOf(instance).map(({ name, status }) => ({
       name,
       ttlMs: timerMsMax,
       initialStatus: status,
     })),
   };
+}
+
+/** A copy is on another node, so the checks of the original's node become one of its own. */
+function checksOf({ checks, nodeHealth }: ServiceInstance): readonly CheckSummary[] {
+  return nodeHealth === undefined ? checks : [...checks, { name: nodeCheck, status: nodeHealth }];
 }

@@ -5,6 +5,7 @@ import { Observable } from 'rxjs';
 import { FolkmootError } from '../model/error.ts';
 import type { RpcClient } from '../rpc/client/rpc-client.ts';
 import type { InstancesAnswer } from '../rpc/extensions/registry-commands.ts';
+import { isNotReady } from '../model/not-ready.ts';
 import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
@@ -30,7 +31,7 @@ export async function gossipSide(
 
 /**
  * Asks after each signal, but never twice at once: for the signals that come meanwhile it asks once more. A request
- * that was lost with its connection is made up for by the signal that follows a reconnection.
+ * that was lost with its connection, or came before the agent was ready, is made up for by the agent's first signal.
  */
 function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {
@@ -45,7 +46,7 @@ function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Obs
         try {
           subscriber.next(await ask());
         } catch (error) {
-          if (!isLostConnection(error)) subscriber.error(error);
+          if (!isLostConnection(error) && !isNotReady(error)) subscriber.error(error);
         }
       }
       isAsking = false;

@@ -12,8 +12,11 @@ export interface OfferedCopy {
 
 /** If the process dies, what it has registered here vanishes. Disposal deregisters all. */
 export interface CopyTarget extends AsyncDisposable {
-  /** Ids have to be unique among all processes that offer services on this side. */
-  register(input: ServiceInput): Promise<OfferedCopy>;
+  /**
+   * Ids have to be unique among all processes that offer services on this side. `orphan`: the id of the same copy by
+   * a mirror that has ended, which a target with little room removes.
+   */
+  register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
 /** The side has to end what is not renewed within the TTL, as the registries on servers do. */

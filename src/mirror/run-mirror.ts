@@ -15,7 +15,7 @@ import type { Observable } from 'rxjs';
 import { candidateInput, chosenMirror } from './candidates.ts';
 import type { MirrorCandidate } from './candidates.ts';
 import { Copier } from './copier.ts';
-import { replacedCopies, wantedCopies } from './copies.ts';
+import { orphanedCopies, replacedCopies, wantedCopies } from './copies.ts';
 import type { Both } from './follow-differences.ts';
 import type { Side } from './side.ts';
 
@@ -60,7 +60,10 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
       const working = chosenMirror(target.instances, group);
       const kept =
         working === name
-          ? copier.keep(wantedCopies(source.instances, target.instances, name))
+          ? copier.keep(
+              wantedCopies(source.instances, target.instances, name),
+              orphanedCopies(target.instances),
+            )
           : copier.drop(replacedCopies(target.instances, name));
       void kept.then(() => copied({ working, copies: copier.size })); // Never rejects.
     });

@@ -17,6 +17,8 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 /** What can be read of a registry. All clients take it. */
 export type ObservedRegistry = Pick<
   Registry,
+  | 'isReady'
+  | 'ready'
   | 'resolve'
   | 'pick'
   | 'watch'

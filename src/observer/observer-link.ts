@@ -8,11 +8,16 @@ import { FolkmootError } from '../model/error.ts';
 import { RpcClient } from '../rpc/client/rpc-client.ts';
 import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
 import { rpcLimits } from '../rpc/limits.ts';
+import { isNotReady } from '../model/not-ready.ts';
 import { decodeObservation } from '../rpc/observation.ts';
 import type { Observation, ObserverCursor } from '../rpc/observation.ts';
 import { rpcErrors } from '../rpc/protocol.ts';
 import type { ExtensionName } from '../rpc/server/extensions.ts';
+import { processNow } from '../system/process-now.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
+
+/** How long a new observer waits for a member that is starting. */
+const openMsMax = 60_000;
 
 export class ObserverLink {
   /** The name of the member that is followed; `undefined` while none answers. */
@@ -29,14 +34,22 @@ export class ObserverLink {
     this.#apply = apply;
   }
 
-  /** Resolves when everything was read once. Rejects with the error of the last address if none answers. */
+  /**
+   * Resolves when everything was read once. Rejects with the error of the last address if none answers, and if the
+   * members that do are not ready within {@link openMsMax}.
+   */
   async open(): Promise<void> {
-    for (let left = this.#options.ports.length; this.source.value === undefined; left -= 1) {
+    const { length } = this.#options.ports;
+    const deadline = processNow() + openMsMax;
+    for (let failures = 0; this.source.value === undefined;) {
       try {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        if (left === 1) throw explained(error);
+        // A member that is not ready has waited before it says so.
+        failures = isNotReady(error) ? 0 : failures + 1;
+        const isOver = failures === 0 ? processNow() >= deadline : failures === length;
+        if (isOver) throw explained(error);
       }
     }
     void this.#follow(); // Never rejects.

@@ -42,6 +42,8 @@ export const rpcLimits = {
    * has not delivered yet. Go agents only send it at the deadline.
    */
   queryQuietMs: 1_000,
+  /** How long a command about services waits for a node that is not ready. Then it is refused. */
+  readyWaitMs: 2_000,
   /** Time limit for the handshake, and for authentication if there is an auth key. */
   handshakeTimeoutMs: 10_000,
   /**

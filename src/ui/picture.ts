@@ -1,6 +1,7 @@
 /** What the page shows of the cluster: all of it, and what has changed since it was last asked. */
 
 import { Timeline } from '../journal/timeline.ts';
+import { nameKey, nodeRecordService } from '../model/service.ts';
 import type { FolkmootNode } from '../node/api.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import type { ServiceRegistry } from '../registry/service-registry.ts';
@@ -15,7 +16,7 @@ import { keyOf, shownInstance, shownNode } from './shown.ts';
 
 export interface PictureSources {
   readonly node: Pick<FolkmootNode, 'name' | 'members' | 'journal'>;
-  readonly registry: Pick<ServiceRegistry, 'resolve' | 'services' | 'freeze'>;
+  readonly registry: Pick<ServiceRegistry, 'listed' | 'services' | 'freeze'>;
   readonly datacenter: string;
   /** Milliseconds since the Unix epoch. */
   readonly now: () => number;
@@ -38,7 +39,7 @@ export class Picture {
     this.#sources = sources;
     this.#timeline = new Timeline(sources.node.journal, sources.node.name);
     this.#latest = this.#timeline.read().slice(-latestMax);
-    for (const service of sources.registry.services.keys()) {
+    for (const service of this.#services) {
       this.#told.set(service, new Set(this.#instancesOf(service)));
     }
   }
@@ -50,12 +51,12 @@ export class Picture {
 
   /** Notes that instances of these services have changed. */
   touchServices(names: Iterable<string>): void {
-    for (const name of names) this.#touchedServices.add(name);
+    for (const name of names) this.#touchedServices.add(nameKey(name));
   }
 
   all(): AllMessage {
-    const { node, registry, datacenter, now } = this.#sources;
-    const instances = [...registry.services.keys()].flatMap((name) => this.#instancesOf(name));
+    const { node, datacenter, now } = this.#sources;
+    const instances = this.#services.flatMap((name) => this.#instancesOf(name));
     return {
       kind: 'all',
       now: now(),
@@ -91,8 +92,13 @@ export class Picture {
     return freeze.isFrozen ? freeze.text : '';
   }
 
+  /** The keys of all services, and that of the nodes' own checks. */
+  get #services(): readonly string[] {
+    return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
+  }
+
   #instancesOf(service: string): readonly ServiceInstance[] {
-    return this.#sources.registry.resolve(service, { healthy: false });
+    return this.#sources.registry.listed(service);
   }
 
   #instanceChanges(): Pick<ChangesMessage, 'instances' | 'goneInstances'> {

@@ -17,15 +17,21 @@ export interface ShownNode {
 }
 
 export interface ShownInstance {
+  /** Empty for the checks and the maintenance of a node itself. */
   readonly service: string;
   readonly id: string;
   readonly node: string;
   readonly address: string;
+  readonly taggedAddresses: Pairs;
   readonly tags: readonly string[];
   readonly meta: Pairs;
   readonly zone: string;
   readonly mode: ServiceMode;
-  /** The worst status of its checks. */
+  readonly maintenanceReason?: string | undefined;
+  readonly nodeMaintenanceReason?: string | undefined;
+  /** The worst status among the checks of its node, unless they all pass. */
+  readonly nodeHealth?: 'warning' | 'critical' | undefined;
+  /** The worst status of its checks and of those of its node. */
   readonly status: CheckStatus;
   readonly checks: readonly CheckSummary[];
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';

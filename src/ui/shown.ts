@@ -2,6 +2,7 @@
 
 import { capabilityKey } from '../catalogue/capability.ts';
 import { formatAddress } from '../model/address.ts';
+import { endpointOf } from '../model/endpoint.ts';
 import type { Member } from '../model/member.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import { isHealthy } from '../registry/selection.ts';
@@ -20,17 +21,22 @@ export function shownNode(member: Member): ShownNode {
 }
 
 export function shownInstance(instance: ServiceInstance): ShownInstance {
-  const { service, id, node, address, port, tags, meta, zone, mode, status } = instance;
-  const { checks, nodeStatus } = instance;
+  const { service, id, node, tags, meta, zone, mode, status } = instance;
+  const { checks, nodeStatus, nodeHealth, maintenanceReason, nodeMaintenanceReason } = instance;
+  const tagged = Object.entries(instance.taggedAddresses ?? {});
   return {
     service,
     id,
     node,
-    address: formatAddress({ ip: address, port }),
+    address: endpointOf(instance),
+    taggedAddresses: tagged.map(([name, address]) => [name, endpointOf(address)]),
     tags,
     meta: Object.entries(meta),
     zone,
     mode,
+    maintenanceReason,
+    nodeMaintenanceReason,
+    nodeHealth,
     status,
     checks,
     nodeStatus,

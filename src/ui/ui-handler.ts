@@ -31,10 +31,12 @@ const commonHeaders = {
 
 export class UiHandler {
   readonly #feed: LiveFeed;
+  readonly #registry: UiSources['registry'];
   readonly #routes: ReturnType<typeof dataRoutes>;
 
   constructor(sources: UiSources) {
     this.#feed = new LiveFeed(sources);
+    this.#registry = sources.registry;
     this.#routes = dataRoutes(sources);
   }
 
@@ -56,6 +58,11 @@ export class UiHandler {
     if (path === '/') return redirect(response, '/ui/');
     // Relative, because the handler may be mounted below another path.
     if (path === '/ui') return redirect(response, 'ui/');
+    if (path.startsWith('/ui/data/') && !this.#registry.isReady) {
+      // An open page keeps what it shows, with this text above it, and asks again.
+      response.setHeader('Retry-After', '1');
+      return sendText(response, 503, 'The agent is starting, and does not know its cluster yet.');
+    }
     if (path === '/ui/data/live') return this.#live(request, response);
     if (path.startsWith('/ui/data/')) return this.#data(path, request, response);
     return this.#file(path.slice('/ui/'.length) || 'index.html', request, response);

@@ -1,9 +1,9 @@
 /** The differences between two registries as a table. */
 
-import { formatAddress } from '../../model/address.ts';
 import { formatGoDuration } from '../../model/go-duration.ts';
 import type { Both, Report } from '../../mirror/follow-differences.ts';
 import type { LastingDifference } from '../../mirror/ledger.ts';
+import { endpointOf } from '../../model/endpoint.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 
@@ -19,7 +19,7 @@ export function compareText(report: Report, names: Both<string>, now: number): s
   }
   const rows = differences.map((difference) => [
     printable(difference.service),
-    printable(formatAddress({ ip: difference.address, port: difference.port })),
+    printable(endpointOf(difference)),
     formatGoDuration(Math.floor((now - difference.since) / 1_000) * 1_000),
     printable(whatDiffers(difference, names)),
   ]);

@@ -2,6 +2,7 @@
 
 import type { RegisteredAnswer } from '../../rpc/extensions/registry-commands.ts';
 import { askOwn } from './own.ts';
+import { printable } from './printable.ts';
 import { misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 
@@ -20,7 +21,7 @@ export const deregisterSubcommand: SubcommandSpec<object> = {
     if (more.length > 0) return misuse(context, 'deregister', 'One id at a time.');
     return askOwn(context, ['folkmoot-deregister', { id }], (answer) => {
       const { service } = answer as RegisteredAnswer; // Agents of this package send this type.
-      context.out(`Deregistered '${id}' of service '${service}'.\n`);
+      context.out(`${printable(`Deregistered '${id}' of service '${service}'.`)}\n`);
       return 0;
     });
   },

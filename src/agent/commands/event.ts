@@ -3,6 +3,7 @@
 import { Option } from 'commander';
 
 import type { CommandContext } from './command-context.ts';
+import { shownOn } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { reasonOf, withAgent } from './with-agent.ts';
@@ -33,7 +34,9 @@ export const eventSubcommand: SubcommandSpec<{ readonly coalesce: boolean }> = {
       } catch (error) {
         return fail(context, `Error sending event: ${reasonOf(error)}`);
       }
-      context.out(`Event '${name}' dispatched! Coalescing enabled: ${flags.coalesce}\n`);
+      context.out(
+        `Event '${shownOn(context.terminal, name)}' dispatched! Coalescing enabled: ${flags.coalesce}\n`,
+      );
       return 0;
     });
   },

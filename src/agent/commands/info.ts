@@ -7,6 +7,7 @@ import type { CommandContext } from './command-context.ts';
 import { badFormat, formatOption } from './flags.ts';
 import { goJson, sorted } from './go-json.ts';
 import { askOwn } from './own.ts';
+import { shownOn } from './printable.ts';
 import { fail } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { reasonOf, withAgent } from './with-agent.ts';
@@ -59,7 +60,7 @@ function show(context: CommandContext, unsorted: Sections, format: string): numb
   );
   switch (format) {
     case 'text':
-      context.out(infoText(sections));
+      context.out(infoText(context, sections));
       return 0;
     case 'json':
       context.out(`${goJson(sections)}\n`);
@@ -78,10 +79,10 @@ function refusals(answer: RefusalsAnswer): Sections {
   );
 }
 
-function infoText(sections: Sections): string {
+function infoText({ terminal }: CommandContext, sections: Sections): string {
   const lines = Array.from(sections).flatMap(([name, values]) => [
     `${name}:`,
-    ...Array.from(values, ([key, value]) => `\t${key} = ${value}`),
+    ...Array.from(values, ([key, value]) => `\t${shownOn(terminal, `${key} = ${value}`)}`),
   ]);
   return `${lines.join('\n')}\n`;
 }

@@ -2,8 +2,8 @@
 
 import { Option } from 'commander';
 
-import { formatAddress } from '../../model/address.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { endpointOf } from '../../model/endpoint.ts';
 import { formatOption } from './flags.ts';
 import { askOwn, demandFormat, json, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';
@@ -26,7 +26,8 @@ export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
     'Print where a service is: an address and port a line, in the order in which to try them.',
   usage: '[flags] <service>',
   failure: 'there is none',
-  details: 'Only healthy instances, unless -all is given.',
+  details:
+    'Only healthy instances, unless -all is given. One without a port shows its address alone.',
   examples: [
     ['folkmoot resolve api', 'those that can be used, shuffled'],
     ['folkmoot resolve -near _agent -tag v2 api | head -1', 'the nearest of version 2'],
@@ -70,8 +71,3 @@ export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
     });
   },
 };
-
-/** `address:port`; the address may be a host name. */
-export function endpointOf({ address, port }: Pick<ServiceInstance, 'address' | 'port'>): string {
-  return formatAddress({ ip: address, port });
-}

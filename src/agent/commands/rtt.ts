@@ -4,6 +4,7 @@ import type { Coordinate } from '../../coordinates/coordinate.ts';
 import { areCompatible, distance } from '../../coordinates/coordinate.ts';
 import type { RpcClient } from '../../rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
+import { printable, shownOn } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { reasonOf, withAgent } from './with-agent.ts';
@@ -56,9 +57,9 @@ function estimate(
     return fail(context, `Could not find a coordinate for node ${unknown}: ${remedy}`);
   }
   if (!areCompatible(from, to)) {
-    return fail(context, `The coordinates of ${a} and ${b} have different dimensions.`);
+    return fail(context, printable(`The coordinates of ${a} and ${b} have different dimensions.`));
   }
   const milliseconds = (distance(from, to) * 1_000).toFixed(3);
-  context.out(`Estimated ${a} <-> ${b} rtt: ${milliseconds} ms\n`);
+  context.out(`Estimated ${shownOn(context.terminal, `${a} <-> ${b}`)} rtt: ${milliseconds} ms\n`);
   return 0;
 }

@@ -37,7 +37,7 @@ export const servicesSubcommand: SubcommandSpec<{ readonly format: string }> = {
 
 function servicesText({ terminal }: CommandContext, services: readonly ServiceSummary[]): string {
   const rows = services.map(({ service, healthy, instances, tags }) => [
-    service,
+    printable(service),
     `${healthy}/${instances}`,
     printable(tags.join(',')),
   ]);

@@ -3,6 +3,7 @@
 import type { Option } from 'commander';
 
 import type { CommandContext } from './command-context.ts';
+import { printableLines } from './printable.ts';
 
 /** The parsed arguments of a subcommand. */
 export interface Given<Flags> {
@@ -44,6 +45,7 @@ export function misuse(context: CommandContext, subcommand: string, text: string
 
 /** Reports an error. @returns the exit code. */
 export function fail(context: CommandContext, text: string): number {
-  context.err(`${text}\n`);
+  // An agent's error may quote a name.
+  context.err(`${context.isErrTerminal ? printableLines(text) : text}\n`);
   return 1;
 }

@@ -15,6 +15,7 @@ const loaders = new Map<string, () => Promise<Subcommand>>([
   ['keys', async () => (await import('./keys.ts')).keysSubcommand],
   ['keygen', async () => (await import('./keygen.ts')).keygenSubcommand],
   ['info', async () => (await import('./info.ts')).infoSubcommand],
+  ['ready', async () => (await import('./ready.ts')).readySubcommand],
   ['rtt', async () => (await import('./rtt.ts')).rttSubcommand],
   ['reachability', async () => (await import('./reachability.ts')).reachabilitySubcommand],
   ['services', async () => (await import('./services.ts')).servicesSubcommand],

@@ -8,12 +8,12 @@ import type { Observable } from 'rxjs';
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { WatchRecord } from '../../rpc/extensions/registry-commands.ts';
+import { endpointOf } from '../../model/endpoint.ts';
 import type { CommandContext } from './command-context.ts';
 import { formatOption } from './flags.ts';
 import { demandFormat, durationMs, ownFailure, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';
 import { printable } from './printable.ts';
-import { endpointOf } from './resolve.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { withAgent } from './with-agent.ts';
@@ -131,12 +131,14 @@ function textLines({ added, removed, changed }: Change): string {
 
 function instanceText(instance: ServiceInstance): string {
   const { node, id, status, mode, nodeStatus, tags, zone } = instance;
+  const reason = instance.maintenanceReason || instance.nodeMaintenanceReason;
   const parts = [
     endpointOf(instance),
     `node=${node}`,
     `id=${id}`,
     status,
     ...(mode === 'serving' ? [] : [mode]),
+    ...(reason ? [`reason=${JSON.stringify(reason)}`] : []),
     ...(nodeStatus === 'alive' ? [] : [`node-${nodeStatus}`]),
     ...(zone === '' ? [] : [`zone=${zone}`]),
     ...(tags.length === 0 ? [] : [`tags=${tags.join(',')}`]),

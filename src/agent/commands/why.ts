@@ -3,7 +3,7 @@
 import type { WhyAnswer } from '../../rpc/extensions/why-command.ts';
 import { formatOption } from './flags.ts';
 import { askOwn, demandFormat, json } from './own.ts';
-import { printable } from './printable.ts';
+import { printable, printableLines } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 
@@ -26,7 +26,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
     const format = demandFormat(flags.format);
     return askOwn(context, ['folkmoot-why', { name }], (answer) => {
       const { text, ...reasons } = answer as WhyAnswer; // Agents of this package send this type.
-      const lines = text.split('\n').map(printable).join('\n');
+      const lines = printableText(text, reasons);
       const isUnknown = reasons.status === 'unknown';
       if (format === 'json') context.out(json(reasons));
       else if (!isUnknown) context.out(`${lines}\n`);
@@ -34,3 +34,10 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
     });
   },
 };
+
+/** Keeps the line breaks of the text, but not those within a name or a step. */
+function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
+  const parts = [...chain.map((step) => step.text), name, observer];
+  const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);
+  return printableLines(whole);
+}

@@ -39,9 +39,14 @@ export async function overlookedFiles(paths: readonly string[]): Promise<readonl
     // Windows hides the last extension and may capitalise others; editors use `.jsonc` and `.json5`
     // for JSON with comments.
     const names = (await isFolder(path)) ? await reading(path, () => readdir(path)) : [];
-    for (const name of names.filter((text) => /\.json(?:c|5|\.txt)?$/i.test(text)).sort()) {
-      if (name.endsWith('.json')) continue;
-      lines.push(`${join(path, name)} is not read: of a directory only *.json is. Rename it.`);
+    for (const name of names.sort()) {
+      const file = join(path, name);
+      if (isHcl(name)) {
+        // One that has been converted may stay, for Consul or for its comments.
+        if (!names.includes(jsonFor(name))) lines.push(`${file} is not read: ${hclRemedy(file)}`);
+      } else if (/\.json(?:c|5|\.txt)?$/i.test(name) && !name.endsWith('.json')) {
+        lines.push(`${file} is not read: of a directory only *.json is. Rename it.`);
+      }
     }
   }
   return lines;
@@ -64,7 +69,21 @@ async function filesAt(path: string): Promise<readonly string[]> {
 
 async function readConfigFile(file: string): Promise<ConfigSource> {
   const text = await reading(file, () => readTextFile(file, configFileBytesMax));
+  // HCL may also be written as JSON.
+  if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));
   return { where: file, config: decodeConfig(text, file) };
+}
+
+function isHcl(file: string): boolean {
+  return /\.hcl$/i.test(file);
+}
+
+function jsonFor(file: string): string {
+  return file.replace(/\.hcl$/i, '.json');
+}
+
+function hclRemedy(file: string): string {
+  return `Folkmoot reads JSON, not HCL. Write its services and checks in Consul's JSON form, by hand or with: hcl2json ${file} > ${jsonFor(file)}`;
 }
 
 async function reading<T>(path: string, read: () => T | Promise<T>): Promise<T> {

@@ -7,7 +7,7 @@
 import { gossipPort, rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { limitRules } from '../../node/number-rules.ts';
-import { defaultLimits } from '../../node/profiles.ts';
+import { defaultLimits, receiveBufferBytesDefault } from '../../node/profiles.ts';
 import type { ConfigKey, Range } from './config-key.ts';
 import { consulKeys } from './consul-keys.ts';
 import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
@@ -343,6 +343,19 @@ export const configKeys = {
     name: 'allowed_cidrs',
     kind: 'texts',
     help: 'the networks that members may be in; else any',
+    own: true,
+  },
+  journalEntriesMax: {
+    name: 'journal_entries_max',
+    kind: 'integer',
+    help: 'facts that are kept, for why and the page',
+    own: true,
+  },
+  receiveBufferBytes: {
+    name: 'receive_buffer_bytes',
+    kind: 'integer',
+    help: "bytes of the UDP socket's receive buffer",
+    initial: receiveBufferBytesDefault,
     own: true,
   },
   ...consulKeys,

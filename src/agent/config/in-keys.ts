@@ -18,9 +18,16 @@ const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>
   ...registryLimits.map((limit) => [limit, registryLimitName(limit)] as const),
   ...nodeLimits.map((limit) => [limit, limit] as const),
   ...Object.entries(serfLimits),
-  ...(['broadcastTimeoutMs', 'allowedCidrs', 'encryptKey', 'keyringFile'] as const).map(
-    (name) => [name, name] as const,
-  ),
+  ...(
+    [
+      'broadcastTimeoutMs',
+      'journalEntriesMax',
+      'receiveBufferBytes',
+      'allowedCidrs',
+      'encryptKey',
+      'keyringFile',
+    ] as const
+  ).map((name) => [name, name] as const),
 ]);
 
 /** An option as a word of its own. Next to a quote, a slash or the like it is a user's text. */

@@ -93,6 +93,11 @@ async function addressOf({
   const { host, port = defaults.port } = parts;
   if (host === '') return { ip: defaults.ip, port };
   const literal = parseIp(host);
+  if (name !== 'advertise' && literal?.includes(':') === true && isLinkLocal(literal)) {
+    const remedy = 'Give a global or a unique local one (fd00::/8), or an IPv4 address.';
+    const reason = `'${host}' is a link-local IPv6 address. It works only together with the name of an interface, which members and clients cannot be told.`;
+    throw configError(where, `${reason} ${remedy}`);
+  }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
   // The advertised address need not be one of this machine's own, for instance behind NAT.

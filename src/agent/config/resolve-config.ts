@@ -74,6 +74,8 @@ export async function resolveConfig(
       label: named(merged, 'label', () => parseLabel(config.label ?? '')),
       compression: config.disableCompression === true ? false : config.enableCompression,
       ...resolveCidrs(merged),
+      journalEntriesMax: config.journalEntriesMax,
+      receiveBufferBytes: config.receiveBufferBytes,
       limits: resolveLimits(merged, warnings),
     } satisfies NodeOptions,
     rpc: resolveRpc(merged, addresses),

@@ -7,6 +7,7 @@ import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { LogFormat } from '../agent-parts.ts';
+import { printable, printableLines } from '../commands/printable.ts';
 
 /** The contents of the banner. */
 export interface Banner {
@@ -67,7 +68,7 @@ export class AgentConsole {
 
   /** Prints to standard error, in every format. */
   complain(text: string): void {
-    this.#output.err(`==> ${text}\n`);
+    this.#output.err(`==> ${printableLines(text)}\n`);
   }
 
   banner(banner: Banner): void {
@@ -88,7 +89,7 @@ function bannerLines(banner: Banner): readonly string[] {
   const { name, bound, advertise, rpc, dns, http, cluster, services } = banner;
   const line = (label: string, value: string): string => `${label.padStart(labelColumns)} ${value}`;
   return [
-    line('Node name:', `'${name}'`),
+    line('Node name:', `'${printable(name)}'`),
     line('Bind addr:', `'${formatAddress(bound)}'`),
     // Not aligned, as in Serf.
     ...(advertise === undefined ? [] : [`Advertise addr: '${advertise}'`]),

@@ -244,7 +244,13 @@ async function openRpc(
   });
   const ipc = componentLogger(log.logger, 'agent.ipc');
   const rpcStats = (): RpcServerStats => server.stats;
-  const extensions = host.parts.rpcExtensions({ node, rpcStats, discovery, withoutRegistry });
+  const extensions = host.parts.rpcExtensions({
+    node,
+    rpcStats,
+    discovery,
+    withoutRegistry,
+    reword: inKeys,
+  });
   const server: RpcServer = new RpcServer(
     backend,
     { ...resolved.rpc, extensions, reword: inKeys },

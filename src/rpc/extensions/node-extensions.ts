@@ -8,6 +8,7 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { ExtensionName, RpcExtension, RpcExtensions } from '../server/extensions.ts';
 import { doctorCommand } from './doctor/doctor.ts';
 import { observeCommand } from './observe-command.ts';
+import { readyCommand } from './readiness.ts';
 import { refusalsCommand } from './refusals-command.ts';
 import type { RefusalCounters } from './refusals-command.ts';
 import { registryCommands } from './registry-commands.ts';
@@ -20,6 +21,8 @@ export interface ExtensionContext extends RefusalCounters {
   readonly withoutRegistry: string;
   /** Whether the process runs nothing but the node, so that all of its memory and CPU time are the node's. */
   readonly isAgent?: boolean;
+  /** Rewords a text that may name options of the node. */
+  readonly reword?: (text: string) => string;
 }
 
 export function nodeExtensions(context: ExtensionContext): RpcExtensions {
@@ -32,8 +35,9 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry),
-    ['folkmoot-why', whyCommand(node)],
-    ['folkmoot-observe', observeCommand(node)],
+    ['folkmoot-ready', readyCommand(node, registry)],
+    ['folkmoot-why', whyCommand(node, context.reword)],
+    ['folkmoot-observe', observeCommand(node, registry)],
     ['folkmoot-top', topCommand(node, registry)],
     ['folkmoot-doctor', internals.doctor as RpcExtension], // Set above.
     ['folkmoot-refusals', refusalsCommand(context)],

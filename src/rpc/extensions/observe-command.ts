@@ -16,6 +16,8 @@ import { encodeServiceRecord } from '../../wire/service-record.ts';
 import { encodeObservation, observeWaitMs } from '../observation.ts';
 import type { Observation, ObserverCursor } from '../observation.ts';
 import type { RpcExtension } from '../server/extensions.ts';
+import { demandReady } from './readiness.ts';
+import type { Readiness } from './readiness.ts';
 import { bodyError, fieldsOf } from './request-body.ts';
 
 /** Changes of owners that are remembered; an observer that is further behind gets everything. */
@@ -24,9 +26,19 @@ const changesMax = 20_000;
 /** Changes within this time are sent together. */
 const gatherMs = 10;
 
-export function observeCommand(node: FolkmootNode): RpcExtension {
+export function observeCommand(
+  node: FolkmootNode,
+  registry: () => Readiness | undefined,
+): RpcExtension {
   let feed: ObserverFeed | undefined;
-  return { ask: async (body) => (feed ??= new ObserverFeed(node)).next(cursorOf(body)) };
+  return {
+    ask: async (body) => {
+      const cursor = cursorOf(body);
+      // Observers of every release keep what they have after a refusal, and try the next member.
+      await demandReady(registry() ?? node);
+      return (feed ??= new ObserverFeed(node)).next(cursor);
+    },
+  };
 }
 
 class ObserverFeed {

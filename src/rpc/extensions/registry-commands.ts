@@ -11,6 +11,7 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { checkStatusOf } from '../../model/check-result.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
+import { demandReady, onceReady } from './readiness.ts';
 import { bodyError, fieldsOf, isFields, textOf } from './request-body.ts';
 import type { BodyFields } from './request-body.ts';
 
@@ -55,11 +56,12 @@ export function registryCommands(
     if (opened !== undefined) return opened;
     throw new FolkmootError('ERR_STATE', withoutRegistry, { state: 'off' });
   };
+  const ready = (): Promise<ServiceRegistry> => demandReady(open());
   return [
-    ['folkmoot-services', { ask: async () => Array.from(open().services.values()) }],
-    ['folkmoot-resolve', { ask: async (body) => resolve(open(), fieldsOf(body)) }],
+    ['folkmoot-services', { ask: async () => Array.from((await ready()).services.values()) }],
+    ['folkmoot-resolve', { ask: async (body) => resolve(await ready(), fieldsOf(body)) }],
     ['folkmoot-watch', { follow: (body) => watch(open(), fieldsOf(body)), isState: true }],
-    ['folkmoot-instances', { ask: async (body) => listInstances(open(), fieldsOf(body)) }],
+    ['folkmoot-instances', { ask: async (body) => listInstances(await ready(), fieldsOf(body)) }],
     ['folkmoot-outputs', { ask: async (body) => outputs(open(), fieldsOf(body)) }],
     ['folkmoot-changes', { follow: () => changes(open()), isState: true }],
     ['folkmoot-register', { ask: (body) => register(open, body) }],
@@ -82,7 +84,7 @@ function outputs(registry: Registry, body: BodyFields): ReturnType<Registry['out
 function watch(registry: Registry, body: BodyFields): Observable<WatchRecord> {
   const { service: _service, ...options } = body;
   const changes$ = registry.watch(textOf(body, 'service'), options);
-  return changes$.pipe(
+  return onceReady(registry, changes$).pipe(
     map(({ service, revision, instances }): WatchRecord => ({ service, revision, instances })),
   );
 }
@@ -100,11 +102,8 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
 
 /** Emits a number at first and after changes. The client then asks for the instances that it needs. */
 function changes(registry: ServiceRegistry): Observable<number> {
-  return merge(registry.changed$, registry.freeze$).pipe(
-    auditTime(gatherMs),
-    startWith(undefined),
-    map((_, index) => index),
-  );
+  const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
+  return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));
 }
 
 async function register(open: () => Registry, body: unknown): Promise<RegisteredAnswer> {

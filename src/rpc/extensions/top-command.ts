@@ -16,6 +16,7 @@ import type { Observable } from 'rxjs';
 import { Timeline } from '../../journal/timeline.ts';
 import type { TimelineStep } from '../../journal/timeline.ts';
 import type { MemberStatus } from '../../model/member.ts';
+import { nameKey } from '../../model/service.ts';
 import { byCondition, conditionOf } from '../../model/service-summary.ts';
 import type { ServiceCondition, ServiceLevel } from '../../model/service-summary.ts';
 import type { FolkmootNode } from '../../node/api.ts';
@@ -120,9 +121,9 @@ function topServices$(registry: ServiceRegistry): Observable<TopServices> {
   };
   const conditionFor = ({ service, healthy }: ServiceSummary): ServiceCondition => {
     const condition =
-      known.get(service) ??
+      known.get(nameKey(service)) ??
       conditionOf(service, registry.resolve(service, { healthy: false }), healthy);
-    known.set(service, condition);
+    known.set(nameKey(service), condition);
     return condition;
   };
   const change$ = merge(registry.changed$.pipe(tap(forget)), registry.freeze$);

@@ -26,7 +26,10 @@ export interface WhyStep {
   readonly facts: readonly { readonly kind: string; readonly cause: string }[];
 }
 
-export function whyCommand(node: Pick<FolkmootNode, 'why'>): RpcExtension {
+export function whyCommand(
+  node: Pick<FolkmootNode, 'why'>,
+  reword = (text: string): string => text,
+): RpcExtension {
   return {
     ask: async (body): Promise<WhyAnswer> => {
       const reasons = node.why(textOf(fieldsOf(body), 'name'));
@@ -45,7 +48,8 @@ export function whyCommand(node: Pick<FolkmootNode, 'why'>): RpcExtension {
         gaps,
         ...(journalSince !== undefined && { journalSince }),
         chain,
-        text: reasons.explain(),
+        // A client cannot call the node's `history`.
+        text: reword(reasons.explain().replace(`; history({ name: '${name}' }) has them`, '')),
       };
     },
   };

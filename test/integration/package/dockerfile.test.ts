@@ -1,8 +1,11 @@
-/** packaging/Dockerfile: what it copies is there, and what it runs runs. Docker itself is not needed. */
+/** packaging/Dockerfile: what it copies is there and builds, and what it runs runs. Docker itself is not needed. */
 
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { cp, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 
 import { describe, expect, it } from 'vitest';
 
@@ -46,23 +49,49 @@ describe('the Dockerfile', () => {
     }
   });
 
-  it('runs as a user without rights', () => {
-    const final = instructions.slice(instructions.findLastIndex(({ name }) => name === 'FROM'));
-    const users = final.filter(({ name }) => name === 'USER').map(({ rest }) => rest);
-    expect(users).toEqual(['node']);
+  it('runs as a user without rights, by its number, and lets any other keep its state', () => {
+    expect(of('USER')).toEqual(['1000:1000']);
+    const [volume] = of('VOLUME');
+    expect(of('RUN').at(-1)).toContain(`install -d -m 1777 ${volume}`);
+    expect(list(of('CMD')[0])).toContain(`-data-dir=${volume}`);
   });
 
-  it('starts an agent that its health check finds well, and that leaves when it is stopped', async () => {
+  it('builds from what it copies an agent that gets ready, and leaves when it is stopped', async () => {
+    await using image = await builtStage();
     const command = [...list(of('ENTRYPOINT')[0]), ...list(of('CMD')[0])];
-    await using agent = await startPackaged(command);
-    await (await agent.client()).close();
+    await using agent = await startPackaged(command, image.script);
     const [folkmoot, ...check] = list(of('HEALTHCHECK')[0]);
     expect(folkmoot).toBe('folkmoot');
-    expect((await agent.subcommand(...check)).process.exitCode).toBe(0);
+    expect((await agent.subcommand(...check, '-wait=60s')).text()).toBe('Ready.');
     expect(of('STOPSIGNAL')).toEqual(['SIGINT']);
     agent.child.signal('SIGINT');
     await agent.child.ended;
     expect(agent.child.process.exitCode).toBe(0);
     expect((await agent.subcommand(...check)).process.exitCode).toBe(1);
-  });
+  }, 180_000);
 });
+
+/** Carries out the first stage in an empty folder, with the packages that are installed here. */
+async function builtStage() {
+  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-image-'));
+  const remove = () => rm(folder, { recursive: true, force: true });
+  const last = instructions.findLastIndex(({ name }) => name === 'FROM');
+  try {
+    for (const { name, rest } of instructions.slice(0, last)) {
+      if (name !== 'COPY') continue;
+      const sources = rest.split(' ');
+      const target = sources.pop() ?? '';
+      for (const source of sources) {
+        const to = join(folder, target, target.endsWith('/') ? source : '');
+        await cp(join(root, source), to, { recursive: true });
+      }
+    }
+    await symlink(await realpath(join(root, 'node_modules')), join(folder, 'node_modules'));
+    expect(of('RUN')[1]).toMatch(/^npm run build /);
+    await promisify(execFile)('npm', ['run', 'build'], { cwd: folder });
+  } catch (error) {
+    await remove();
+    throw error;
+  }
+  return { script: join(folder, 'dist', 'agent', 'main.js'), [Symbol.asyncDispose]: remove };
+}

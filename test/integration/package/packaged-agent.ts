@@ -15,7 +15,10 @@ export const root = fileURLToPath(new URL('../../../', import.meta.url));
 const script = join(root, 'dist', 'agent', 'main.js');
 
 /** `command` is `folkmoot` and its arguments, as a unit or an image has them. */
-export async function startPackaged(command: readonly string[]): Promise<PackagedAgent> {
+export async function startPackaged(
+  command: readonly string[],
+  main = script,
+): Promise<PackagedAgent> {
   const state = await mkdtemp(join(tmpdir(), 'folkmoot-packaged-'));
   const config = join(state, 'config');
   await cp(join(root, 'packaging', 'config'), config, { recursive: true });
@@ -26,7 +29,7 @@ export async function startPackaged(command: readonly string[]): Promise<Package
     .slice(1)
     .map((part) => part.replace('/etc/folkmoot', config).replace('/var/lib/folkmoot', state));
   const args = [...given, `-bind=${address}`, `-rpc-addr=${rpcAddress}`];
-  const child = new Child({ command: process.execPath, args: [script, ...args] });
+  const child = new Child({ command: process.execPath, args: [main, ...args] });
   return new PackagedAgent(child, state, rpcAddress);
 }
 

@@ -59,6 +59,7 @@ describe('the systemd unit', () => {
     expect(keys).toEqual([...new Set(keys)]);
     const state = `/var/lib/${one('StateDirectory')}`;
     expect(one('WorkingDirectory')).toBe(state);
+    expect(one('ExecStart')).toContain(`-data-dir=${state} `);
     expect(one('ExecStart')).toContain(`-snapshot=${state}/`);
     expect(one('ExecStart')).toContain(`-config-dir=/etc/${one('ConfigurationDirectory')}`);
     // Node compiles at run time: it would not even start.

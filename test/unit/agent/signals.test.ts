@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { processSignals } from '../../../src/agent/signals.ts';
+import { processSignals } from '../../../src/system/signals.ts';
 
 describe('signals', () => {
   it('are heard once when terminal and npm both send them, and again later', () => {

@@ -13,8 +13,8 @@ it('tells of a service only the instances that changed, and those that are gone'
   const sources = {
     node: { name: 'n0', members: new Map(), journal: new Journal() },
     registry: {
-      resolve: () => instances,
-      services: new Map([['web', {}]]),
+      listed: (service: string) => (service === 'web' ? instances : []),
+      services: new Map([['Web', {}]]),
       freeze: { isFrozen: false },
     },
     datacenter: 'dc1',
@@ -34,7 +34,7 @@ it('tells of a service only the instances that changed, and those that are gone'
 });
 
 it('names a node that is no member any more', () => {
-  const registry = { resolve: () => [], services: new Map(), freeze: { isFrozen: false } };
+  const registry = { listed: () => [], services: new Map(), freeze: { isFrozen: false } };
   const node = { name: 'n0', members: new Map(), journal: new Journal() };
   const sources = { node, registry, datacenter: 'dc1', now: () => 7 };
   const picture = new Picture(sources as unknown as PictureSources);

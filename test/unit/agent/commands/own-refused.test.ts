@@ -33,7 +33,7 @@ it.each([
 
 it('names the flag that a service cannot be registered without', async () => {
   await using cli = await openCli();
-  expect((await cli.run('register -service api')).err).toContain('-port');
+  expect((await cli.run('register -port 80')).err).toContain('-service');
   expect((await cli.run('register -service api -port x')).err).toContain('whole number');
 });
 
@@ -43,7 +43,7 @@ it.each([
     '-ttl is not valid: 0s. Give a duration from 1ms to 1m0s.',
   ],
   ["Option tags[1] is not valid: ''. Give a text.", "-tag is not valid: ''. Give a text."],
-  ["Option service is not valid: 'A'. Give", "Option service is not valid: 'A'. Give"],
+  ["Option mode is not valid: 'A'. Give", "Option mode is not valid: 'A'. Give"],
 ])('says %s in the words of the command line', async (reason, said) => {
   const err: string[] = [];
   const context = { err: (text: string) => err.push(text) } as unknown as CommandContext;

@@ -1,0 +1,72 @@
+/** `folkmoot ready`: a readiness probe. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { Option } from 'commander';
+
+import { FolkmootError } from '../../model/error.ts';
+import type { ReadyAnswer } from '../../rpc/extensions/readiness.ts';
+import { rpcErrors } from '../../rpc/protocol.ts';
+import { processNow } from '../../system/process-now.ts';
+import type { CommandContext } from './command-context.ts';
+import { durationMs } from './own.ts';
+import { fail } from './subcommand.ts';
+import type { SubcommandSpec } from './subcommand.ts';
+import { interrupted, reasonOf } from './with-agent.ts';
+
+/** The time between two attempts with `-wait`. */
+const againMs = 100;
+
+export const readySubcommand: SubcommandSpec<{ readonly wait: string }> = {
+  name: 'ready',
+  summary: 'Tell whether the agent knows the members and services of its cluster.',
+  usage: '[flags]',
+  failure: 'it does not yet, or is leaving',
+  details:
+    "Serf's agents and those before Folkmoot 0.3.0 cannot tell: they count as ready once they answer.",
+  examples: [
+    ['folkmoot ready', 'as a readiness probe'],
+    ['folkmoot ready -wait 30s && ./start-app', 'waits for an agent that is starting'],
+  ],
+  options: [new Option('--wait <duration>', 'try for so long').default('0', '0')],
+  isRemote: true,
+  run: async (context, { flags }) => {
+    const { signal } = context;
+    const deadline = processNow() + durationMs('wait', flags.wait);
+    for (;;) {
+      const { text, isReady, isFinal } = await ask(context);
+      if (signal.aborted) return interrupted;
+      if (isReady) {
+        context.out(`${text}\n`);
+        return 0;
+      }
+      if (isFinal || processNow() >= deadline) return fail(context, text);
+      await pause(againMs);
+    }
+  },
+};
+
+interface Verdict {
+  readonly text: string;
+  readonly isReady?: true;
+  /** Whether another attempt would end the same way. */
+  readonly isFinal?: boolean;
+}
+
+async function ask(context: CommandContext): Promise<Verdict> {
+  try {
+    await using client = await context.connect();
+    // Agents of this package send this type.
+    const { isReady, reason } = (await client.ask('folkmoot-ready', null)) as ReadyAnswer;
+    return isReady ? { text: 'Ready.', isReady } : { text: `Not ready: ${reason}.` };
+  } catch (error) {
+    if (context.signal.aborted) return { text: '' };
+    if (FolkmootError.is(error) && error.details['error'] === rpcErrors.unsupportedCommand) {
+      const text =
+        "Ready, as far as is known: this agent answers, but is Serf's or older than Folkmoot 0.3.0, and cannot tell more.";
+      return { text, isReady: true };
+    }
+    const isFinal = FolkmootError.is(error) && ['ERR_RPC', 'ERR_OPTION'].includes(error.code);
+    return { text: `Error connecting to Serf agent: ${reasonOf(error)}`, isFinal };
+  }
+}
