@@ -11,6 +11,8 @@ export interface AgentActions {
    * @throws Error with a reason for the operator.
    */
   reload(): Promise<void>;
+  /** Replaces the names of options in an error by the keys of the agent's configuration. */
+  reword?(text: string): string;
   /** Ends the agent, once it has left the cluster. */
   end(): void;
 }

@@ -14,7 +14,6 @@ import type { CommandResult, Note } from '../core/output.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { RegistryOutbox } from './registry-outbox.ts';
-import { rejoinCommand } from './rejoin.ts';
 import { within } from './within.ts';
 
 export interface RegistrarHostOptions {
@@ -39,8 +38,8 @@ export class RegistrarHost {
   readonly #options: RegistrarHostOptions;
   /** The registrar's pending `put-services` commands, by command id. */
   readonly #puts = new Map<number, (result: CommandResult) => void>();
-  /** Command ids count down from `rejoinCommand`, the other internal command. Ids of user commands are positive. */
-  #lastPut = rejoinCommand;
+  /** Command ids count down from here. Ids of user commands are positive. */
+  #lastPut = -1;
   #loading: Promise<DrivenRegistrar> | undefined;
   #registrar: DrivenRegistrar | undefined;
   #closed: Promise<void> | undefined;

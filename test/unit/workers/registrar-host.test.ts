@@ -5,7 +5,6 @@ import type { Command } from '../../../src/core/input.ts';
 import type { Note } from '../../../src/core/output.ts';
 import { RegistrarHost } from '../../../src/workers/registrar-host.ts';
 import type { CreateRegistrar } from '../../../src/workers/registrar-host.ts';
-import { rejoinCommand } from '../../../src/workers/rejoin.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeRegistrar } from './fake-registrar.ts';
 
@@ -47,9 +46,7 @@ describe('the place of the registrar', () => {
     const bench = new Bench();
     expect(bench.host.outputs('api')).toBeNull();
     bench.host.ran({ run: 1, status: 'passing', output: '' });
-    expect(bench.host.answered(rejoinCommand - 1, { ok: true, value: { kind: 'set-tags' } })).toBe(
-      false,
-    );
+    expect(bench.host.answered(-2, { ok: true, value: { kind: 'set-tags' } })).toBe(false);
     await bench.host.close();
     expect(bench.registrar).toBeUndefined();
   });
@@ -86,7 +83,7 @@ describe('the place of the registrar', () => {
     expect(bench.commands).toEqual([]);
     await waitFor(() => bench.commands.length === 2);
     const ids = bench.commands.map(({ id }) => id);
-    expect(new Set([rejoinCommand, ...ids]).size).toBe(3);
+    expect(new Set(ids).size).toBe(2);
     expect(ids.every((id) => id < 0)).toBe(true);
     expect(bench.commands[1]?.command).toEqual({
       kind: 'put-services',
