@@ -8,6 +8,8 @@ export { formatAddress } from './model/address.ts';
 export { defineEvent, defineQuery } from './node/definitions.ts';
 export { createNode } from './node/node.ts';
 export { defaultLimits, profiles } from './node/profiles.ts';
+export { readinessOf } from './serving/readiness.ts';
+export { stopOnSignals } from './serving/stop-on-signals.ts';
 export { coalesceEvents, coalesceMembers } from './streams/coalesce.ts';
 
 export type { Coordinate } from './coordinates/coordinate.ts';
@@ -46,6 +48,7 @@ export type {
 export type { EventDefinition, QueryDefinition, QueryPayloads } from './node/definitions.ts';
 export type { CandidateOrigin, Delegates, DelegateVerdict } from './node/delegates.ts';
 export type { EmitOptions, EmitResult, EventApi } from './node/events.ts';
+export type { Follower, Following, FollowOptions, PeerHandler } from './node/follow.ts';
 export type {
   InvalidMessage,
   MessageStats,
@@ -81,6 +84,8 @@ export type { RecorderInput } from './node/recorder-option.ts';
 export type { QueryAnswer, QuerySummary, RunningQuery } from './node/running-query.ts';
 export type { Explanation } from './node/why.ts';
 export type { RecorderBounds } from './recorder/bounds.ts';
+export type { ReadinessAnswer } from './serving/readiness.ts';
+export type { StopOnSignalsOptions, Stoppable } from './serving/stop-on-signals.ts';
 export type { CoalesceOptions } from './streams/coalesce.ts';
 export type { SnapshotStats } from './snapshot/snapshot-file.ts';
 export type { Coalescable } from './streams/coalesce-user-events.ts';

@@ -13,6 +13,7 @@ import type { MemberEvent, SuspicionEvent } from '../streams/member-events.ts';
 import type { StateObservable } from '../streams/state-observable.ts';
 import type { RuntimeStats } from '../workers/runtime.ts';
 import type { WaitOptions } from './abort.ts';
+import type { Follower, Following, FollowOptions } from './follow.ts';
 import type { MessageStats } from './inbox.ts';
 import type { Messaging } from './messaging.ts';
 import type { ObservingApi } from './observing.ts';
@@ -155,6 +156,12 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    *   was tried.
    */
   join(addresses: readonly string[], options?: JoinOptions): Promise<JoinResult>;
+  /**
+   * Calls `follower` once for each other member, now and whenever one joins. Its signal is aborted when that member
+   * has failed or left, and when this node leaves. It is called again when the member's address changes, and with
+   * back-off after it has thrown.
+   */
+  follow(follower: Follower<Member>, options?: FollowOptions): Following<Member>;
   /**
    * Leaves the cluster gracefully, by broadcasting a leave message. The node still answers until it is shut
    * down. Resolves when the message has spread, at the latest after twice `broadcastTimeoutMs` plus

@@ -34,6 +34,8 @@ import type {
   WaitOptions,
 } from './api.ts';
 import { withConsulTags } from './consul-option.ts';
+import type { Follower, Following, FollowOptions } from './follow.ts';
+import { MemberFollowers } from './follow-members.ts';
 import { Inbox } from './inbox.ts';
 import { internals } from './internals.ts';
 import type { NodeInternals } from './internals.ts';
@@ -45,19 +47,14 @@ import type { NodeParts } from './node-parts.ts';
 import { observingOf } from './observing.ts';
 import type { ObservingApi } from './observing.ts';
 import type { TagsInput } from './option-values.ts';
-import {
-  optionError,
-  parseBoolean,
-  parseInteger,
-  parseTags,
-  refuseUnknown,
-} from './option-values.ts';
+import { optionError, parseBoolean, parseTags, refuseUnknown } from './option-values.ts';
 import type { ResolvedOptions } from './options.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { Projection } from './projection.ts';
 import { Readiness } from './readiness.ts';
 import { RequestTally } from './request-tally.ts';
 import type { StartRuntime } from './start-runtime.ts';
+import { stopTimeoutOf } from './stop-timeout.ts';
 import { stopTimeoutMsDefault, windDown } from './stopping.ts';
 
 type LeaveCommand = Extract<Command, { kind: 'leave' }>;
@@ -112,6 +109,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   readonly #runtime: Runtime;
   readonly #commands: PendingCommands;
   readonly #inbox: Inbox;
+  readonly #followers: MemberFollowers;
   #leave: Promise<LeaveResult> | undefined;
   #stop: Promise<void> | undefined;
   readonly closed: Promise<CloseReason>;
@@ -123,6 +121,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     this.#options = options;
     this.#projection = projection;
     this.#inbox = inbox;
+    this.#followers = new MemberFollowers(this, options.logger);
     this.#runtime = runtime;
     this.#commands = commands;
     this[internals] = internalsOfParts(parts);
@@ -251,6 +250,10 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     return result;
   }
 
+  follow(follower: Follower<Member>, options?: FollowOptions): Following<Member> {
+    return this.#followers.follow(follower, options);
+  }
+
   async leave(options: WaitOptions = {}): Promise<LeaveResult> {
     refuseUnknown('leave', options, ['signal']);
     const { signal } = options;
@@ -259,9 +262,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async stop(options: StopOptions = {}): Promise<void> {
-    refuseUnknown('stop', options, ['timeoutMs']);
-    const given = options.timeoutMs ?? stopTimeoutMsDefault;
-    const timeoutMs = parseInteger('timeoutMs', given, { min: 0, max: 2 ** 31 - 1 });
+    const timeoutMs = stopTimeoutOf(options);
     this.#stop ??= this.#runStop({ kind: 'leave', isQuick: true }, timeoutMs);
     return this.#stop;
   }
@@ -347,6 +348,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     const { beforeLeave, log } = this[internals];
     const leave = async (): Promise<void> => {
       if (this.state !== 'shutdown') await this.#leaveOnce(command);
+      await this.#followers.stop();
     };
     await windDown({ beforeLeave, leave, log }, timeoutMs);
     await this.shutdown();

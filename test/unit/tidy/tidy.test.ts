@@ -40,7 +40,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   seeds: ['model', 'system'],
   node: [...onTop, 'seeds'],
   // What ties the life of a server and of a process to a node or a registry.
-  serving: ['system', 'model', 'streams', 'node', 'types:registry'],
+  serving: ['system', 'model', 'node', 'clients', 'types:registry'],
   index: [...onTop, 'seeds', 'node', 'serving'],
   agent: [
     'loader',
@@ -101,7 +101,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   undici: ['system', 'model', 'clients', 'types:registry'],
   http: ['system', 'model', 'clients', 'types:registry'],
   grpc: ['system', 'model', 'clients', 'types:registry'],
-  fastify: ['model', 'clients', 'registry', 'serving'],
+  fastify: ['model', 'node', 'clients', 'registry', 'serving'],
   dns: ['model', 'node', 'registry'],
   ui: ['model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
   'consul-http': [
