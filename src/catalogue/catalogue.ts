@@ -1,12 +1,13 @@
 /** The known services of all owners, within the limits. */
 
+import { catalogueBounds } from '../model/catalogue-message.ts';
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 import { BucketDigest } from './bucket-digest.ts';
 import { isAhead, isWithinLimits, noVersion } from './order.ts';
 import type { CatalogueVersion } from './order.ts';
-import { OwnerLog } from './owner-log.ts';
+import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
-import type { CatalogueLimits } from './settings.ts';
+import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
 /** How long a refused version is not requested again. */
 const refusedRetryMs = 60_000;
@@ -17,14 +18,15 @@ const refusedRetryMs = 60_000;
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
-/** Services of one owner that can be left out here; no Folkmoot node has as many services. */
-const leftOutMax = 1024;
+/** Records of one owner that can be left out here: all its services, and the record of its node. */
+const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
  * The outcome of a delta. `old`: nothing new. `gap`: an earlier change is missing. `refused`: too
  * many services would have to be left out. `stranger`: the owner is not known to take part.
+ * `narrowed`: it lacks the wide entries.
  */
-export type DeltaOutcome = 'taken' | 'old' | 'gap' | 'refused' | 'stranger';
+export type DeltaOutcome = 'taken' | 'old' | 'gap' | 'refused' | 'stranger' | 'narrowed';
 
 /** An own change that would pass a limit. */
 export interface ExceededLimit {
@@ -40,6 +42,7 @@ interface Refusal extends CatalogueVersion {
 export class Catalogue {
   readonly limits: CatalogueLimits;
   readonly own: OwnerLog;
+  readonly #narrow: NarrowLimits | undefined;
   /** Logs of the members that take part: at most one per member. */
   readonly #logs = new Map<string, OwnerLog>();
   /**
@@ -51,7 +54,8 @@ export class Catalogue {
   #bytes = 0;
   #refused = 0;
 
-  constructor(self: string, start: { readonly epoch: number; readonly limits: CatalogueLimits }) {
+  constructor(self: string, start: CatalogueStart) {
+    this.#narrow = start.narrow;
     this.limits = start.limits;
     this.own = new OwnerLog(self, start.epoch);
     this.#logs.set(self, this.own);
@@ -175,9 +179,10 @@ export class Catalogue {
     const relation = isRefill ? 'new' : log.judge(delta);
     if (relation === 'old' || this.#isOutdated(head) || !isPlausible(head, log)) return 'old';
     if (this.#wasRefused(head, now)) return 'refused';
+    if (delta.isNarrowed === true) return 'narrowed';
     if (relation === 'gap') return 'gap';
     const surplus = this.#surplus(log, delta);
-    if (surplus.size + (delta.from === 0 ? 0 : log.leftOut) > leftOutMax) {
+    if (surplus.size + log.leftOutBeside(delta) > leftOutMax) {
       this.#refused += 1;
       this.#refusals.set(owner, { epoch, version: to, at: now });
       return 'refused';
@@ -201,7 +206,7 @@ export class Catalogue {
     let largest = 0;
     for (const { id, body } of changes) {
       const before = this.own.entry(id)?.body ?? null;
-      services += Number(body !== null) - Number(before !== null);
+      services += countOf(id, body) - countOf(id, before);
       bytes += (body?.length ?? 0) - (before?.length ?? 0);
       largest = Math.max(largest, body?.length ?? 0);
     }
@@ -218,7 +223,7 @@ export class Catalogue {
   /** Changes this node's own services. */
   change(changes: readonly OwnChange[], at: { readonly time: number; readonly now: number }): void {
     this.#edit(this.own, () => {
-      this.own.change(changes, at);
+      this.own.change(changes, { ...at, narrow: this.#narrow });
       this.#collect(this.own, at.now);
     });
   }

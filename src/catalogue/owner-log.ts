@@ -5,11 +5,15 @@
  */
 
 import { sameBytes } from '../model/bytes.ts';
+import { catalogueBounds, wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
+import { nodeRecordId } from '../model/service.ts';
 import { ownerKey } from './bucket-digest.ts';
 import type { OwnerKey } from './bucket-digest.ts';
+import { narrowDefaults, wideIds } from './narrow-part.ts';
 import { isAhead } from './order.ts';
 import type { CatalogueVersion } from './order.ts';
+import type { NarrowLimits } from './settings.ts';
 
 interface KeptEntry extends CatalogueEntry {
   /** When the entry arrived: tombstones are forgotten after a while. */
@@ -34,6 +38,16 @@ export interface OwnChange {
   readonly body: Uint8Array | null;
 }
 
+/** When an owner makes changes, and the limits of the part of its services that every release gets. */
+export interface ChangeContext {
+  readonly time: number;
+  readonly now: number;
+  readonly narrow?: NarrowLimits | undefined;
+}
+
+/** Entries that a delta can carry, leaving room for the notice of wide ones. */
+const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
+
 /** Shared by all logs without an entry, because most members offer nothing. Never written to. */
 const noEntries = new Map<string, KeptEntry>();
 
@@ -47,6 +61,7 @@ export class OwnerLog {
   #floor = 0;
   /** In order of version: a changed entry moves to the end. */
   #entries = noEntries;
+  #records = 0;
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
@@ -73,7 +88,7 @@ export class OwnerLog {
   }
 
   get tombstones(): number {
-    return this.#entries.size - this.#services - this.#leftOut;
+    return this.#entries.size - this.#records - this.#leftOut;
   }
 
   /** Services that are not kept here, because of a limit. */
@@ -117,6 +132,7 @@ export class OwnerLog {
     for (const entry of this.#entries.values()) {
       if (isComplete ? entry.body !== null : entry.version > from) entries.push(plain(entry));
     }
+    if (!isComplete && entries.length > deltaEntriesMax) return this.since(undefined);
     return { owner, epoch, from: isComplete ? 0 : from, to: version, entries };
   }
 
@@ -134,15 +150,25 @@ export class OwnerLog {
     for (const { id, version, body } of delta.entries) {
       if (!isComplete && version <= this.#head.version) continue;
       const before = isComplete ? null : (this.#entries.get(id)?.body ?? null);
-      services -= Number(before !== null);
+      services -= countOf(id, before);
       bytes -= before?.length ?? 0;
       if (body === null) continue;
-      if (fits({ services: services + 1, bytes: bytes + body.length }, body.length)) {
-        services += 1;
+      const count = countOf(id, body);
+      if (fits({ services: services + count, bytes: bytes + body.length }, body.length)) {
+        services += count;
         bytes += body.length;
       } else surplus.add(id);
     }
     return surplus;
+  }
+
+  /** The number of services that are left out here, and that a delta does not replace. */
+  leftOutBeside({ from, entries }: OwnerDelta): number {
+    if (from === 0 || this.#leftOut === 0) return 0;
+    const replaced = entries.filter(({ id, version }) => {
+      return version > this.#head.version && this.#entries.get(id)?.isLeftOut === true;
+    });
+    return this.#leftOut - replaced.length;
   }
 
   /** Whether this entry is left out here already. */
@@ -174,11 +200,11 @@ export class OwnerLog {
       this.#incompleteUpTo = 0;
     }
     const have = from === 0 ? 0 : this.#head.version;
-    for (const { id, version, time, body } of entries) {
+    for (const entry of entries) {
       // A delta may repeat known changes, among them deletions that are forgotten by now.
-      if (version <= have) continue;
-      const kept = { id, version, time, body, receivedAt: now };
-      this.#put(leftOut.has(id) ? { ...kept, body: null, isLeftOut: true } : kept);
+      if (entry.version <= have) continue;
+      const kept = { ...entry, receivedAt: now };
+      this.#put(leftOut.has(entry.id) ? { ...kept, body: null, isLeftOut: true } : kept);
     }
     this.#head = { owner, epoch, version: to };
   }
@@ -195,16 +221,18 @@ export class OwnerLog {
    * Applies changes by the owner itself. Each one gets a version of its own; those without an
    * effect are skipped.
    */
-  change(changes: readonly OwnChange[], at: { readonly time: number; readonly now: number }): void {
-    const { owner, epoch } = this.#head;
-    let { version } = this.#head;
+  change(changes: readonly OwnChange[], at: ChangeContext): void {
+    const { owner, epoch, version: from } = this.#head;
+    let version = from;
     for (const { id, body } of changes) {
-      const before = this.#entries.get(id)?.body ?? null;
+      const { body: before = null, isWide = false } = this.#entries.get(id) ?? {};
       if (body === null ? before === null : before !== null && sameBytes(before, body)) continue;
       version += 1;
-      this.#put({ id, version, time: at.time, body, receivedAt: at.now });
+      const entry = { id, version, time: at.time, body, receivedAt: at.now };
+      this.#put(isWide && body !== null ? { ...entry, isWide } : entry);
     }
     this.#head = { owner, epoch, version };
+    if (version > from) this.#divide(at.narrow ?? narrowDefaults);
   }
 
   /**
@@ -250,10 +278,27 @@ export class OwnerLog {
     }
   }
 
+  /** Moves services into or out of the narrow part. Each move is a change of its own. */
+  #divide(limits: NarrowLimits): void {
+    const { owner, epoch } = this.#head;
+    let { version } = this.#head;
+    const entries = [...this.#entries.values()];
+    const wide = wideIds(entries, limits, version >= wideVersion);
+    if (wide.size > 0) version = Math.max(version, wideVersion);
+    for (const entry of entries) {
+      const isWide = wide.has(entry.id);
+      if (isWide === (entry.isWide ?? false)) continue;
+      version += 1;
+      this.#put({ ...entry, version, isWide });
+    }
+    this.#head = { owner, epoch, version };
+  }
+
   #put(entry: KeptEntry): void {
     const known = this.#entries.get(entry.id);
     const before = known?.body ?? null;
-    this.#services += Number(entry.body !== null) - Number(before !== null);
+    this.#records += Number(entry.body !== null) - Number(before !== null);
+    this.#services += countOf(entry.id, entry.body) - countOf(entry.id, before);
     this.#bytes += (entry.body?.length ?? 0) - (before?.length ?? 0);
     this.#leftOut += Number(entry.isLeftOut === true) - Number(known?.isLeftOut === true);
     if (this.#entries === noEntries) this.#entries = new Map();
@@ -263,14 +308,21 @@ export class OwnerLog {
 
   #clear(): void {
     this.#entries = noEntries;
+    this.#records = 0;
     this.#services = 0;
     this.#bytes = 0;
     this.#leftOut = 0;
   }
 }
 
+/** 1 for a service, 0 for a deletion, and for the record of the node, which no limit of services may keep out. */
+export function countOf(id: string, body: Uint8Array | null): number {
+  return Number(body !== null && id !== nodeRecordId);
+}
+
 const nothing: ReadonlySet<string> = new Set();
 
-function plain({ id, version, time, body }: CatalogueEntry): CatalogueEntry {
-  return { id, version, time, body };
+function plain({ id, version, time, body, isWide }: CatalogueEntry): CatalogueEntry {
+  const entry = { id, version, time, body };
+  return isWide === true && body !== null ? { ...entry, isWide } : entry;
 }

@@ -2,6 +2,12 @@
 
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 
+/** The limits that releases before 0.3.0 apply to the services of one owner. */
+export type NarrowLimits = Pick<
+  CatalogueLimits,
+  'recordBytesMax' | 'servicesPerNodeMax' | 'nodeBytesMax'
+>;
+
 /** Budgets and bounds. Every field has a default in {@link catalogueDefaults}. */
 export interface CatalogueLimits {
   /** Bytes of the catalogue's packets in a second; beyond this, pushes wait, digests do not. */
@@ -29,6 +35,8 @@ export interface CatalogueLimits {
 /** How a node's catalogue begins. */
 export interface CatalogueStart {
   readonly limits: CatalogueLimits;
+  /** The limits that nodes of releases before 0.3.0 have, if they are not their defaults. */
+  readonly narrow?: NarrowLimits;
   /**
    * The epoch of this process as an owner, above all earlier ones; raised if the cluster knows a
    * later one.

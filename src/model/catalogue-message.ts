@@ -19,7 +19,7 @@ export const catalogueBounds = {
   outputsBytesMax: 256 * 1024,
   /** Checks of one service. */
   recordItemsMax: 256,
-  /** Services of one owner; together with its tombstones they fit into one delta. */
+  /** Services of one owner, not counting the record of its node. */
   servicesMax: 1024,
   /** Deletions of one owner that are remembered. */
   tombstonesMax: 1024,
@@ -28,6 +28,12 @@ export const catalogueBounds = {
   /** Owners in one message, whether as deltas or as heads. */
   messageOwnersMax: 65_536,
 } as const;
+
+/**
+ * An owner continues above this version when it gets its first wide entry. So a reader can tell that a
+ * delta may lack some, even after an older release has passed it on without them.
+ */
+export const wideVersion = 2 ** 40;
 
 /** The version up to which an owner's services are known. */
 export interface OwnerHead {
@@ -52,6 +58,8 @@ export interface CatalogueEntry {
   readonly time: LamportTime;
   /** The encoded record; `null`: deleted. */
   readonly body: Bytes | null;
+  /** Whether it is beyond the limits of releases before 0.3.0, which therefore do not get it. */
+  readonly isWide?: boolean;
 }
 
 /**
@@ -66,6 +74,8 @@ export interface OwnerDelta {
   readonly to: number;
   /** At most one per id, in order of version. No deletions if `from` is 0. */
   readonly entries: readonly CatalogueEntry[];
+  /** Whether a release before 0.3.0 has passed it on, so that it lacks the wide entries. */
+  readonly isNarrowed?: boolean;
 }
 
 /**
@@ -75,6 +85,11 @@ export interface OwnerDelta {
 export interface CatalogueDeltas {
   readonly kind: 'catalogue-deltas';
   readonly deltas: readonly OwnerDelta[];
+  /**
+   * In the answer to a complete pull, since 0.3.0: the owners of the pull whose services the answer may
+   * lack.
+   */
+  readonly unsure?: readonly string[];
 }
 
 /** "Do we know the same versions?" A hash of 8 bytes for each of 16 buckets of owners. */

@@ -1,13 +1,15 @@
 /** How a service is, in one line for people: what the page and `folkmoot top` say of it. */
 
-import type { CheckSummary, ServiceMode } from './service.ts';
+import type { ServiceRecord } from './service.ts';
 
 /** What is looked at of an instance. */
-export interface Summarised {
+export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
   readonly node: string;
   readonly nodeStatus: string;
-  readonly mode: ServiceMode;
-  readonly checks: readonly CheckSummary[];
+  readonly nodeHealth?: string | undefined;
+  readonly maintenanceReason?: string | undefined;
+  readonly nodeMaintenanceReason?: string | undefined;
+  readonly isStale?: boolean;
 }
 
 /** From worst to best. `down`: no instance can be used. `degraded`: some cannot. */
@@ -44,12 +46,16 @@ export function byCondition(a: ServiceCondition, b: ServiceCondition): number {
 }
 
 /** Why an instance is not as it should be; empty if it is. */
-export function troubleOf({ nodeStatus, mode, checks }: Summarised): string {
+export function troubleOf(instance: Summarised): string {
+  const { nodeStatus, mode, checks, nodeHealth } = instance;
+  const reason = instance.maintenanceReason || instance.nodeMaintenanceReason;
   if (nodeStatus === 'failed') return 'node failed';
   if (mode === 'draining') return 'draining';
-  if (mode === 'maintenance') return 'in maintenance';
+  if (mode === 'maintenance') return reason ? `in maintenance: ${reason}` : 'in maintenance';
   const ill = checks.filter(({ status }) => status !== 'passing');
   if (ill.length > 0) return ill.map(({ name, status }) => `${name} ${status}`).join(', ');
+  if (nodeHealth !== undefined) return `node check ${nodeHealth}`;
+  if (nodeStatus === 'alive' && instance.isStale === true) return 'not confirmed';
   return nodeStatus === 'alive' ? '' : `node ${nodeStatus}`;
 }
 

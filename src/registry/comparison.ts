@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
+import { nameKey } from '../model/service.ts';
 import type { ServiceInstance } from './api.ts';
 
 /** A field that clients can notice, as it is on each side. */
@@ -50,7 +51,7 @@ export function endpointKey({
   address,
   port,
 }: Pick<ServiceInstance, 'service' | 'address' | 'port'>): string {
-  return JSON.stringify([service, address, port]);
+  return JSON.stringify([nameKey(service), address, port]);
 }
 
 /** The differences, ordered by service, address and port. */

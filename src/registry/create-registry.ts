@@ -9,6 +9,7 @@ import { internalsOf } from '../node/internals.ts';
 import type { NodeInternals } from '../node/internals.ts';
 import { unmapIp } from '../model/address.ts';
 import type { Registry } from './api.ts';
+import { CatalogueReadiness } from './catalogue-readiness.ts';
 import { CheckRuns } from './check-runs.ts';
 import { systemClock } from './clock.ts';
 import type { Clock } from './clock.ts';
@@ -61,7 +62,7 @@ export async function openRegistry(
   try {
     await internals.commands.admit('open a registry', undefined);
     // The epoch is sent as a whole number, but the clock has fractions of milliseconds.
-    await catalogue.open(resolved.limits, Math.floor(clock.now()));
+    await catalogue.open(resolved, Math.floor(clock.now()));
     const coordinates = new CoordinateCache(() => internals.runtime.coordinates(), clock);
     await coordinates.refresh();
     view = viewOf({ node, internals, catalogue, clock, resolved });
@@ -134,6 +135,8 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
       ].filter((id) => id.endsWith(idSuffix)),
     pause: (ms, signal) => abortable(pauseFor(ms, undefined, signal ? { signal } : {}), signal),
   });
+  const readiness = new CatalogueReadiness({ node, internals, catalogue });
+  internals.afterJoin = (signal) => readiness.catchUp(signal);
   const detach = attach(registrations, feed);
   return {
     ...serviceParser(setting),
@@ -141,12 +144,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     clock,
     view,
     source: memberSource({ node, internals, ask, store }),
-    readiness: {
-      get isReady() {
-        return node.isReady;
-      },
-      ready: (wait) => node.ready(wait),
-    },
+    readiness,
     typed: new TypedInstances(log),
     tools: {
       node: node.name,
@@ -160,6 +158,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
       try {
         await registrations.close();
       } finally {
+        internals.afterJoin = undefined;
         detach();
         giveBack();
       }

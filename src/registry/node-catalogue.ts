@@ -7,7 +7,7 @@ import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import { catalogueDefaults } from '../catalogue/settings.ts';
-import type { CatalogueLimits } from '../catalogue/settings.ts';
+import type { CatalogueLimits, CatalogueStart } from '../catalogue/settings.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { NodeInternals } from '../node/internals.ts';
 import { optionError } from '../node/option-values.ts';
@@ -63,11 +63,18 @@ export class NodeCatalogue {
    * @throws FolkmootError `ERR_OPTION` if the catalogue was opened with other limits; the errors of the
    *   engine.
    */
-  async open(limits: CatalogueLimits, epoch: number): Promise<void> {
+  async open(
+    { limits, narrow }: Pick<CatalogueStart, 'limits' | 'narrow'>,
+    epoch: number,
+  ): Promise<void> {
     const wanted = catalogueLimitsOf(limits);
     this.#opening ??= {
       limits: wanted,
-      done: this.#internals.runtime.openCatalogue({ limits: wanted, epoch }),
+      done: this.#internals.runtime.openCatalogue({
+        limits: wanted,
+        epoch,
+        ...(narrow && { narrow }),
+      }),
     };
     const { limits: given, done } = this.#opening;
     for (const name of limitNames) {

@@ -1,7 +1,8 @@
 /** The options of a registry, with their defaults and checks. */
 
+import { narrowDefaults } from '../catalogue/narrow-part.ts';
 import { catalogueDefaults } from '../catalogue/settings.ts';
-import type { CatalogueLimits } from '../catalogue/settings.ts';
+import type { CatalogueLimits, NarrowLimits } from '../catalogue/settings.ts';
 import { catalogueBounds } from '../model/catalogue-message.ts';
 import type { FreezeOptions } from '../machines/freeze-machine.ts';
 import { optionError, parseInteger, refuseUnknown } from '../node/option-values.ts';
@@ -56,6 +57,8 @@ export interface RegistryOptions {
 export interface ResolvedRegistryOptions extends FreezeOptions {
   readonly zone: string;
   readonly limits: RegistryLimits;
+  /** The limits that nodes of releases before 0.3.0 are taken to have. */
+  readonly narrow: NarrowLimits;
   /** By {@link nameKey}. */
   readonly minHealthy: ReadonlyMap<string, number>;
 }
@@ -111,10 +114,12 @@ export function resolveRegistryOptions(options: RegistryOptions): ResolvedRegist
   if (!(typeof freezeShare === 'number' && freezeShare >= 0 && freezeShare <= 1)) {
     throw optionError('freezeShare', freezeShare, 'Give a share of the members, from 0 to 1.');
   }
+  const limits = parseLimits(options.limits ?? {});
   const window = { min: 100, max: timerMsMax };
   return {
     zone: parseZone('zone', zone),
-    limits: parseLimits(options.limits ?? {}),
+    limits,
+    narrow: narrowLimitsOf(limits),
     minHealthy: parseMinHealthy(options.minHealthy ?? {}),
     freezeShare,
     freezeWindowMs: parseInteger('freezeWindowMs', freezeWindowMs, window),
@@ -141,6 +146,17 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
     parseInteger(`limits.${name}`, limits[name], registryLimitRules[name]);
   }
   return limits;
+}
+
+/** Releases before 0.3.0 needed a limit changed on every node, so one that is changed here is theirs too. */
+function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
+  const of = (name: keyof NarrowLimits): number =>
+    limits[name] === catalogueDefaults[name] ? narrowDefaults[name] : limits[name];
+  return {
+    recordBytesMax: of('recordBytesMax'),
+    servicesPerNodeMax: of('servicesPerNodeMax'),
+    nodeBytesMax: of('nodeBytesMax'),
+  };
 }
 
 function parseMinHealthy(input: Readonly<Record<string, number>>): ReadonlyMap<string, number> {

@@ -1,6 +1,8 @@
 /** Reads catalogue messages. Checks every size before allocating memory for it. */
 
+import { wideVersion } from '../model/catalogue-message.ts';
 import type {
+  CatalogueDeltas,
   CatalogueDigest,
   CatalogueEntry,
   CatalogueMessage,
@@ -9,6 +11,7 @@ import type {
 } from '../model/catalogue-message.ts';
 import { readName } from './catalogue-name.ts';
 import { isSoundDelta } from './catalogue-rules.ts';
+import { joinedEntries } from './catalogue-wide.ts';
 import { limits } from './limits.ts';
 import { catalogueTypes } from './message-types.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
@@ -21,10 +24,7 @@ export function readCatalogueMessage(bytes: Uint8Array): CatalogueMessage {
   const reader = new MsgpackReader(bytes, 2);
   switch (bytes[1]) {
     case catalogueTypes.deltas:
-      return readStruct(reader, 1, () => ({
-        kind: 'catalogue-deltas',
-        deltas: readDeltas(reader),
-      }));
+      return readStruct(reader, 1, readDeltasMessage, 2);
     case catalogueTypes.digest:
       return readStruct(reader, 1, readDigest);
     case catalogueTypes.notice:
@@ -57,24 +57,39 @@ function readDigest(reader: MsgpackReader): CatalogueDigest {
   return { kind: 'catalogue-digest', hashes };
 }
 
+function readDeltasMessage(reader: MsgpackReader, fields: number): CatalogueDeltas {
+  const message = { kind: 'catalogue-deltas', deltas: readDeltas(reader) } as const;
+  if (fields < 2) return message;
+  const length = reader.array(limits.catalogueOwnersMax);
+  return { ...message, unsure: Array.from({ length }, () => readName(reader)) };
+}
+
 function readDeltas(reader: MsgpackReader): OwnerDelta[] {
   const length = reader.array(limits.catalogueOwnersMax);
   const deltas: OwnerDelta[] = [];
   let room: number = limits.catalogueMessageEntriesMax;
   for (let index = 0; index < length; index += 1) {
     const entriesMax = Math.min(room, limits.catalogueEntriesMax);
-    const delta = readStruct(reader, 5, () => readDelta(reader, entriesMax));
+    const delta = readStruct(reader, 5, (_, fields) => readDelta(reader, fields, entriesMax), 6);
     room -= delta.entries.length;
     deltas.push(delta);
   }
   return deltas;
 }
 
-function readDelta(reader: MsgpackReader, entriesMax: number): OwnerDelta {
+function readDelta(reader: MsgpackReader, fields: number, entriesMax: number): OwnerDelta {
   const owner = readName(reader);
   const epoch = reader.safeUint();
   const from = reader.safeUint();
   const to = reader.safeUint();
+  let entries = readEntries(reader, from, entriesMax);
+  if (fields > 5) entries = joinedEntries(entries, readEntries(reader, from, entriesMax));
+  const delta: OwnerDelta = { owner, epoch, from, to, entries };
+  if (entries.length > entriesMax || !isSoundDelta(delta)) throw wireErrors.malformed;
+  return to >= wideVersion && fields === 5 ? { ...delta, isNarrowed: true } : delta;
+}
+
+function readEntries(reader: MsgpackReader, from: number, entriesMax: number): CatalogueEntry[] {
   const length = reader.array(entriesMax);
   const entries: CatalogueEntry[] = [];
   let before = from;
@@ -84,9 +99,7 @@ function readDelta(reader: MsgpackReader, entriesMax: number): OwnerDelta {
     before = entry.version;
     entries.push(entry);
   }
-  const delta: OwnerDelta = { owner, epoch, from, to, entries };
-  if (!isSoundDelta(delta)) throw wireErrors.malformed;
-  return delta;
+  return entries;
 }
 
 function readEntry(reader: MsgpackReader, after: number): CatalogueEntry {

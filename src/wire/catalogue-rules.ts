@@ -1,5 +1,6 @@
 /** Rules for catalogue messages, checked both before sending and after receiving. */
 
+import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 
 /**
@@ -9,10 +10,11 @@ import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
   if (from > to) return false;
   let before = from;
-  for (const { version, body } of entries) {
+  for (const { version, body, isWide } of entries) {
     if (version <= before) return false;
     // A delta from version 0 is the complete state, which replaces all entries, so it cannot delete one.
     if (from === 0 && body === null) return false;
+    if (isWide === true && (body === null || to < wideVersion)) return false;
     before = version;
   }
   return before <= to && haveUniqueIds(entries);

@@ -1,15 +1,22 @@
 /** Computes the encoded size of catalogue messages and their parts without encoding them, to fill packets. */
 
-import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
+import type { CatalogueEntry, OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
+import { entryLists } from './catalogue-wide.ts';
 import { textBytes } from './text.ts';
 
 /** Serf's type byte, the kind byte, and the header of the message's array. */
 const envelopeBytes = 3;
 
 /** The size of a delta inside `catalogue-deltas`. */
-export function deltaBytes({ owner, epoch, from, to, entries }: OwnerDelta): number {
+export function deltaBytes(delta: OwnerDelta): number {
+  const { owner, epoch, from, to } = delta;
   let bytes = 1 + nameBytes(owner) + countBytes(epoch) + countBytes(from) + countBytes(to);
-  bytes += listHeaderBytes(entries.length);
+  for (const entries of entryLists(delta)) bytes += entriesBytes(entries, from);
+  return bytes;
+}
+
+function entriesBytes(entries: readonly CatalogueEntry[], from: number): number {
+  let bytes = listHeaderBytes(entries.length);
   let before = from;
   for (const { id, version, time, body } of entries) {
     bytes += 1 + nameBytes(id) + countBytes(version - before) + countBytes(time);

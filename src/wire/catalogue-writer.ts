@@ -1,8 +1,15 @@
 /** Writes catalogue messages: type byte, kind byte, then one array (docs/REGISTRY-PROTOCOL.md). */
 
-import type { CatalogueMessage, OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
+import type {
+  CatalogueDeltas,
+  CatalogueEntry,
+  CatalogueMessage,
+  OwnerDelta,
+  OwnerHead,
+} from '../model/catalogue-message.ts';
 import { writeName } from './catalogue-name.ts';
 import { isCount, isSoundDelta } from './catalogue-rules.ts';
+import { entryLists } from './catalogue-wide.ts';
 import { limits } from './limits.ts';
 import { catalogueTypes, serfTypes } from './message-types.ts';
 import type { MsgpackWriter } from './msgpack-writer.ts';
@@ -13,7 +20,7 @@ export function writeCatalogueMessage(writer: MsgpackWriter, message: CatalogueM
   writer.byte(serfTypes.catalogue);
   switch (message.kind) {
     case 'catalogue-deltas':
-      return writeDeltas(writer, message.deltas);
+      return writeDeltas(writer, message);
     case 'catalogue-digest':
       assertSendable(message.hashes.length === limits.catalogueDigestBytes, 'no 16 hashes');
       writer.byte(catalogueTypes.digest);
@@ -42,10 +49,10 @@ export function writeCatalogueMessage(writer: MsgpackWriter, message: CatalogueM
   }
 }
 
-function writeDeltas(writer: MsgpackWriter, deltas: readonly OwnerDelta[]): void {
+function writeDeltas(writer: MsgpackWriter, { deltas, unsure }: CatalogueDeltas): void {
   assertSendable(deltas.length <= limits.catalogueOwnersMax, `${deltas.length} deltas`);
   writer.byte(catalogueTypes.deltas);
-  writer.list(1);
+  writer.list(unsure === undefined ? 1 : 2);
   writer.list(deltas.length);
   let entries = 0;
   for (const delta of deltas) {
@@ -53,17 +60,30 @@ function writeDeltas(writer: MsgpackWriter, deltas: readonly OwnerDelta[]): void
     assertSendable(entries <= limits.catalogueMessageEntriesMax, `${entries} entries`);
     writeDelta(writer, delta);
   }
+  if (unsure === undefined) return;
+  assertSendable(unsure.length <= limits.catalogueOwnersMax, `${unsure.length} owners`);
+  writer.list(unsure.length);
+  for (const owner of unsure) writeName(writer, owner);
 }
 
 function writeDelta(writer: MsgpackWriter, delta: OwnerDelta): void {
-  const { owner, epoch, from, to, entries } = delta;
-  assertSendable(entries.length <= limits.catalogueEntriesMax, `${entries.length} entries`);
+  const { owner, epoch, from, to } = delta;
   assertSendable(isSoundDelta(delta), `a delta of ${owner} from ${from} to ${to}`);
-  writer.list(5);
+  const lists = entryLists(delta);
+  writer.list(4 + lists.length);
   writeName(writer, owner);
   writeCount(writer, epoch);
   writeCount(writer, from);
   writeCount(writer, to);
+  for (const entries of lists) writeEntries(writer, entries, from);
+}
+
+function writeEntries(
+  writer: MsgpackWriter,
+  entries: readonly CatalogueEntry[],
+  from: number,
+): void {
+  assertSendable(entries.length <= limits.catalogueEntriesMax, `${entries.length} entries`);
   writer.list(entries.length);
   let before = from;
   for (const { id, version, time, body } of entries) {

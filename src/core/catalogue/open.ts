@@ -10,12 +10,15 @@ import type { CatalogueMessage, OwnerDelta, OwnerHead } from '../../model/catalo
 import type { ErrorRecord } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { StreamMessage } from '../../model/message.ts';
+import { CatalogueCatchUp } from './catch-up.ts';
 import { CatalogueDigests } from './digests.ts';
 import { carriedLimits, epochOfMember, openingRefusal } from './bounds.ts';
 import { announceEpoch, CatalogueOwner } from './owner.ts';
+import { answerToPull } from './pull-answer.ts';
 import { CataloguePulls } from './pulls.ts';
 import { CataloguePush } from './push.ts';
 import { CatalogueState } from './state.ts';
+import { StreamFallback } from './stream-fallback.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import type { Timer } from '../timer.ts';
@@ -28,21 +31,26 @@ const notifyEveryMsMin = 100;
 
 export class OpenCatalogue implements CatalogueView {
   readonly owner: CatalogueOwner;
+  readonly catchUp: CatalogueCatchUp;
   readonly #state: CatalogueState;
   readonly #push: CataloguePush;
   readonly #pulls: CataloguePulls;
   readonly #digests: CatalogueDigests;
+  readonly #streamFallback: StreamFallback;
   #notifiedAt = -Infinity;
 
   constructor(ctx: Context, start: CatalogueStart) {
     this.#state = new CatalogueState(ctx, {
+      ...start,
       epoch: epochOf(ctx, start),
       limits: carriedLimits(start.limits),
     });
     this.#push = new CataloguePush(this.#state);
     this.#pulls = new CataloguePulls(this.#state);
     this.#digests = new CatalogueDigests(this.#state, this.#pulls);
+    this.#streamFallback = new StreamFallback(this.#state, this.#pulls);
     this.owner = new CatalogueOwner(this.#state, this.#push);
+    this.catchUp = new CatalogueCatchUp(this.#state, this.#pulls);
   }
 
   get self(): OwnerHead {
@@ -109,9 +117,10 @@ export class OpenCatalogue implements CatalogueView {
   /** Takes a message that needs no reply on a stream. */
   receive(message: CatalogueMessage, from: Address): void {
     const state = this.#state;
+    const peer = state.peers.at(from);
+    if (peer !== undefined) this.#streamFallback.heard(peer);
     switch (message.kind) {
       case 'catalogue-deltas': {
-        const peer = state.peers.at(from);
         for (const delta of message.deltas) this.#take(delta, { peer, shouldForward: true });
         return;
       }
@@ -132,34 +141,43 @@ export class OpenCatalogue implements CatalogueView {
   /** Answers a pull. If the requesting node knows newer versions, they are pulled in turn. */
   answer(stream: number, pull: Extract<CatalogueMessage, { kind: 'catalogue-pull' }>): void {
     const state = this.#state;
-    const deltas = this.#pulls.answer(pull);
-    const payload = state.encode({ kind: 'catalogue-deltas', deltas });
+    const payload = state.encode(answerToPull(state, pull, (name) => this.catchUp.isKnown(name)));
     state.ctx.outputs.push({ kind: 'stream-reply', stream, message: { kind: 'user', payload } });
     this.#checkHeads(pull.heads);
     for (const head of pull.heads) this.#pulls.want(head, undefined);
   }
 
   pulled(peer: string, message: StreamMessage): void {
-    const { deltas, shouldForward } = this.#pulls.replied(peer, message);
+    const answer = this.#pulls.replied(peer, message);
+    if (answer === undefined) return this.notPulled(peer);
+    const { deltas, asked, unsure, shouldForward } = answer;
     for (const delta of deltas) this.#take(delta, { peer, shouldForward });
+    if (asked !== undefined) {
+      const narrowed = deltas.filter(({ isNarrowed }) => isNarrowed).map(({ owner }) => owner);
+      this.catchUp.answered(peer, { asked, unsure, narrowed });
+    }
     this.#pulls.proceed();
+    return this.catchUp.proceed();
   }
 
   notPulled(peer: string): void {
     this.#pulls.failed(peer);
+    this.catchUp.failed(peer);
     this.#pulls.proceed();
   }
 
   fire({ task, put }: Extract<Timer, { kind: 'catalogue' }>): void {
     const state = this.#state;
+    if (task === 'catch-up') return this.catchUp.due();
     // A node that has left sends nothing on its own, but still answers requests.
-    if (state.ctx.localState === 'left') return;
+    if (state.ctx.localState === 'left') return undefined;
     switch (task) {
       case 'push':
         return this.#push.tick();
       case 'first-push':
         return this.#push.firstPush();
       case 'digest':
+        this.#streamFallback.tick();
         return this.#digests.tick();
       case 'early-digest':
         return this.#digests.compareWithReturned();
@@ -186,17 +204,24 @@ export class OpenCatalogue implements CatalogueView {
     const state = this.#state;
     const { ctx, catalogue } = state;
     const { owner, epoch, to } = delta;
-    if (ctx.isSelf(owner)) return this.owner.seen({ epoch, version: to });
+    if (ctx.isSelf(owner)) {
+      if (delta.isNarrowed === true) this.#warnOfOlderPeer(source.peer);
+      return this.owner.seen({ epoch, version: to });
+    }
     const before = catalogue.head(owner);
     const taking = catalogue.take(delta, ctx.now);
     if (taking === 'gap') {
       state.gaps += 1;
       return this.#pulls.want({ owner, epoch, version: to }, source.peer);
     }
+    if (taking === 'narrowed' && state.peers.has(owner)) {
+      return this.#pulls.want({ owner, epoch, version: to }, owner);
+    }
     if (taking === 'old') return this.#notifyOwner({ owner, epoch, version: to });
     if (taking === 'taken' || taking === 'refused') this.#warnOfLeftOut(owner);
     if (taking !== 'taken') return undefined;
     state.changed(owner);
+    this.catchUp.settled(owner);
     const isSameEpoch = before?.epoch === epoch;
     if (!isSameEpoch) state.pendingPushes.drop(owner);
     if (source.shouldForward) this.#push.spread(owner, isSameEpoch ? before.version : 0);
@@ -217,6 +242,13 @@ export class OpenCatalogue implements CatalogueView {
       'some services of a member are not kept here, because they exceed a limit of the registry: raise it on all nodes';
     const limits = { recordBytesMax, servicesPerNodeMax, nodeBytesMax, catalogueBytesMax };
     ctx.noteThrottled('warn', text, { name: owner, services, limits }, owner);
+  }
+
+  /** Called when a peer sends this node's services back without the wide ones. It can only count what it lacks. */
+  #warnOfOlderPeer(name: string | undefined): void {
+    const text =
+      'a member of a release before 0.3.0 lacks some services of this node, which exceed its limits: upgrade it';
+    this.#state.ctx.noteThrottled('warn', text, { name });
   }
 
   #checkHeads(heads: readonly OwnerHead[]): void {
@@ -280,8 +312,16 @@ export class OpenCatalogue implements CatalogueView {
    */
   #refresh(name: string): void {
     const { ctx, catalogue, peers } = this.#state;
-    const member = ctx.members.get(name);
     if (ctx.isSelf(name)) return;
+    const epochBefore = peers.has(name) ? catalogue.head(name)?.epoch : undefined;
+    this.#follow(name);
+    if (!peers.has(name)) this.catchUp.settled(name);
+    else if (catalogue.head(name)?.epoch !== epochBefore) this.catchUp.met(name);
+  }
+
+  #follow(name: string): void {
+    const { ctx, catalogue, peers } = this.#state;
+    const member = ctx.members.get(name);
     if (member === undefined || member.memberState === 'none') {
       peers.remove(name, ctx.now);
       return this.#lost(name, catalogue.forget(name));

@@ -1,12 +1,11 @@
 /**
- * Pulls missing data from peers on streams, and answers their pulls. Requests are collected for a
- * moment, because a push may bring the data first.
+ * Pulls missing data from peers on streams. Requests are collected for a moment, because a push may
+ * bring the data first.
  */
 
 import { catalogueBounds } from '../../model/catalogue-message.ts';
-import type { CataloguePull, OwnerDelta, OwnerHead } from '../../model/catalogue-message.ts';
+import type { CatalogueDeltas, OwnerHead } from '../../model/catalogue-message.ts';
 import type { StreamMessage } from '../../model/message.ts';
-import { randomInteger } from '../../model/random.ts';
 import { isAhead } from '../../catalogue/order.ts';
 import type { CatalogueState } from './state.ts';
 
@@ -20,9 +19,6 @@ const pullDelayMsMax = 50;
 /** How many complete pulls must succeed at the start, and how many peers are tried for them. */
 const completePulls = 2;
 const completeAttemptsMax = 6;
-
-/** Size of an answer. It has complete owners only; the next digest finds those that did not fit. */
-const answerBytesMax = 16 * 1024 * 1024;
 
 interface Wanted {
   readonly head: OwnerHead;
@@ -38,17 +34,47 @@ interface Running {
   readonly wanted: readonly Wanted[];
 }
 
+interface Started extends Running {
+  readonly at: number;
+  readonly heads: readonly OwnerHead[];
+}
+
+/** The answer to a pull. */
+export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
+  /** The heads that were sent, if the pull was a complete one. */
+  readonly asked: readonly OwnerHead[] | undefined;
+  /** Whether to push the deltas on. What a complete pull or a comparison brings, most nodes have. */
+  readonly shouldForward: boolean;
+}
+
 export class CataloguePulls {
   readonly #state: CatalogueState;
   /** By owner; at most one entry per member that takes part. */
   readonly #wanted = new Map<string, Wanted>();
-  readonly #running = new Map<string, Running>();
+  readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
   #completeLeft = completePulls;
   #isArmed = false;
 
   constructor(state: CatalogueState) {
     this.#state = state;
+  }
+
+  /** When the latest complete pull that still runs was started; `-Infinity` if none runs. */
+  get askingForAllSince(): number {
+    const all = [...this.#running.values()].filter(({ purpose }) => purpose === 'all');
+    return Math.max(...all.map(({ at }) => at));
+  }
+
+  isAsking(peer: string): boolean {
+    return this.#running.has(peer);
+  }
+
+  /** Starts a complete pull, unless too many pulls are open. */
+  askForAll(peer: string): void {
+    const heads = [...this.#state.catalogue.heads()];
+    const isStarted = this.#start(peer, heads, { purpose: 'all', wanted: [] });
+    if (isStarted && this.#completeLeft > 0) this.#askedForAll.add(peer);
   }
 
   /** Requests a newer version of an owner, from `peer` if it is one. */
@@ -90,18 +116,11 @@ export class CataloguePulls {
     this.#start(owner, known, { purpose: 'difference', wanted: [] });
   }
 
-  /**
-   * Takes the answer to a pull.
-   * @returns its deltas, and whether to push them to other nodes; what a complete pull or a
-   * comparison brings is mostly known there already
-   */
-  replied(
-    peer: string,
-    message: StreamMessage,
-  ): { readonly deltas: readonly OwnerDelta[]; readonly shouldForward: boolean } {
+  /** Takes the answer to a pull; `undefined` if it cannot be read. */
+  replied(peer: string, message: StreamMessage): PullAnswer | undefined {
     const running = this.#end(peer);
-    const deltas = this.#read(message);
-    const owners = new Set(deltas?.map(({ owner }) => owner));
+    const answer = this.#read(message);
+    const owners = new Set(answer?.deltas.map(({ owner }) => owner));
     for (const { head } of running?.wanted ?? []) {
       // A peer that has left out services of an owner sends nothing about it. The owner itself has
       // them all.
@@ -110,8 +129,10 @@ export class CataloguePulls {
         this.want(head, owner);
       }
     }
-    if (deltas !== undefined && running?.purpose === 'all') this.#completeLeft -= 1;
-    return { deltas: deltas ?? [], shouldForward: running?.purpose === 'wanted' };
+    if (answer === undefined) return undefined;
+    const asked = running?.purpose === 'all' ? running.heads : undefined;
+    if (asked !== undefined) this.#completeLeft -= 1;
+    return { ...answer, asked, shouldForward: running?.purpose === 'wanted' };
   }
 
   failed(peer: string): void {
@@ -124,41 +145,6 @@ export class CataloguePulls {
     this.consider();
   }
 
-  /** The deltas that the requesting node lacks: complete owners, as many as fit into an answer. */
-  answer({ isComplete, heads }: CataloguePull): readonly OwnerDelta[] {
-    const { catalogue, ctx } = this.#state;
-    const asked = new Map(heads.map((head) => [head.owner, head]));
-    const owners = isComplete ? [...catalogue.logs.keys()] : [...asked.keys()];
-    // Starts at a random owner, so that it is not always the same ones that do not fit.
-    const start = randomInteger(ctx.random, Math.max(1, owners.length));
-    const deltas: OwnerDelta[] = [];
-    let bytesFree = answerBytesMax;
-    let entriesFree = catalogueBounds.messageEntriesMax;
-    for (
-      let step = 0;
-      step < owners.length && deltas.length < catalogueBounds.messageOwnersMax;
-      step += 1
-    ) {
-      const owner = owners[(start + step) % owners.length] as string;
-      const delta = this.#owed(owner, asked.get(owner));
-      if (delta === undefined) continue;
-      const bytes = ctx.codec.deltaBytes(delta);
-      if (bytes > bytesFree || delta.entries.length > entriesFree) continue;
-      bytesFree -= bytes;
-      entriesFree -= delta.entries.length;
-      deltas.push(delta);
-    }
-    return deltas;
-  }
-
-  #owed(owner: string, known: OwnerHead | undefined): OwnerDelta | undefined {
-    const { catalogue } = this.#state;
-    const head = catalogue.head(owner);
-    if (head === undefined || head.version === 0) return undefined;
-    if (known !== undefined && !isAhead(head, known)) return undefined;
-    return catalogue.sendableSince(owner, known);
-  }
-
   #arm(): void {
     if (this.#isArmed) return;
     this.#isArmed = true;
@@ -169,9 +155,8 @@ export class CataloguePulls {
 
   /** At the start, pulls everything from two peers, one after the other. */
   #pullAll(): void {
-    const { peers, catalogue, ctx } = this.#state;
-    const isAsking = [...this.#running.values()].some(({ purpose }) => purpose === 'all');
-    if (this.#completeLeft <= 0 || isAsking) return;
+    const { peers, ctx } = this.#state;
+    if (this.#completeLeft <= 0 || this.askingForAllSince > -Infinity) return;
     if (this.#askedForAll.size >= completeAttemptsMax) {
       this.#completeLeft = 0;
       return;
@@ -180,9 +165,7 @@ export class CataloguePulls {
     const [peer] = peers.sample(1, ctx.random, isNew);
     // All peers were asked. Digests compare with those that join from now on.
     if (peer === undefined && this.#askedForAll.size > 0) this.#completeLeft = 0;
-    if (peer === undefined) return;
-    const isStarted = this.#start(peer, [...catalogue.heads()], { purpose: 'all', wanted: [] });
-    if (isStarted) this.#askedForAll.add(peer);
+    if (peer !== undefined) this.askForAll(peer);
   }
 
   #pullWanted(): void {
@@ -222,7 +205,7 @@ export class CataloguePulls {
     }
     const heads = known.slice(0, catalogueBounds.messageOwnersMax);
     const isComplete = running.purpose === 'all';
-    this.#running.set(peer, running);
+    this.#running.set(peer, { ...running, at: ctx.now, heads });
     state.pulls += 1;
     ctx.outputs.push({
       kind: 'exchange',
@@ -239,7 +222,7 @@ export class CataloguePulls {
   }
 
   /** Ends a pull and removes its requests. If data did not arrive, a digest will reveal that. */
-  #end(peer: string): Running | undefined {
+  #end(peer: string): Started | undefined {
     const running = this.#running.get(peer);
     this.#running.delete(peer);
     for (const wanted of running?.wanted ?? []) {
@@ -249,14 +232,14 @@ export class CataloguePulls {
     return running;
   }
 
-  #read(message: StreamMessage): readonly OwnerDelta[] | undefined {
+  #read(message: StreamMessage): CatalogueDeltas | undefined {
     const { ctx } = this.#state;
     if (message.kind !== 'user') {
       ctx.drop('unknown-type');
       return undefined;
     }
     const decoded = ctx.codec.decodeSerf(message.payload);
-    if (decoded.ok && decoded.value.kind === 'catalogue-deltas') return decoded.value.deltas;
+    if (decoded.ok && decoded.value.kind === 'catalogue-deltas') return decoded.value;
     ctx.drop(decoded.ok ? 'unknown-type' : decoded.reason);
     return undefined;
   }

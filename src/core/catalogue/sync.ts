@@ -26,7 +26,7 @@ import type { Timer } from '../timer.ts';
 /** The commands for the catalogue. */
 export type CatalogueCommand = Extract<
   Command,
-  { kind: 'open-catalogue' | 'put-services' | 'fetch-outputs' }
+  { kind: 'open-catalogue' | 'put-services' | 'fetch-outputs' | 'sync-catalogue' }
 >;
 
 /** The requests to the catalogue on streams. */
@@ -72,6 +72,7 @@ export class CatalogueSync {
     if (request.kind === 'open-catalogue') return this.#run(command, request.start);
     if (this.#open === undefined) return this.#refuse(command, notOpen(request.kind));
     if (request.kind === 'fetch-outputs') return this.#outputs.fetch(command, request);
+    if (request.kind === 'sync-catalogue') return this.#open.catchUp.wait(command);
     return this.#open.owner.put(command, request);
   }
 

@@ -15,8 +15,13 @@ import type { RegistrationSpec } from '../../../src/checks/check-spec.ts';
 import type { CoordinateView } from '../../../src/coordinates/proximity.ts';
 import type { Command } from '../../../src/core/input.ts';
 import type { LocalNodeState } from '../../../src/machines/local-machine.ts';
-import type { CatalogueEntry, OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import type {
+  CatalogueEntry,
+  OwnerDelta,
+  OwnerHead,
+} from '../../../src/model/catalogue-message.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
+import type { Cause } from '../../../src/model/fact.ts';
 import type { Member, MemberStatus } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import type { CheckStatus, ServiceRecord } from '../../../src/model/service.ts';
@@ -55,6 +60,10 @@ export class FakeNode implements RegistryNode {
   placesRead = 0;
   /** Called before a request is carried out; tests make it fail, or wait. */
   before: (request: RegistrarRequest) => Promise<void> | void = () => undefined;
+  /** The engine's answer when it is asked to catch up. */
+  caughtUp: () => Promise<readonly OwnerHead[]> = async () => [];
+  /** Why members change their status from now on. */
+  cause: Cause = { kind: 'checkpoint' };
   /** Whether what awaits its spread has to wait for the test. */
   holdsSpread = false;
 
@@ -82,8 +91,9 @@ export class FakeNode implements RegistryNode {
           if (this.state === 'alive') return;
           throw new FolkmootError('ERR_STATE', `Cannot ${what}.`, { state: this.state });
         },
-        // Only one command is ever run by a registry.
         run: (async (command: Command) => {
+          if (command.kind === 'sync-catalogue')
+            return { ...command, heads: await this.caughtUp() };
           if (command.kind !== 'fetch-outputs') throw new Error(command.kind);
           this.fetches.push(`${command.owner} ${command.id}`);
           return { kind: 'fetch-outputs', body: null };

@@ -1,0 +1,128 @@
+/**
+ * Knows of which peers the services are known here, and answers the commands that wait for that.
+ * Having no services of a peer does not mean that it has none, and the node that is asked may be a
+ * newcomer itself. So an answer to a complete pull names the owners that it cannot speak for, and
+ * these are asked in turn.
+ */
+
+import type { OwnerHead } from '../../model/catalogue-message.ts';
+import { sample } from '../../model/random.ts';
+import type { CataloguePulls } from './pulls.ts';
+import type { CatalogueState } from './state.ts';
+
+/** Failed pulls after which a peer is no longer waited for. */
+const failuresMax = 3;
+
+/** Releases before 0.3.0 do not say whom they cannot speak for. So many of their answers are taken for all. */
+const olderAnswersWanted = 2;
+
+/** A peer whose services are not known yet. */
+interface Unknown {
+  readonly since: number;
+  failures: number;
+  olderAnswers: number;
+}
+
+/** What the answer to a complete pull says about its completeness. */
+export interface Coverage {
+  /** The owners that the pull listed. */
+  readonly asked: readonly OwnerHead[];
+  /** Those of them whose services it may lack; `undefined` in answers of releases before 0.3.0. */
+  readonly unsure: readonly string[] | undefined;
+  /** Owners of which only a part came. */
+  readonly narrowed: readonly string[];
+}
+
+export class CatalogueCatchUp {
+  readonly #state: CatalogueState;
+  readonly #pulls: CataloguePulls;
+  readonly #unknown = new Map<string, Unknown>();
+  /** The commands that wait, each with the peers that were unknown when it came. */
+  readonly #waiting = new Map<number, readonly string[]>();
+  #isArmed = false;
+
+  constructor(state: CatalogueState, pulls: CataloguePulls) {
+    this.#state = state;
+    this.#pulls = pulls;
+  }
+
+  /** Called when a member has become a peer, or has begun another epoch. */
+  met(peer: string): void {
+    this.#unknown.set(peer, { since: this.#state.ctx.now, failures: 0, olderAnswers: 0 });
+  }
+
+  /** Called when the services of a peer have arrived, or it is no longer a peer. */
+  settled(peer: string): void {
+    this.#unknown.delete(peer);
+  }
+
+  /** After the time that a stream may take, pushes and digests have brought what a peer had. */
+  isKnown(peer: string): boolean {
+    const { now, options } = this.#state.ctx;
+    const unknown = this.#unknown.get(peer);
+    return unknown === undefined || now - unknown.since >= options.streamTimeoutMs;
+  }
+
+  /** Answers the command when the services of all present peers are known, or cannot be had. */
+  wait(command: number): void {
+    this.#waiting.set(command, [...this.#unknown.keys()]);
+    this.proceed();
+  }
+
+  answered(peer: string, { asked, unsure, narrowed }: Coverage): void {
+    const lacking = new Set([...(unsure ?? []), ...narrowed]);
+    for (const { owner, epoch } of asked) {
+      const unknown = this.#unknown.get(owner);
+      const isSameEpoch = this.#state.catalogue.head(owner)?.epoch === epoch;
+      if (unknown === undefined || lacking.has(owner) || !isSameEpoch) continue;
+      if (unsure === undefined) unknown.olderAnswers += 1;
+      const isSure = unsure !== undefined || unknown.olderAnswers >= olderAnswersWanted;
+      if (isSure) this.settled(owner);
+    }
+    this.settled(peer);
+  }
+
+  failed(peer: string): void {
+    const unknown = this.#unknown.get(peer);
+    if (unknown !== undefined) unknown.failures += 1;
+  }
+
+  /** Called by the timer, so that a peer that hangs does not hold up the others. */
+  due(): void {
+    this.#isArmed = false;
+    this.proceed();
+  }
+
+  /** Answers the commands that need not wait any longer, and asks a peer for the others. */
+  proceed(): void {
+    if (this.#waiting.size === 0) return;
+    const { ctx, catalogue } = this.#state;
+    const awaited = new Set<string>();
+    for (const [command, peers] of this.#waiting) {
+      const left = peers.filter((peer) => this.#isAwaited(peer));
+      for (const peer of left) awaited.add(peer);
+      if (left.length > 0) continue;
+      this.#waiting.delete(command);
+      const heads = [...catalogue.heads()].filter(({ version }) => version > 0);
+      const value = { kind: 'sync-catalogue', heads } as const;
+      ctx.outputs.push({ kind: 'answered', id: command, result: { ok: true, value } });
+    }
+    if (awaited.size > 0) this.#ask([...awaited]);
+  }
+
+  #isAwaited(peer: string): boolean {
+    return !this.isKnown(peer) && (this.#unknown.get(peer)?.failures ?? 0) < failuresMax;
+  }
+
+  #ask(awaited: readonly string[]): void {
+    const { ctx } = this.#state;
+    const { probeTimeoutMs, gossipIntervalMs } = ctx.options;
+    if (ctx.now - this.#pulls.askingForAllSince >= probeTimeoutMs) {
+      const [peer] = sample(awaited, 1, ctx.random, (name) => !this.#pulls.isAsking(name));
+      if (peer !== undefined) this.#pulls.askForAll(peer);
+    }
+    if (this.#isArmed) return;
+    this.#isArmed = true;
+    this.#state.arm(gossipIntervalMs, 'catch-up');
+  }
+}

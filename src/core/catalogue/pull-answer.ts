@@ -1,0 +1,69 @@
+/** Answers the pull of another node. */
+
+import { isAhead } from '../../catalogue/order.ts';
+import { catalogueBounds } from '../../model/catalogue-message.ts';
+import type {
+  CatalogueDeltas,
+  CataloguePull,
+  OwnerDelta,
+  OwnerHead,
+} from '../../model/catalogue-message.ts';
+import { randomInteger } from '../../model/random.ts';
+import type { CatalogueState } from './state.ts';
+
+/** Size of an answer. It has complete owners only; the next digest finds those that did not fit. */
+const answerBytesMax = 16 * 1024 * 1024;
+
+/** `isKnown`: whether the services of a member have arrived here, if it has any. */
+export function answerToPull(
+  state: CatalogueState,
+  pull: CataloguePull,
+  isKnown: (owner: string) => boolean,
+): CatalogueDeltas {
+  const deltas = owedDeltas(state, pull);
+  if (!pull.isComplete) return { kind: 'catalogue-deltas', deltas };
+  const sent = new Set(deltas.map(({ owner }) => owner));
+  const isSure = (theirs: OwnerHead): boolean => {
+    const ours = state.catalogue.head(theirs.owner);
+    if (ours === undefined || ours.epoch < theirs.epoch || !isKnown(ours.owner)) return false;
+    return ours.version === 0 || sent.has(ours.owner) || !isAhead(ours, theirs);
+  };
+  const unsure = pull.heads.filter((head) => !isSure(head)).map(({ owner }) => owner);
+  return { kind: 'catalogue-deltas', deltas, unsure };
+}
+
+/** The deltas that the requesting node lacks: complete owners, as many as fit into an answer. */
+function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull): OwnerDelta[] {
+  const { catalogue, ctx } = state;
+  const asked = new Map(heads.map((head) => [head.owner, head]));
+  const owners = isComplete ? [...catalogue.logs.keys()] : [...asked.keys()];
+  // Starts at a random owner, so that it is not always the same ones that do not fit.
+  const start = randomInteger(ctx.random, Math.max(1, owners.length));
+  const deltas: OwnerDelta[] = [];
+  let bytesFree = answerBytesMax;
+  let entriesFree = catalogueBounds.messageEntriesMax;
+  for (const owner of [...owners.slice(start), ...owners.slice(0, start)]) {
+    if (deltas.length === catalogueBounds.messageOwnersMax) break;
+    const delta = owedDelta(state, owner, asked.get(owner));
+    if (delta === undefined) continue;
+    const bytes = ctx.codec.deltaBytes(delta);
+    // The notice of wide entries counts as one more.
+    const entries = delta.entries.length + 1;
+    if (bytes > bytesFree || entries > entriesFree) continue;
+    bytesFree -= bytes;
+    entriesFree -= entries;
+    deltas.push(delta);
+  }
+  return deltas;
+}
+
+function owedDelta(
+  { catalogue }: CatalogueState,
+  owner: string,
+  known: OwnerHead | undefined,
+): OwnerDelta | undefined {
+  const head = catalogue.head(owner);
+  if (head === undefined || head.version === 0) return undefined;
+  if (known !== undefined && !isAhead(head, known)) return undefined;
+  return catalogue.sendableSince(owner, known);
+}

@@ -1,0 +1,101 @@
+/** Whether the registry of a node has the catalogue of its cluster. */
+
+import { merge } from 'rxjs';
+
+import { capableEpoch } from '../catalogue/capability.ts';
+import { isAhead, noVersion } from '../catalogue/order.ts';
+import type { OwnerHead } from '../model/catalogue-message.ts';
+import { FolkmootError } from '../model/error.ts';
+import { abortable } from '../node/abort.ts';
+import type { WaitOptions } from '../node/abort.ts';
+import type { FolkmootNode } from '../node/api.ts';
+import type { NodeInternals } from '../node/internals.ts';
+import type { NodeCatalogue } from './node-catalogue.ts';
+import { waitUntil } from './wait-for.ts';
+
+export interface CatalogueReadinessOptions {
+  readonly node: Pick<FolkmootNode, 'name' | 'members' | 'isReady' | 'ready' | 'state'>;
+  readonly internals: Pick<NodeInternals, 'commands' | 'feed' | 'readiness'>;
+  readonly catalogue: Pick<NodeCatalogue, 'store' | 'owners$'>;
+}
+
+export class CatalogueReadiness {
+  readonly #options: CatalogueReadinessOptions;
+  readonly #first: Promise<void>;
+  #hasCaughtUp = false;
+
+  constructor(options: CatalogueReadinessOptions) {
+    this.#options = options;
+    this.#first = this.#begin();
+    // It fails only if the node ends, and `ready` reports that.
+    this.#first.catch(() => undefined);
+  }
+
+  get isReady(): boolean {
+    return this.#hasCaughtUp && this.#options.node.isReady;
+  }
+
+  async ready({ signal }: WaitOptions = {}): Promise<void> {
+    await this.#options.node.ready({ signal });
+    await abortable(this.#first, signal);
+  }
+
+  /** Resolves when the services of all present members can be resolved, or cannot be had. */
+  async catchUp(signal?: AbortSignal): Promise<void> {
+    const { node, catalogue, internals } = this.#options;
+    let heads = await abortable(this.#headsOfEngine(), signal);
+    // The engine passes a large catalogue on in several batches, and its answer overtakes them.
+    await waitUntil(
+      {
+        changed$: merge(catalogue.owners$, internals.feed.members$),
+        attempt: () => {
+          heads = heads.filter((head) => this.#isOnItsWay(head));
+          return heads.length === 0 ? true : undefined;
+        },
+        ended: () => {
+          const message = 'The node was shut down before it had the services of its cluster.';
+          return new FolkmootError('ERR_STATE', message, { state: node.state });
+        },
+      },
+      signal,
+    );
+  }
+
+  /** A node that is ready and has nobody to ask makes its registry ready at once. */
+  async #begin(): Promise<void> {
+    const { node, internals } = this.#options;
+    // Unlike `node.ready()`, this does not keep the process alive.
+    if (!node.isReady) await internals.readiness.reached();
+    if ([...node.members.keys()].some((name) => this.#epochOf(name) !== undefined)) {
+      await this.catchUp();
+    }
+    this.#hasCaughtUp = true;
+  }
+
+  /** Asks again after each restart of the engine, so the number of restarts bounds the loop. */
+  async #headsOfEngine(): Promise<readonly OwnerHead[]> {
+    const { commands } = this.#options.internals;
+    for (;;) {
+      await commands.admit('read the catalogue', undefined);
+      try {
+        return (await commands.run({ kind: 'sync-catalogue' })).heads;
+      } catch (error) {
+        if (!FolkmootError.is(error) || error.code !== 'ERR_WORKER') throw error;
+      }
+    }
+  }
+
+  #isOnItsWay(head: OwnerHead): boolean {
+    const epoch = this.#epochOf(head.owner);
+    if (epoch === undefined || epoch > head.epoch) return false;
+    return isAhead(head, this.#options.catalogue.store.part(head.owner) ?? noVersion);
+  }
+
+  /** The epoch of another live member that has a registry. */
+  #epochOf(name: string): number | undefined {
+    const { node } = this.#options;
+    const member = node.members.get(name);
+    const isLive = member !== undefined && member.goneSince === undefined;
+    return isLive && name !== node.name ? capableEpoch(member.tags) : undefined;
+  }
+}

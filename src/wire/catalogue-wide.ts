@@ -1,0 +1,45 @@
+/**
+ * Splits the entries of a delta into those that every release reads and the wide ones, which are
+ * appended to it, and joins them again (docs/REGISTRY-PROTOCOL.md#wide-entries).
+ */
+
+import { wideVersion } from '../model/catalogue-message.ts';
+import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
+
+/** No release can read this entry, so those before 0.3.0 count it as a record that they lack. */
+const notice: CatalogueEntry = {
+  id: '_folkmoot-wide',
+  version: wideVersion,
+  time: 0,
+  body: Uint8Array.of(0xc0),
+};
+
+/** The lists of entries as they are written: one, or two if the owner has had wide entries. */
+export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
+  const { from, to, entries, isNarrowed = false } = delta;
+  if (to < wideVersion || isNarrowed) return [entries];
+  const narrow = from < wideVersion ? [notice] : [];
+  const wide: CatalogueEntry[] = [];
+  for (const entry of entries) {
+    (entry.isWide === true ? wide : narrow).push(entry);
+    // An older release may have the service from the time before it became wide.
+    if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
+  }
+  return [narrow.sort(byVersion), wide];
+}
+
+/** The entries that {@link entryLists} has split into these two lists. */
+export function joinedEntries(
+  narrow: readonly CatalogueEntry[],
+  wide: readonly CatalogueEntry[],
+): CatalogueEntry[] {
+  const wideVersions = new Set(wide.map(({ version }) => version));
+  const isOwn = ({ id, version, body }: CatalogueEntry): boolean =>
+    body === null ? !wideVersions.has(version) : id !== notice.id || version !== notice.version;
+  const marked = wide.map((entry) => ({ ...entry, isWide: true }));
+  return [...narrow.filter(isOwn), ...marked].sort(byVersion);
+}
+
+function byVersion(a: CatalogueEntry, b: CatalogueEntry): number {
+  return a.version - b.version;
+}
