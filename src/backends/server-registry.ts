@@ -62,6 +62,7 @@ export async function openServerRegistry(
     clock,
     view,
     source: serverSource({ product: backend.product, view, ask, self: name }),
+    host: { log },
     typed: new TypedInstances(log),
     tools: { node: name, zone, random, roundRobin: new RoundRobin(), coordinates: () => nowhere },
     registrations,

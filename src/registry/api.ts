@@ -1,10 +1,15 @@
 /** The public interface of the service registry, as `createRegistry` returns it. */
 
+import type { Server } from 'node:net';
+
 import type { Observable } from 'rxjs';
 
 import type { CatalogueStats } from '../catalogue/view.ts';
 import type { CheckOutput, CheckStatus, ServiceRecord, TaggedAddress } from '../model/service.ts';
 import type { WaitOptions } from '../node/abort.ts';
+import type { StopOptions } from '../node/api.ts';
+import type { Follower, Following, FollowOptions } from '../node/follow.ts';
+import type { ServeOptions } from '../serving/serve-options.ts';
 import type { RegistryLimits } from './registry-options.ts';
 import type { ServiceDefinition, ServiceMeta } from './service-definition.ts';
 import type { ServiceInput } from './service-options.ts';
@@ -186,6 +191,27 @@ export interface Registration extends AsyncDisposable {
   deregister(): Promise<void>;
 }
 
+/** A server that is a service, as `serve` returns it. Disposal stops it. */
+export interface Served extends AsyncDisposable {
+  /**
+   * Resolves when the server listens and is registered.
+   *
+   * @throws FolkmootError as `register`; `ERR_STATE` if the server is closed before.
+   */
+  readonly registered: Promise<Registration>;
+  /** `undefined` until the server is registered. */
+  readonly registration: Registration | undefined;
+  /** Aborted when the drain is over: the time to end event streams, WebSockets and long polls. */
+  readonly signal: AbortSignal;
+  /** Drains the service, waits for the requests, closes the server and deregisters. Idempotent. */
+  stop(options?: StopOptions): Promise<void>;
+}
+
+export interface FollowServiceOptions extends FollowOptions, Pick<ResolveOptions, 'tag' | 'zone'> {
+  /** As for `resolve`, but the default is `false`: critical and draining instances are followed too. */
+  readonly healthy?: boolean | 'passing';
+}
+
 /** Statistics of the registry. Counters never decrease. */
 export interface RegistryStats extends CatalogueStats {
   readonly revision: number;
@@ -226,6 +252,34 @@ export interface Registry extends AsyncDisposable {
     definition: ServiceDefinition<MetaIn, unknown>,
     options: DefinedServiceOptions<MetaIn>,
   ): Promise<Registration>;
+  /**
+   * Registers a server of `node:http`, `https`, `http2` or `net` when it listens, with checks of its health. It is
+   * drained before it closes, be that by `server.close()` or by the stop of this registry or its node. If the server
+   * listens already, this resolves when it is registered; otherwise at once.
+   *
+   * @throws FolkmootError as `register`.
+   */
+  serve(service: string, server: Server, options?: ServeOptions): Promise<Served>;
+  serve<MetaIn extends ServiceMeta>(
+    definition: ServiceDefinition<MetaIn, unknown>,
+    server: Server,
+    options: Omit<ServeOptions, 'meta'> & Pick<DefinedServiceOptions<MetaIn>, 'meta'>,
+  ): Promise<Served>;
+  /**
+   * Calls `follower` once for each instance of the service that another process offers, now and whenever one
+   * comes. Its signal is aborted when that instance is deregistered or its member has failed or left, and when this
+   * registry stops. It is called again when the instance moves or restarts, and with back-off after it has thrown.
+   */
+  follow(
+    service: string,
+    follower: Follower<ServiceInstance>,
+    options?: FollowServiceOptions,
+  ): Following<ServiceInstance>;
+  follow<Meta>(
+    definition: ServiceDefinition<never, Meta>,
+    follower: Follower<ServiceInstance<Meta>>,
+    options?: FollowServiceOptions,
+  ): Following<ServiceInstance<Meta>>;
   /** The services of this node by id. */
   readonly registrations: ReadonlyMap<string, Registration>;
   /** The instances that can be used now, in the order of the strategy. Reads local state only. */
@@ -280,6 +334,11 @@ export interface Registry extends AsyncDisposable {
   /** {@link Registration.drain} for all services of this node at once. */
   drain(options?: DrainOptions): Promise<void>;
   stats(): Promise<RegistryStats>;
+  /**
+   * Stops gracefully, within `timeoutMs`: drains and closes the servers, ends the followers, and deregisters. On
+   * gossip this is `node.stop()`, so the node leaves too. A step that fails is logged. Idempotent.
+   */
+  stop(options?: StopOptions): Promise<void>;
   /**
    * Deregisters all services of this node, stops their checks, and waits until this has been broadcast as
    * often as planned. The services of other nodes can still be read, until the node opens another registry.

@@ -145,6 +145,8 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     view,
     source: memberSource({ node, internals, ask, store }),
     readiness,
+    // It has internals, so it is a whole node.
+    host: { log, node: node as FolkmootNode },
     typed: new TypedInstances(log),
     tools: {
       node: node.name,

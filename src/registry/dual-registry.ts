@@ -1,16 +1,24 @@
 /** Two registries as one, for a move from one to the other: both have the services, and one of them answers. */
 
+import type { Server } from 'node:net';
+
 import { Subject, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import type { WaitOptions } from '../node/abort.ts';
+import type { StopOptions } from '../node/api.ts';
 import { optionError, refuseUnknown } from '../node/option-values.ts';
+import { lifetimes, lifetimesOf } from '../serving/lifetime.ts';
+import type { Lifetime } from '../serving/lifetime.ts';
+import { serve } from '../serving/serve.ts';
+import type { ServeOptions } from '../serving/serve-options.ts';
 import type {
   DrainOptions,
   Registration,
   Registry,
   ResolveOptions,
+  Served,
   ServiceChange,
   ServiceInput,
   ServiceInstance,
@@ -68,10 +76,15 @@ class TwoRegistries implements DualRegistry {
   readonly #registrations = new Map<string, Registration>();
   readonly registrations: ReadonlyMap<string, Registration> = new ReadOnlyMap(this.#registrations);
   readonly disagreement$ = this.#disagreements.asObservable();
+  readonly follow: Registry['follow'];
+  readonly [lifetimes]: readonly Lifetime[];
 
   constructor({ read, shadow }: DualRegistryOptions) {
     this.#read = read;
     this.#shadow = shadow;
+    this.follow = ((...given: Parameters<Registry['follow']>) =>
+      read.follow(...given)) as Registry['follow'];
+    this[lifetimes] = [...lifetimesOf(read), ...lifetimesOf(shadow)];
   }
 
   get limits(): Registry['limits'] {
@@ -124,6 +137,22 @@ class TwoRegistries implements DualRegistry {
     });
     this.#registrations.set(id, registration);
     return registration;
+  }
+
+  serve(
+    target: string | ServiceDefinition<ServiceMeta, unknown>,
+    server: Server,
+    options?: ServeOptions,
+  ): Promise<Served> {
+    return serve(this, target, server, options);
+  }
+
+  /** Stops both. */
+  async stop(options?: StopOptions): Promise<void> {
+    await Promise.all([
+      this.#read.stop(options),
+      this.#inShadow('', 'stop', () => this.#shadow.stop(options)),
+    ]);
   }
 
   resolve(target: Target, options?: ResolveOptions): readonly ServiceInstance<never>[] {

@@ -5,6 +5,8 @@
  * so it must not be stored in files.
  */
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
+export { readinessOf } from '../serving/readiness.ts';
+export { stopOnSignals } from '../serving/stop-on-signals.ts';
 export { checkDefaults } from './check-input.ts';
 export { createRegistry } from './create-registry.ts';
 export { defineService } from './define-service.ts';
@@ -24,12 +26,14 @@ export type {
 export type {
   ChangeSet,
   DrainOptions,
+  FollowServiceOptions,
   Freeze,
   DefinedServiceOptions,
   Registration,
   Registry,
   RegistryStats,
   ResolveOptions,
+  Served,
   ServiceChange,
   ServiceInput,
   ServiceInstance,
@@ -40,6 +44,9 @@ export type {
   WatchOptions,
 } from './api.ts';
 export type { CheckResult } from '../model/check-result.ts';
+export type { Follower, Following, PeerHandler } from '../node/follow.ts';
+export type { Health } from '../serving/health.ts';
+export type { ServeOptions } from '../serving/serve-options.ts';
 export type { CheckInput, CheckOptions, CheckTlsInput, Pem } from './check-input.ts';
 export type { Difference, FieldDifference } from './comparison.ts';
 export type { RegistryNode } from './create-registry.ts';

@@ -5,6 +5,7 @@ import type { Observable } from 'rxjs';
 import type { CatalogueStats } from '../catalogue/view.ts';
 import type { FolkmootError } from '../model/error.ts';
 import type { CheckOutput } from '../model/service.ts';
+import type { LifetimeParts } from '../serving/lifetime.ts';
 import type { Freeze, Registry, RegistryStats, ServiceInput, ServiceMeta } from './api.ts';
 import type { Clock } from './clock.ts';
 import type { Registrations } from './registrations.ts';
@@ -60,6 +61,8 @@ export interface RegistryParts extends Omit<ServiceParser, 'resolveNodeRecord'> 
   readonly source: RegistrySource;
   /** Absent if the registry is handed out only when it has read all services. */
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
+  /** The log, and on gossip the node, for `serve`, `follow` and `stop`. */
+  readonly host?: Pick<LifetimeParts, 'log' | 'node'>;
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;
   readonly registrations: Registrations;

@@ -1,5 +1,7 @@
 /** Implements the public interface with the parts of the registry. */
 
+import type { Server } from 'node:net';
+
 import { filter } from 'rxjs';
 import type { Observable } from 'rxjs';
 
@@ -8,14 +10,22 @@ import { nodeRecordService } from '../model/service.ts';
 import type { CheckOutput } from '../model/service.ts';
 import { admitSignal } from '../node/abort.ts';
 import type { WaitOptions } from '../node/abort.ts';
+import type { StopOptions } from '../node/api.ts';
+import type { Follower, Following } from '../node/follow.ts';
 import { optionError, parseInteger, refuseUnknown } from '../node/option-values.ts';
+import { followService } from '../serving/follow-service.ts';
+import { Lifetime, lifetimes } from '../serving/lifetime.ts';
+import { serve } from '../serving/serve.ts';
+import type { ServeOptions } from '../serving/serve-options.ts';
 import type {
   ChangeSet,
   DrainOptions,
+  FollowServiceOptions,
   Registration,
   Registry,
   RegistryStats,
   ResolveOptions,
+  Served,
   ServiceChange,
   ServiceInput,
   ServiceInstance,
@@ -45,11 +55,14 @@ export class ServiceRegistry implements Registry {
   readonly #parts: RegistryParts;
   readonly #reader: Reader;
   readonly #summaries: ServiceSummaries;
+  readonly [lifetimes]: readonly [Lifetime];
   #closing: Promise<void> | undefined;
 
   constructor(parts: RegistryParts) {
     this.#parts = parts;
     this.#reader = new Reader(parts);
+    const judge = (input: ServiceInput): void => this.judge(input);
+    this[lifetimes] = [new Lifetime({ ...parts.host, judge, close: () => this.close() })];
     this.#summaries = new ServiceSummaries(parts.view.index, parts.view.changed$);
   }
 
@@ -143,6 +156,33 @@ export class ServiceRegistry implements Registry {
     const remedy =
       'Give one object with all options; or a name or definition, and then the other options.';
     throw optionError('service', target, remedy);
+  }
+
+  serve(
+    target: string | ServiceDefinition<ServiceMeta, unknown>,
+    server: Server,
+    options?: ServeOptions,
+  ): Promise<Served> {
+    return serve(this, target, server, options);
+  }
+
+  follow<Meta>(
+    target: string | Definition<Meta>,
+    follower: Follower<ServiceInstance<Meta>>,
+    options?: FollowServiceOptions,
+  ): Following<ServiceInstance<Meta>> {
+    const service = {
+      lifetime: this[lifetimes][0],
+      // With a name, `Meta` is `ServiceMeta`.
+      watch: (selection: WatchOptions) => this.watch(target as Definition<Meta>, selection),
+      isOwn: ({ node, id }: ServiceInstance<Meta>) =>
+        node === this.#parts.tools.node && this.registrations.has(id),
+    };
+    return followService(service, follower, options);
+  }
+
+  stop(options?: StopOptions): Promise<void> {
+    return this[lifetimes][0].stop(options);
   }
 
   /**
@@ -257,6 +297,7 @@ export class ServiceRegistry implements Registry {
   }
 
   async close(): Promise<void> {
+    this[lifetimes][0].closed();
     this.#closing ??= this.#parts.close();
     return this.#closing;
   }

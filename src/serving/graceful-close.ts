@@ -1,0 +1,90 @@
+/** Closes one of Node's servers without losing a request, after all its services have drained. */
+
+import type { Server } from 'node:net';
+
+import { FolkmootError } from '../model/error.ts';
+import type { ServedService } from './served-service.ts';
+import { trafficOf } from './traffic.ts';
+
+type Close = Server['close'];
+
+const closer = Symbol.for('folkmoot.closer');
+
+/** The one {@link GracefulClose} of a server, which all its services share. */
+export function gracefulCloseOf(server: Server & { [closer]?: GracefulClose }): GracefulClose {
+  return (server[closer] ??= new GracefulClose(server));
+}
+
+export class GracefulClose {
+  readonly #server: Server;
+  readonly #close: Close;
+  /** The services that need the server open. */
+  readonly #services = new Set<ServedService>();
+
+  /** From now on, `server.close()` stops the services of the server, which closes with the last of them. */
+  constructor(server: Server) {
+    this.#server = server;
+    this.#close = server.close.bind(server);
+    server.close = (callback) => {
+      if (this.#services.size === 0) return this.#close(callback);
+      void this.#stopAll(callback); // A stop never rejects.
+      return server;
+    };
+  }
+
+  add(service: ServedService): void {
+    this.#services.add(service);
+  }
+
+  delete(service: ServedService): void {
+    this.#services.delete(service);
+  }
+
+  /**
+   * Called when a service has drained. If it is the last, closes the server and waits for its requests.
+   *
+   * @throws FolkmootError `ERR_TIMEOUT` if requests were cut off at the deadline.
+   */
+  async release(service: ServedService, deadline: AbortSignal): Promise<void> {
+    this.delete(service);
+    if (this.#services.size > 0) return;
+    const traffic = trafficOf(this.#server);
+    let isClosed = false;
+    this.#stopAccepting(() => (isClosed = true));
+    await traffic.finish(() => isClosed, deadline);
+    if (!isClosed) cutOff(this.#server);
+  }
+
+  async #stopAll(onStopped: (() => void) | undefined): Promise<void> {
+    await Promise.all(Array.from(this.#services, (service) => service.stopBy(undefined)));
+    // As an event listener would be, so that what it throws is no rejection.
+    if (typeof onStopped === 'function') process.nextTick(onStopped);
+  }
+
+  /** Node's `close` also ends idle connections at once, and with them any request that is on its way. */
+  #stopAccepting(onClosed: () => void): void {
+    const server: Server & { closeIdleConnections?: () => void } = this.#server;
+    if (server.closeIdleConnections === undefined) return void this.#close(onClosed);
+    const { closeIdleConnections } = server;
+    server.closeIdleConnections = () => undefined;
+    try {
+      this.#close(onClosed);
+    } finally {
+      server.closeIdleConnections = closeIdleConnections;
+    }
+  }
+}
+
+/**
+ * Breaks the connections of a server whose time for stopping is over.
+ *
+ * @throws FolkmootError `ERR_TIMEOUT` if some were in use.
+ */
+export function cutOff(server: Server): void {
+  const traffic = trafficOf(server);
+  const { running } = traffic;
+  traffic.cut();
+  if (running === 0) return;
+  const message = `The time for stopping is over; requests or connections that were cut off: ${running}. End long ones when the signal of serve's result is aborted, or give a longer timeoutMs.`;
+  throw new FolkmootError('ERR_TIMEOUT', message, { running });
+}

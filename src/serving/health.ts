@@ -1,0 +1,55 @@
+/** The answers of a server's health route. */
+
+import { judgeResult, reasonOf, withoutCredentials } from '../model/check-result.ts';
+import type { CheckJudgement, CheckResult } from '../model/check-result.ts';
+import type { ServiceMode } from '../model/service.ts';
+
+/** The result of a health function, which is the same as that of a check function. */
+export type Health = CheckResult;
+
+export type HealthFunction = () => Health | Promise<Health>;
+
+/**
+ * The header of requests by the server's own check. They get the health of the server even while it is
+ * draining or in maintenance.
+ */
+export const ownCheckHeader = 'x-folkmoot-check';
+
+export interface HealthQuestion {
+  readonly health: HealthFunction | undefined;
+  readonly mode: ServiceMode;
+  readonly isOwnCheck: boolean;
+}
+
+export interface HealthAnswer {
+  readonly code: number;
+  /** `ok`, or what is wrong. */
+  readonly status: string;
+}
+
+/** 200 while the server is healthy and neither draining nor in maintenance, else 503. Never rejects. */
+export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
+  const { health, mode, isOwnCheck } = question;
+  if (!isOwnCheck && mode !== 'serving') return { code: 503, status: mode };
+  const { status, output } = await judged(health);
+  const text = withoutCredentials(output);
+  switch (status) {
+    case 'passing':
+      return { code: 200, status: 'ok' };
+    case 'warning':
+      // The server can still be used, so other clients get 200. The server's own check treats 429 as a warning.
+      return { code: isOwnCheck ? 429 : 200, status: text || 'warning' };
+    case 'critical':
+      return { code: 503, status: text || 'not well' };
+    default:
+      return status satisfies never;
+  }
+}
+
+async function judged(health: HealthFunction | undefined): Promise<CheckJudgement> {
+  try {
+    return judgeResult(await health?.());
+  } catch (error) {
+    return { status: 'critical', output: reasonOf(error) };
+  }
+}

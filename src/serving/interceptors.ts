@@ -1,0 +1,62 @@
+/** What `serve` does with a request before the application gets it: the health route, and deadlines. */
+
+import { ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+
+import { withDeadlineOf } from '../clients/deadline.ts';
+import { ownCheckHeader } from './health.ts';
+import type { HealthAnswer } from './health.ts';
+import { requestEvents } from './traffic.ts';
+import type { Interceptor } from './traffic.ts';
+
+export interface HealthRoute {
+  readonly path: string;
+  /** If not, only the server's own check is answered, so that a route of the application is not hidden. */
+  readonly isPublic: boolean;
+  answer(isOwnCheck: boolean): Promise<HealthAnswer>;
+}
+
+const healthHeaders = { 'content-type': 'application/json', 'cache-control': 'no-store' };
+
+export function healthInterceptor(route: HealthRoute): Interceptor {
+  return (event, args, next) => {
+    const request = requestOf(event, args);
+    if (request === undefined) return next();
+    const { method, url, headers } = request;
+    const isOwnCheck = headers[ownCheckHeader] !== undefined;
+    if (!(isOwnCheck || route.isPublic) || (method !== 'GET' && method !== 'HEAD')) return next();
+    if (url?.split('?', 1)[0] !== route.path) return next();
+    const target =
+      event === 'stream' ? (args[0] as ServerHttp2Stream) : (args[1] as ServerResponse);
+    // The client may hang up meanwhile.
+    target.on('error', () => undefined);
+    void route.answer(isOwnCheck).then((answer) => respond(target, answer)); // Never rejects.
+    return true;
+  };
+}
+
+export const deadlineInterceptor: Interceptor = (event, args, next) => {
+  const request = requestOf(event, args);
+  return request === undefined ? next() : withDeadlineOf(request, next);
+};
+
+type Request = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
+
+/** A request of HTTP/2 comes as a stream first, of which Node makes the event `request`. */
+function requestOf(event: string, [first, second]: readonly unknown[]): Request | undefined {
+  if (second instanceof ServerResponse) {
+    return requestEvents.includes(event) ? (first as IncomingMessage) : undefined;
+  }
+  if (event !== 'stream') return undefined;
+  const headers = second as IncomingHttpHeaders;
+  return { method: headers[':method'], url: headers[':path'], headers };
+}
+
+function respond(target: ServerResponse | ServerHttp2Stream, { code, status }: HealthAnswer): void {
+  if (target.destroyed) return;
+  if (target instanceof ServerResponse) target.writeHead(code, healthHeaders);
+  else if (target.closed) return;
+  else target.respond({ ':status': code, ...healthHeaders });
+  if (!target.writableEnded) target.end(JSON.stringify({ status }));
+}

@@ -1,0 +1,178 @@
+/** The life of a server as a service: registered once it listens; then drained, closed and deregistered. */
+
+import { FolkmootError } from '../model/error.ts';
+import type { ServiceMode } from '../model/service.ts';
+import { abortable } from '../node/abort.ts';
+import type { StopOptions } from '../node/api.ts';
+import type { NodeLogger } from '../node/logger.ts';
+import { stopTimeoutOf } from '../node/stop-timeout.ts';
+import type { Registration, Served } from '../registry/api.ts';
+import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
+import type { ServeOptions } from './serve-options.ts';
+import type { Traffic } from './traffic.ts';
+
+/** The longest wait for clients to stop sending, unless `drainGraceMs` is given. */
+const graceMsMax = 1_000;
+
+/** What differs between Node's servers and Fastify. */
+export interface ServedParts {
+  readonly service: string;
+  readonly options: Pick<ServeOptions, 'drainGraceMs' | 'handOver'>;
+  readonly lifetimes: readonly Lifetime[];
+  readonly traffic: Traffic;
+  readonly log: Pick<NodeLogger, 'warn'>;
+  register(): Promise<Registration>;
+  /** Closes the server after its last request, or at the deadline. */
+  close(deadline: AbortSignal): Promise<void>;
+}
+
+export class ServedService implements Served, RunningServer {
+  readonly registered: Promise<Registration>;
+  readonly #parts: ServedParts;
+  readonly #removals: readonly (() => void)[];
+  readonly #closing = new AbortController();
+  /** Aborted at the earliest deadline of all who wait for the stop. */
+  readonly #deadline = new AbortController();
+  #registration: Registration | undefined;
+  #resolve: (registration: Registration) => void = () => undefined;
+  #reject: (error: unknown) => void = () => undefined;
+  #registering: Promise<void> | undefined;
+  #draining: Promise<void> | undefined;
+  #stopping: Promise<void> | undefined;
+  #isDraining = false;
+
+  constructor(parts: ServedParts) {
+    this.#parts = parts;
+    this.registered = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    // Callers need not handle this rejection: the error is logged as well.
+    this.registered.catch(() => undefined);
+    this.#removals = parts.lifetimes.map((lifetime) => lifetime.addServer(this));
+    parts.traffic.services.add(this);
+  }
+
+  get registration(): Registration | undefined {
+    return this.#registration;
+  }
+
+  get signal(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  get isDraining(): boolean {
+    return this.#isDraining;
+  }
+
+  get mode(): ServiceMode {
+    return this.#isDraining ? 'draining' : (this.#registration?.instance?.mode ?? 'serving');
+  }
+
+  get status(): ServingStatus {
+    const { mode } = this;
+    if (mode !== 'serving') return mode === 'draining' ? 'stopping' : mode;
+    if (this.#registration === undefined) return 'starting';
+    return (this.#registration.instance?.status ?? 'critical') === 'critical'
+      ? 'critical'
+      : 'ready';
+  }
+
+  /** Registers the server, which listens by now. */
+  register(): Promise<void> {
+    if (this.#isDraining) return Promise.resolve();
+    this.#registering ??= this.#register();
+    return this.#registering;
+  }
+
+  /**
+   * Drains the service, and waits until clients have stopped choosing it. With `isPatient`, the default grace
+   * period passes in full even if the server is idle. Never rejects.
+   */
+  drain({ isPatient = false } = {}): Promise<void> {
+    this.#draining ??= this.#drain(isPatient);
+    return this.#draining;
+  }
+
+  /** Never rejects. */
+  async deregister(): Promise<void> {
+    await this.#quietly('deregister', () => this.#registration?.deregister());
+    this.forget();
+  }
+
+  /** Unties the service from its registry and its server. */
+  forget(): void {
+    for (const remove of this.#removals) remove();
+    this.#parts.traffic.services.delete(this);
+  }
+
+  async stop(options: StopOptions = {}): Promise<void> {
+    const timer = setTimeout(() => this.#deadline.abort(), stopTimeoutOf(options));
+    await this.stopBy(undefined);
+    clearTimeout(timer);
+  }
+
+  stopBy(deadline: AbortSignal | undefined): Promise<void> {
+    deadline?.addEventListener('abort', () => this.#deadline.abort(deadline.reason));
+    this.#stopping ??= this.#stop();
+    return this.#stopping;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  async #register(): Promise<void> {
+    try {
+      this.#registration = await this.#parts.register();
+      this.#resolve(this.#registration);
+    } catch (error) {
+      this.#reject(error);
+      throw error;
+    }
+  }
+
+  async #stop(): Promise<void> {
+    const { signal } = this.#deadline;
+    await this.drain();
+    await this.#quietly('close', () => this.#parts.close(signal));
+    const deregistering = this.deregister();
+    // A registry's server may be out of reach. Past the deadline, the caller does not wait for it.
+    await abortable(deregistering, signal).catch(() => undefined);
+  }
+
+  async #drain(isPatient: boolean): Promise<void> {
+    const { traffic, options } = this.#parts;
+    const { signal } = this.#deadline;
+    const message = 'The server was closed before it was registered.';
+    this.#reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
+    this.#isDraining = true;
+    traffic.draining();
+    const graceMs = options.drainGraceMs ?? (isPatient ? undefined : 0);
+    await this.#quietly('drain', () => abortable(this.#announce(graceMs), signal));
+    if (options.drainGraceMs === undefined && !isPatient) await traffic.quiet(graceMsMax, signal);
+    const handOver = async (): Promise<unknown> => options.handOver?.(signal);
+    if (!signal.aborted) await this.#quietly('hand-over', () => abortable(handOver(), signal));
+    this.#closing.abort();
+  }
+
+  async #announce(graceMs: number | undefined): Promise<void> {
+    // A registration that is still running would complete after the drain, and remain.
+    await this.#registering?.catch(() => undefined);
+    const { signal } = this.#deadline;
+    await this.#registration?.drain({ ...(graceMs !== undefined && { graceMs }), signal });
+  }
+
+  /**
+   * Only logs the error of a step: the server must close in any case. The registry may have been closed before,
+   * which is no error.
+   */
+  async #quietly(what: string, step: () => Promise<unknown> | undefined): Promise<void> {
+    try {
+      await step();
+    } catch (error) {
+      if (FolkmootError.is(error) && error.code === 'ERR_STATE') return;
+      this.#parts.log.warn({ err: error, service: this.#parts.service }, `${what} failed`);
+    }
+  }
+}

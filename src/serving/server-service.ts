@@ -1,0 +1,92 @@
+/** The service that is registered for a server: its address, its port and its checks. */
+
+import type { AddressInfo } from 'node:net';
+import { networkInterfaces } from 'node:os';
+
+import { addressOf } from '../clients/ejections.ts';
+import { FolkmootError } from '../model/error.ts';
+import { isWildcard } from '../node/option-values.ts';
+import type { ServiceOptions } from '../registry/api.ts';
+import type { CheckInput } from '../registry/check-input.ts';
+import { ownCheckHeader } from './health.ts';
+import type { HealthFunction } from './health.ts';
+import type { ServeOptions } from './serve-options.ts';
+
+/** How the health of a server is checked: by a request for its health route, or by a call. */
+export type OwnCheck =
+  | { readonly path: string; readonly isTls: boolean; readonly isHttp2: boolean }
+  | { readonly run: HealthFunction };
+
+/** Stands in for the address of a server that does not listen yet, so that its options can be checked. */
+export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', port: 1 };
+
+export function serviceOptionsOf(
+  options: ServeOptions,
+  ownCheck: OwnCheck | undefined,
+  listening: AddressInfo,
+): ServiceOptions {
+  const {
+    healthPath: _path,
+    health: _health,
+    drainGraceMs: _grace,
+    handOver: _handOver,
+    deadlines: _deadlines,
+    check = {},
+    eventLoopCheck = {},
+    checks = [],
+    ...input
+  } = options;
+  const own: CheckInput[] = [];
+  if (ownCheck !== undefined && check !== false) {
+    own.push({ name: 'health', ...check, ...probeOf(ownCheck, listening) });
+  }
+  if (eventLoopCheck !== false) {
+    own.push({ name: 'event-loop', eventLoop: true, ...eventLoopCheck });
+  }
+  // A server on all addresses gets that of the node.
+  const address = options.address ?? (isWildcard(listening.address) ? '' : listening.address);
+  return {
+    ...input,
+    ...(address !== '' && { address }),
+    port: options.port ?? listening.port,
+    checks: [...own, ...checks],
+  };
+}
+
+/**
+ * The address on which a server listens, from the result of its `address()`.
+ *
+ * @throws FolkmootError `ERR_OPTION` if it has no port.
+ */
+export function addressInfo(address: AddressInfo | string | null | undefined): AddressInfo {
+  // A string is the path of a Unix socket.
+  if (typeof address === 'object' && address !== null) return address;
+  const where = typeof address === 'string' ? `on an IP address but on ${address}` : 'anywhere';
+  const message = `The server does not listen ${where}, so it cannot be registered. Listen on a port.`;
+  throw new FolkmootError('ERR_OPTION', message, { option: 'listen' });
+}
+
+function probeOf(ownCheck: OwnCheck, listening: AddressInfo): CheckInput {
+  if ('run' in ownCheck) return ownCheck;
+  const { path, isTls, isHttp2 } = ownCheck;
+  // The check connects to the address on which the server listens, not to the one at which others reach it.
+  const endpoint = addressOf({ address: localAddress(listening), port: listening.port });
+  return {
+    http: `${isTls ? 'https' : 'http'}://${endpoint}${path}`,
+    headers: { [ownCheckHeader]: '1' },
+    // TLS negotiates the version of HTTP; without TLS, the check has to know it.
+    ...(!isTls && isHttp2 && { http2: true }),
+    // The certificate is for the name that others use, not for this address.
+    ...(isTls && { tls: { skipVerify: true } }),
+  };
+}
+
+function localAddress({ address, family }: AddressInfo): string {
+  if (!isWildcard(address)) return address;
+  // In a container with IPv6 turned off, a server can listen on `::`, but there is no `::1`.
+  return family === 'IPv6' && hasAddress('::1') ? '::1' : '127.0.0.1';
+}
+
+function hasAddress(ip: string): boolean {
+  return Object.values(networkInterfaces()).some((all) => all?.some((one) => one.address === ip));
+}
