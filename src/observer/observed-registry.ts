@@ -23,6 +23,7 @@ export type ObservedRegistry = Pick<
   | 'pick'
   | 'watch'
   | 'waitFor'
+  | 'follow'
   | 'outputs'
   | 'services'
   | 'services$'
@@ -41,6 +42,7 @@ export function observedRegistry(
   const { zone } = options;
   return new ServiceRegistry({
     options,
+    host: { log },
     clock: systemClock,
     view,
     source: {

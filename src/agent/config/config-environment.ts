@@ -69,6 +69,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
     case 'texts': {
       // This is a JSON list, because no address begins like this.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
+      if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
       // Event handlers contain commas themselves, between their filters.
       const separator = name === 'eventHandlers' ? '\n' : ',';
       return partsOf(text, separator);
@@ -87,6 +88,14 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
     default:
       return kind satisfies never;
   }
+}
+
+/** Addresses between commas. A source such as `exec=…` may have commas of its own, and takes the rest of its line. */
+function seedsOf(line: string): readonly string[] {
+  const equals = line.indexOf('=');
+  if (equals === -1) return partsOf(line, ',');
+  const start = line.lastIndexOf(',', equals) + 1;
+  return [...partsOf(line.slice(0, start), ','), line.slice(start).trim()];
 }
 
 function partsOf(text: string, separator: string): readonly string[] {

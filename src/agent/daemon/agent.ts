@@ -298,6 +298,7 @@ async function openHttp(
     },
     reload,
     end: () => leaving.finish(),
+    reword: inKeys,
   };
   const { openConsulHttp } = await import('../../consul-http/open-consul-http.ts');
   const server = await openConsulHttp(node, plan, plan.consul, actions);

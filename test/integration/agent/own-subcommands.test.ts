@@ -4,6 +4,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
+import { lastValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
@@ -61,6 +62,34 @@ describe.concurrent('the registry on the command line', () => {
     const body = { service: 'x', port: 1, checks: [{ tcp: true, script: ['touch', 'x'] }] };
     const refused = a.rpc((client) => client.ask('folkmoot-register', body));
     await expect(refused).rejects.toThrow(/not to run commands/);
+  });
+
+  it('takes a wide record, and names the key of a limit that refuses one', async () => {
+    const config = { registry: true, registry_tags_max: 1 };
+    await using a = await startOurAgent({ name: 'a', config });
+    await run(a, 'register -service Node_Exporter -warning-weight 0 -tagged-address wan=[::1]:80');
+    expect((await run(a, 'resolve node_exporter')).out).toBe('127.0.0.1\n');
+    const resolved = a.rpc((client) =>
+      client.ask('folkmoot-resolve', { service: 'NODE_EXPORTER' }),
+    );
+    const taggedAddresses = { wan: { address: '::1', port: 80 } };
+    expect(await resolved).toMatchObject([
+      { service: 'Node_Exporter', warningWeight: 0, taggedAddresses },
+    ]);
+    expect((await run(a, 'register -service api -tag a -tag b')).err).toContain(
+      'The limit registry_tags_max is 1',
+    );
+  });
+
+  it('names the key that limits a response, an event and a query', async () => {
+    await using a = await startOurAgent({ flags: ['-event-handler=query:big=seq 1000'] });
+    const large = new Uint8Array(1_100);
+    await a.rpc(async (client) => {
+      await expect(client.emit('e', large)).rejects.toThrow('user_event_size_limit');
+      await expect(lastValueFrom(client.query('q', large))).rejects.toThrow('query_size_limit');
+      client.query('big').subscribe();
+      await a.says('raise query_response_size_limit');
+    });
   });
 
   it('says how to turn a registry on that is off', async () => {

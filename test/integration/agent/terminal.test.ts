@@ -47,6 +47,26 @@ describe.concurrent('a terminal', () => {
     expect(plain).toMatch(/^NAME {2}ADDRESS +STATUS {2}TAGS\na {5}127\S+ +alive {3}role=web\n$/);
   });
 
+  it('gets no control character of a name, a tag or a payload from any subcommand', async () => {
+    const name = `b${escape}31m\u009B1m\nFORGED`;
+    await using odd = await startOurAgent({ name, flags: [`-tag=k=${name}`, '-registry'] });
+    const environment = { FOLKMOOT_RPC_ADDR: odd.rpcAddress, NO_COLOR: '1', N: name };
+    const start = (line: string) => new Session(`exec ${folkmoot} ${line}`, environment);
+    await odd.rpc((client) => client.ask('folkmoot-register', { service: 'web', tags: [name] }));
+    const lines = ['rtt "$N"', 'info', 'why "$N"', 'services', 'resolve -format=json web'];
+    const texts = await Promise.all(lines.map((line) => textOf(start(line))));
+    const monitor = start('monitor');
+    await monitor.shows('member-join');
+    await odd.rpc((client) => client.emit('e', Buffer.from('\u009B31m'), { coalesce: false }));
+    await monitor.shows('Payload');
+    monitor.type('\u0003');
+    for (const text of [...texts, await textOf(monitor)]) {
+      expect(text).toContain('FORGED');
+      expect(text).not.toContain(`${escape}31m`);
+      expect(text).not.toMatch(/\u009B|^FORGED/m);
+    }
+  });
+
   it('follows the members in place, and is as it was after Ctrl-C, with exit code 0', async () => {
     await using own = await startOurAgent({ name: 'b' });
     const watching = open(`members -watch -rpc-addr=${own.rpcAddress}`);

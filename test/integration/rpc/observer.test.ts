@@ -43,6 +43,24 @@ describe.concurrent('an observer', () => {
     expect([...a.node.members.keys()]).toEqual(['a', 'b']);
   });
 
+  it('follows each instance until it is gone, or the observer is closed', async () => {
+    await using a = await member('a');
+    const first = await a.registry.register('log', { id: 'first', port: 1 });
+    await using observer = await createObserver({ address: a.address, authKey });
+    await observer.registry.ready();
+    const signals = new Map<string, AbortSignal>();
+    observer.registry.follow('log', ({ id }, signal) => {
+      signals.set(id, signal);
+    });
+    await a.registry.register('log', { id: 'second', port: 2 });
+    await waitFor(() => signals.size === 2);
+    await first.deregister();
+    await waitFor(() => signals.get('first')?.aborted);
+    expect(signals.get('second')?.aborted).toBe(false);
+    await observer.close();
+    expect(signals.get('second')?.aborted).toBe(true);
+  });
+
   it('keeps its view while no member answers, and catches up at the next one', async () => {
     await using a = await member('a');
     await using b = await member('b');

@@ -60,6 +60,15 @@ describe('configuration on the disk', () => {
     );
   });
 
+  it('in HCL gets a message that says how to convert it, unless that is done', async () => {
+    const [web, db] = [join(folder, 'web.hcl'), join(folder, 'db.hcl')];
+    for (const path of [web, db]) await writeFile(path, 'service {\n  name = "web"\n}\n');
+    await put('db.json', {});
+    const remedy = `hcl2json ${web} > ${join(folder, 'web.json')}`;
+    expect(await overlookedFiles([folder])).toEqual([expect.stringContaining(remedy)]);
+    await expect(readConfigFiles([web])).rejects.toThrow(remedy);
+  });
+
   it('is read in the order in which files and directories are named', async () => {
     await mkdir(join(folder, 'conf.d'));
     await put('conf.d/x.json', { node_name: 'x' });

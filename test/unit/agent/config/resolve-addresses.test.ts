@@ -46,6 +46,15 @@ describe('the address to listen on', () => {
     await expect(refused).rejects.toSatisfy((error) => FolkmootError.is(error));
   });
 
+  it.each(['bind', 'rpcAddr', 'httpAddr'])(
+    'of %s is refused as link-local, if it is',
+    async (key) => {
+      await expect(resolve({ [key]: '[fe80::5%eth0]:80' })).rejects.toThrow(
+        "'fe80::5%eth0' is a link-local IPv6 address",
+      );
+    },
+  );
+
   it('is not the one to advertise, which has Serf’s port unless it has its own', async () => {
     const { node } = await resolve({ bind: '127.0.0.1:1234', advertise: '10.0.0.1' });
     expect(node.advertise).toBe('10.0.0.1:7946');

@@ -1,0 +1,106 @@
+/** A mirror whose target is an agent. */
+
+import { formatAddress } from 'folkmoot';
+import { createRegistry } from 'folkmoot/registry';
+import type { RegistryOptions } from 'folkmoot/registry';
+import { serveRpc } from 'folkmoot/rpc';
+import type { RpcExtension } from 'folkmoot/rpc';
+import { Subject } from 'rxjs';
+import { describe, expect, it } from 'vitest';
+
+import { gossipSide } from '../../../src/mirror/gossip-side.ts';
+import { runMirror } from '../../../src/mirror/run-mirror.ts';
+import { refuseUnknown } from '../../../src/model/known-options.ts';
+import { connectRpc } from '../../../src/rpc/index.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { embed } from '../node/embedded.ts';
+
+async function agent(name: string, options: RegistryOptions = {}) {
+  const node = await embed(name, { runtime: 'inline' });
+  const registry = await createRegistry(node, options);
+  const serve = async (extensions = new Map<`folkmoot-${string}`, RpcExtension>()) =>
+    formatAddress((await serveRpc(node, { listen: '127.0.0.1:0', extensions })).address);
+  return { registry, serve, [Symbol.asyncDispose]: () => node.shutdown() };
+}
+
+async function mirror(...addresses: [from: string, to: string]) {
+  const [from, to] = await Promise.all([sideAt(addresses[0]), sideAt(addresses[1])]);
+  const stop$ = new Subject<void>();
+  const warnings: string[] = [];
+  const running = runMirror({
+    sides: { from, to },
+    name: 'next',
+    group: 'all',
+    since: 1,
+    ttlMs: 60_000,
+    stop$,
+    copied: () => undefined,
+    warn: (text) => warnings.push(text),
+  });
+  const stop = async () => {
+    stop$.next();
+    await running;
+    await Promise.all([from, to].map((side) => side[Symbol.asyncDispose]()));
+  };
+  return { warnings, [Symbol.asyncDispose]: stop };
+}
+
+const sideAt = (address: string) =>
+  gossipSide(() => connectRpc({ address, reconnect: true }), undefined);
+
+const wide = {
+  service: 'Node_Exporter',
+  tags: ['b', 'a'],
+  warningWeight: 0,
+  taggedAddresses: { wan: { address: 'example.com', port: 443 } },
+};
+
+describe.concurrent('a mirror to an agent', () => {
+  // Its own entry as a candidate takes one place.
+  it.each([
+    { room: 52, least: 50 },
+    { room: 51, least: 49 },
+  ])('replaces 50 copies of a dead mirror in $room places', async ({ room, least }) => {
+    await using from = await agent('from');
+    await using to = await agent('to', { limits: { servicesPerNodeMax: room } });
+    for (let port = 1; port <= 50; port += 1) {
+      await from.registry.register('web', { id: `w${port}`, port });
+      const meta = { 'mirrored-from': 'from' };
+      await to.registry.register('web', { id: `mirror-dead/from/w${port}`, port, meta });
+    }
+    const counts: number[] = [];
+    to.registry.watch('web').subscribe(({ instances }) => {
+      counts.push(new Set(instances.map(({ port }) => port)).size);
+    });
+    await using next = await mirror(await from.serve(), await to.serve());
+    const ids = () => to.registry.resolve('web').map(({ id }) => id);
+    await waitFor(() => ids().length === 50 && ids().every((id) => id.startsWith('mirror-next/')));
+    expect(Math.min(...counts)).toBeGreaterThanOrEqual(least);
+    expect(next.warnings).toEqual([]);
+  });
+
+  it('copies the fields of a wide record, and removes those that the original loses', async () => {
+    await using from = await agent('from');
+    await using to = await agent('to');
+    const original = await from.registry.register(wide);
+    await using _ = await mirror(await from.serve(), await to.serve());
+    expect(await to.registry.waitFor('node_exporter')).toMatchObject([{ ...wide, port: 0 }]);
+    await original.update({ taggedAddresses: {} });
+    await waitFor(() => to.registry.pick(wide.service)?.taggedAddresses === undefined);
+  });
+
+  it('leaves out the fields that an agent before 0.3.0 refuses', async () => {
+    await using from = await agent('from');
+    await using to = await agent('to');
+    await from.registry.register({ ...wide, service: 'web', port: 80 });
+    const known = 'service id address port tags meta weight zone checks mode'.split(' ');
+    const ask = async (body: unknown) => {
+      refuseUnknown('', body as object, known);
+      await to.registry.register(body as { service: string });
+    };
+    const older = await to.serve(new Map([['folkmoot-register', { ask }]]));
+    await using next = await mirror(await from.serve(), older);
+    expect(await to.registry.waitFor('web')).toMatchObject([{ port: 80, tags: wide.tags }]);
+    expect(next.warnings).toEqual([]);
+  });
+});
