@@ -43,6 +43,7 @@ const wanted = [
     { id: 'kube-apiserver', packageName: 'kubernetes-server', versionFlag: '--version' },
     { id: 'kube-controller-manager', packageName: 'kubernetes-server', versionFlag: '--version' },
     { id: 'kubectl', packageName: 'kubernetes-client', versionFlag: '--help' },
+    { id: 'coredns', packageName: 'coredns', versionFlag: '-version' },
     { id: 'docker-compose', packageName: 'docker-compose', versionFlag: 'version' },
   ].map((server) => ({ ...server, isFromCondaForge: true, folder: 'bin', isOptional: true })),
 ];

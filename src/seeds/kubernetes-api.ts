@@ -1,7 +1,7 @@
 /** Lists pods at the Kubernetes API server, with the service account of the pod that this process runs in. */
 
 import { readFile } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 
 import { formatAddress } from '../model/address.ts';
@@ -58,17 +58,35 @@ export async function* listPods(
   // The kubelet replaces the token before it expires, so every look-up reads it anew.
   const access = await accessOf(environment);
   const namespace = query.namespace ?? (await accountFile(environment, 'namespace'));
-  let next = '';
-  for (let pages = 0; pages < pagesMax; pages += 1) {
-    const { status, body } = await get(access, pathOf(namespace, query, next), signal);
-    if (status !== 200) throw refusal(status, body, namespace);
-    const pods = body?.items === null ? [] : body?.items;
-    if (!Array.isArray(pods)) throw new Error(`${serverOf(access)} sent no list of pods`);
-    yield* pods as readonly Pod[];
-    next = body?.metadata?.continue ?? '';
-    if (next === '') return;
+  // Loading TLS takes time that programs outside Kubernetes need not spend.
+  const https = await import('node:https');
+  // With an agent of its own, all pages share one connection, and no proxy of the program gets the token.
+  const agent = new https.Agent({ ca: access.ca, keepAlive: true });
+  const headers = {
+    Accept: 'application/json',
+    Authorization: `Bearer ${access.token}`,
+    'User-Agent': 'folkmoot',
+  };
+  const options = { host: access.host, port: access.port, agent, headers, signal };
+  try {
+    let next = '';
+    for (let pages = 0; pages < pagesMax; pages += 1) {
+      const path = pathOf(namespace, query, next);
+      const { status, body } = await answerOf(() => https.get({ ...options, path }), access);
+      if (status !== 200) throw refusal(status, body, namespace);
+      const pods = body?.items === null ? [] : body?.items;
+      if (!Array.isArray(pods)) throw new Error(`${serverOf(access)} sent no list of pods`);
+      yield* pods as readonly Pod[];
+      next = body?.metadata?.continue ?? '';
+      if (next === '') return;
+    }
+    throw new Error(`the list of pods has more than ${pagesMax} pages: narrow label_selector`);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw error;
+  } finally {
+    agent.destroy();
   }
-  throw new Error(`the list of pods has more than ${pagesMax} pages: narrow label_selector`);
 }
 
 async function accessOf(environment: PodEnvironment): Promise<Access> {
@@ -102,29 +120,16 @@ function pathOf(namespace: string, query: PodQuery, next: string): string {
   return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods?${search.toString()}`;
 }
 
-async function get(
+async function answerOf(
+  send: () => ClientRequest,
   access: Access,
-  path: string,
-  signal: AbortSignal,
 ): Promise<{ status: number; body: Body | undefined }> {
-  // Loading TLS takes time that programs outside Kubernetes need not spend.
-  const { request } = await import('node:https');
-  const { host, port, ca, token } = access;
-  const headers = {
-    Accept: 'application/json',
-    Authorization: `Bearer ${token}`,
-    'User-Agent': 'folkmoot',
-  };
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      // Without the global agent, no proxy of the program sees the token, and no idle connection stays.
-      request({ host, port, path, ca, headers, signal, agent: false }, resolve)
-        .on('error', reject)
-        .end();
+      send().on('response', resolve).on('error', reject);
     });
     return { status: response.statusCode ?? 0, body: await bodyOf(response) };
   } catch (cause) {
-    signal.throwIfAborted();
     throw new Error(`the request to ${serverOf(access)} failed: ${reasonOf(cause)}`, { cause });
   }
 }

@@ -22,6 +22,7 @@ export type Server =
   | 'kube-apiserver'
   | 'kube-controller-manager'
   | 'kubectl'
+  | 'coredns'
   | 'docker-compose';
 
 export interface PeerRecord {
