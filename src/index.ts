@@ -42,6 +42,7 @@ export type {
   JournalView,
   LeaveResult,
   NodeStats,
+  SeedStats,
   StopOptions,
   WaitOptions,
 } from './node/api.ts';
@@ -75,6 +76,8 @@ export type {
   NearMember,
   PlaceApi,
 } from './node/coordinate-lookup.ts';
+export type { Seed, SeedFunction } from './node/seeding/seed-options.ts';
+export type { VerifyInput } from './node/verify-option.ts';
 export type { SnapshotInput } from './node/snapshot-option.ts';
 export type { ConsulMemberInput } from './node/consul-option.ts';
 export type { ProfileName } from './node/profiles.ts';

@@ -18,11 +18,12 @@ import type { EngineDependencies, LocalState } from './context.ts';
 import { DeathChecks } from './death-checks.ts';
 import { engineStats, queueSizes } from './engine-stats.ts';
 import type { EngineStats, QueueSizes } from './engine-stats.ts';
+import { FailedMembers } from './failed-members.ts';
 import { FirstGossip } from './first-gossip.ts';
 import { gossip, hasBroadcasts } from './gossip.ts';
 import type { ExchangeFailure, Input } from './input.ts';
 import { JoinBatch } from './join-batch.ts';
-import { Joins } from './joins.ts';
+import { Joins, unexpectedReply } from './joins.ts';
 import { Leaving } from './leaving.ts';
 import { AddressChecks } from './address-checks.ts';
 import { NameContests } from './name-contests.ts';
@@ -41,9 +42,10 @@ import {
   pushPullTick,
   earlyPushPull,
   finalPushPull,
+  startPushPull,
 } from './push-pull.ts';
 import { Queries } from './queries.ts';
-import { reap, reconnect } from './reaper.ts';
+import { reap } from './reaper.ts';
 import { Relays } from './relays.ts';
 import { resume } from './resume.ts';
 import { ignoredBefore } from './start-times.ts';
@@ -68,6 +70,7 @@ export class Engine {
   readonly #queries: Queries;
   readonly #conflict = new NameVote();
   readonly #joins = new Joins(this.#addressChecks);
+  readonly #failedMembers = new FailedMembers();
   readonly #joinBatch = new JoinBatch();
   readonly #gossipRounds = new Ticker({ kind: 'gossip' });
   readonly #firstGossip = new FirstGossip();
@@ -89,6 +92,7 @@ export class Engine {
       userPings: this.#userPings,
       deathChecks: this.#deathChecks,
       addressChecks: this.#addressChecks,
+      failedMembers: this.#failedMembers,
       queries: this.#queries,
       catalogue: this.#catalogue,
     };
@@ -272,7 +276,7 @@ export class Engine {
       }
       case 'gossip':
         this.#gossipRounds.fired();
-        return gossip(ctx);
+        return gossip(ctx, (member) => this.#failedMembers.greet(ctx, member));
       case 'first-gossip':
         return this.#firstGossip.due();
       case 'push-pull':
@@ -284,7 +288,7 @@ export class Engine {
       case 'reap':
         return reap(ctx);
       case 'reconnect':
-        return reconnect(ctx);
+        return this.#failedMembers.reconnect(ctx);
       case 'command-deadline':
         if (timer.stage === '') return this.#announcements.deadline(ctx, timer.command);
         return this.#leaving.deadline(ctx, timer.stage);
@@ -302,6 +306,8 @@ export class Engine {
         return this.#joinBatch.due(ctx);
       case 'join-intent':
         return this.#joins.announce(ctx);
+      case 'join-more':
+        return this.#joins.widen(ctx, timer.command);
       case 'join-again':
         return this.#joins.again(ctx, timer);
       case 'delegate-deadline':
@@ -361,9 +367,15 @@ export class Engine {
         return this.#pingReplied(purpose.sequence, message);
       case 'join':
         return this.#joins.replied(ctx, purpose, message);
+      case 'identify':
+        if (message.kind === 'ack') return startPushPull(ctx, purpose.to, purpose.next);
+        if (purpose.next.kind !== 'join') return ctx.drop('unknown-type');
+        return this.#joins.failed(ctx, purpose.next, unexpectedReply(message));
       case 'push-pull':
       case 'reconnect': {
         if (message.kind !== 'push-pull') return ctx.drop('unknown-type');
+        // Every node lists itself, so this one has taken over the member's address.
+        if (!message.nodes.some(({ name }) => name === purpose.name)) return ctx.drop('bad-name');
         const member = ctx.members.get(purpose.name);
         const from = { ip: member?.ip ?? '', port: member?.port ?? 0 };
         return mergeQuietly(ctx, message, from);
@@ -396,7 +408,8 @@ export class Engine {
 
   #exchangeFailed(exchange: number, failure: ExchangeFailure): void {
     const ctx = this.#ctx;
-    const purpose = ctx.exchanges.close(exchange);
+    const closed = ctx.exchanges.close(exchange);
+    const purpose = closed?.kind === 'identify' ? closed.next : closed;
     if (purpose?.kind === 'join') return this.#joins.failed(ctx, purpose, failure);
     if (purpose?.kind === 'ping') return this.#userPings.failed(ctx, purpose.sequence, failure);
     if (purpose?.kind === 'catalogue-pull' || purpose?.kind === 'fetch-outputs') {

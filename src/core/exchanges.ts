@@ -1,12 +1,19 @@
 /** The stream exchanges that this engine started and whose outcome it waits for. */
 
+import type { Address } from '../model/address.ts';
 import type { JoinTarget } from './input.ts';
+
+/** Why states are exchanged. */
+export type PushPullPurpose =
+  | { readonly kind: 'push-pull'; readonly name: string }
+  | { readonly kind: 'reconnect'; readonly name: string }
+  | { readonly kind: 'join'; readonly command: number; readonly target: JoinTarget };
 
 /** Why a stream was opened; decides what its outcome means. */
 export type ExchangePurpose =
-  | { readonly kind: 'push-pull'; readonly name: string }
-  | { readonly kind: 'reconnect'; readonly name: string }
-  | { readonly kind: 'join'; readonly command: number; readonly target: JoinTarget }
+  | PushPullPurpose
+  /** A ping that asks who is at `to`. If the expected member answers, the push/pull `next` follows. */
+  | { readonly kind: 'identify'; readonly to: Address; readonly next: PushPullPurpose }
   | { readonly kind: 'catalogue-pull'; readonly name: string }
   | { readonly kind: 'fetch-outputs'; readonly command: number; readonly owner: string }
   | { readonly kind: 'stream-probe'; readonly sequence: number }

@@ -27,18 +27,25 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** One gossip round: sends broadcasts to a few random members, recently failed ones included. */
-export function gossip(ctx: Context): void {
+/** One gossip round: sends broadcasts to a few random members. Recently failed ones are passed to `greet`. */
+export function gossip(ctx: Context, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
     const member = ctx.members.get(name);
     if (member === undefined) continue;
-    const parts: Uint8Array[] = [];
-    // Transmissions to dead nodes do not count, so that the live ones get their full number.
-    fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
-    if (parts.length === 0) return;
-    sendMessages(ctx, member, parts);
+    if (isLive(member)) {
+      if (!gossipTo(ctx, member)) return;
+    } else if (hasBroadcasts(ctx)) greet(member);
   }
+}
+
+/** Sends a member one packet of broadcasts. Returns whether there were any. */
+export function gossipTo(ctx: Context, member: Member): boolean {
+  const parts: Uint8Array[] = [];
+  // Transmissions to dead nodes do not count, so that the live ones get their full number.
+  fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
+  if (parts.length > 0) sendMessages(ctx, member, parts);
+  return parts.length > 0;
 }
 
 /** Whether new broadcasts get a first round of their own, before the next gossip interval. */

@@ -15,8 +15,16 @@ export interface JoinTarget extends Address {
 
 /** A command of the node's user. Each is answered once, by an `answered` output. */
 export type Command =
-  /** Exchange states with each target; resolves when all were tried. */
-  | { readonly kind: 'join'; readonly targets: readonly JoinTarget[]; readonly ignoreOld: boolean }
+  /**
+   * Exchange states with each target; resolves when all were tried. `isByName`: only with those that answer to
+   * the target's name.
+   */
+  | {
+      readonly kind: 'join';
+      readonly targets: readonly JoinTarget[];
+      readonly ignoreOld: boolean;
+      readonly isByName?: boolean;
+    }
   /**
    * Leave the cluster gracefully; afterwards the local state is `left`. `isQuick`: do not stay for the gossip
    * longer than it takes to tell everybody.

@@ -5,23 +5,26 @@ import { formatAddress, ipFromBytes, sameAddress } from '../model/address.ts';
 import { nodeStateNumbers } from '../model/member.ts';
 import type { NodeEntry, PushPull, StreamMessage } from '../model/message.ts';
 import type { Context } from './context.ts';
-import type { ExchangeFailure, JoinTarget } from './input.ts';
+import type { Command, ExchangeFailure, JoinTarget } from './input.ts';
 import { burstMs, isBatchReply } from './join-batch.ts';
 import { broadcastJoinIntent } from './members.ts';
 import type { AddressChecks } from './address-checks.ts';
+import { joinConcurrencyMax, widenAfterMs } from './join-pace.ts';
 import type { JoinFailure } from './output.ts';
-import { mergeState, startPushPull } from './push-pull.ts';
+import { mergeState, startPushPull, startPushPullByName } from './push-pull.ts';
 import { releaseHeldEvents } from './user-events.ts';
 
-/** Targets of one join tried at once. */
-const joinConcurrencyMax = 8;
+/** Targets of one join that are tried at once at first. The number doubles while none of them answers. */
+const joinConcurrencyMin = 8;
 
 interface Join {
   readonly waiting: JoinTarget[];
   readonly joined: JoinTarget[];
   readonly failures: JoinFailure[];
   readonly ignoreOld: boolean;
+  readonly isByName: boolean;
   readonly startedAt: number;
+  concurrency: number;
   running: number;
 }
 
@@ -43,22 +46,31 @@ export class Joins {
     this.#addressChecks = addressChecks;
   }
 
-  start(
-    ctx: Context,
-    command: number,
-    request: { readonly targets: readonly JoinTarget[]; readonly ignoreOld: boolean },
-  ): void {
+  start(ctx: Context, command: number, request: Extract<Command, { kind: 'join' }>): void {
     const join = {
       waiting: request.targets.toReversed(),
       joined: [],
       failures: [],
       ignoreOld: request.ignoreOld,
+      isByName: request.isByName === true,
       startedAt: ctx.now,
+      concurrency: joinConcurrencyMin,
       running: 0,
     };
     if (join.ignoreOld) ctx.heldEvents.joinStarted();
     this.#running.set(command, join);
     this.#proceed(ctx, command, join);
+    if (join.waiting.length > 0) ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
+  }
+
+  /** Tries more targets at once, so that a live one is soon reached wherever it stands among silent ones. */
+  widen(ctx: Context, command: number): void {
+    const join = this.#running.get(command);
+    if (join === undefined || join.joined.length > 0 || join.waiting.length === 0) return;
+    if (join.concurrency >= joinConcurrencyMax) return;
+    join.concurrency *= 2;
+    this.#proceed(ctx, command, join);
+    ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
   }
 
   /** Takes the reply of a target. */
@@ -154,11 +166,15 @@ export class Joins {
   }
 
   #proceed(ctx: Context, command: number, join: Join): void {
-    while (join.running < joinConcurrencyMax) {
+    while (join.running < join.concurrency) {
       const target = join.waiting.pop();
       if (target === undefined) break;
       join.running += 1;
-      startPushPull(ctx, target, { kind: 'join', command, target });
+      const { name } = target;
+      const purpose = { kind: 'join', command, target } as const;
+      if (join.isByName && name !== undefined)
+        startPushPullByName(ctx, { ...target, name }, purpose);
+      else startPushPull(ctx, target, purpose);
     }
     if (join.running > 0) return;
     this.#running.delete(command);
@@ -189,7 +205,8 @@ function emptyStateFailure(
     : { reason: 'itself', text: 'this node itself answered' };
 }
 
-function unexpectedReply(message: Exclude<StreamMessage, PushPull>): ExchangeFailure {
+/** The failure of a join whose target has sent a message of the wrong kind. */
+export function unexpectedReply(message: StreamMessage): ExchangeFailure {
   return message.kind === 'error'
     ? { reason: 'remote-error', text: message.text }
     : { reason: 'unreadable', text: `answered a push/pull with ${message.kind}` };

@@ -19,6 +19,7 @@ import {
   wrapUserMessage,
 } from './gossip.ts';
 import type { AddressChecks } from './address-checks.ts';
+import type { FailedMembers } from './failed-members.ts';
 import { joinKey } from './backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
 import { aliveOf, applyAlive, applyDead, applySuspect } from './nodes.ts';
@@ -40,6 +41,7 @@ export interface Receivers {
   readonly userPings: UserPings;
   readonly deathChecks: DeathChecks;
   readonly addressChecks: AddressChecks;
+  readonly failedMembers: FailedMembers;
   readonly queries: Queries;
   readonly catalogue: CatalogueSync;
 }
@@ -74,6 +76,7 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
         const { sequence } = message;
         receivers.deathChecks.acknowledged(sequence);
         receivers.addressChecks.acknowledged(sequence);
+        receivers.failedMembers.acknowledged(ctx, sequence);
         const isRelayed = receivers.relays.acknowledged(ctx, sequence);
         if (!isRelayed) receivers.userPings.acknowledged(ctx, sequence);
       }

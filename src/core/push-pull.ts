@@ -10,10 +10,10 @@ import { retireKnownAlives } from './backlog.ts';
 import type { Context } from './context.ts';
 import type { Origin } from './held-alive.ts';
 import { causeOf } from './context.ts';
-import type { ExchangePurpose } from './exchanges.ts';
+import type { PushPullPurpose } from './exchanges.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { applyAlive, applyDead, applySuspect, isStaleAlive } from './nodes.ts';
-import { addressOf } from './prober.ts';
+import { addressOf, pingFor } from './prober.ts';
 import { pushPullIntervalMs } from './scaling.ts';
 import { localSerfState, mergeSerfState } from './serf-state.ts';
 import type { MergeOptions } from './serf-state.ts';
@@ -57,12 +57,32 @@ function pushPullWithAnyone(ctx: Context): void {
  * Opens a stream and sends this node's state; the reply comes back as an input with the number of
  * the exchange.
  */
-export function startPushPull(ctx: Context, to: Address, purpose: ExchangePurpose): void {
+export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpose): void {
   ctx.outputs.push({
     kind: 'exchange',
     exchange: ctx.exchanges.open(purpose),
     to: { ip: to.ip, port: to.port },
     request: localState(ctx, purpose.kind === 'join' || purpose.kind === 'reconnect'),
+    expectsReply: true,
+    timeoutMs: ctx.options.streamTimeoutMs,
+  });
+}
+
+/**
+ * As {@link startPushPull}, but only if the node at the address has the given name. Nodes of every kind, Go's
+ * too, ignore a ping for another name.
+ */
+export function startPushPullByName(
+  ctx: Context,
+  target: Address & { readonly name: string },
+  next: PushPullPurpose,
+): void {
+  const to = { ip: target.ip, port: target.port };
+  ctx.outputs.push({
+    kind: 'exchange',
+    exchange: ctx.exchanges.open({ kind: 'identify', to, next }),
+    to,
+    request: pingFor(ctx, target, ctx.nextSequence()),
     expectsReply: true,
     timeoutMs: ctx.options.streamTimeoutMs,
   });

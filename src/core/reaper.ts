@@ -1,16 +1,10 @@
-/**
- * Housekeeping of Serf's members: reaps those that have been gone for long, and reconnects to
- * failed ones.
- */
+/** Housekeeping of Serf's members: reaps those that have been gone for long. */
 
-import { randomInteger } from '../model/random.ts';
 import type { Member } from '../model/member.ts';
 import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 import { sendParts, wrapUserMessage } from './gossip.ts';
 import { reapMember } from './members.ts';
-import { addressOf } from './prober.ts';
-import { startPushPull } from './push-pull.ts';
 
 /** Removes the records of members that failed or left long ago, and old intents. */
 export function reap(ctx: Context): void {
@@ -41,21 +35,4 @@ function askWhetherLeaving(ctx: Context, member: Member): void {
   if (ctx.isSelf(node)) return;
   const intent = { kind: 'leave-intent', node, time, prune: false } as const;
   sendParts(ctx, member, [wrapUserMessage(ctx.codec.encodeSerf(intent))], false);
-}
-
-/**
- * Tries to reach one failed member, which heals partitions that outlast SWIM's memory of failed
- * nodes. Each live member tries with such a probability that the whole cluster makes about one
- * attempt per failed member and interval.
- */
-export function reconnect(ctx: Context): void {
-  ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
-  if (ctx.failedMembers === 0) return;
-  const failed = [...ctx.members.values()].filter(({ memberState }) => memberState === 'failed');
-  const alive = Math.max(1, ctx.knownMembers - failed.length - ctx.leftMembers);
-  if (ctx.random() > failed.length / alive) return;
-  const member = failed[randomInteger(ctx.random, failed.length)];
-  if (member === undefined) return;
-  ctx.note('info', 'trying to reconnect to a failed member', { member: member.name });
-  startPushPull(ctx, addressOf(member), { kind: 'reconnect', name: member.name });
 }

@@ -66,6 +66,8 @@ export type Timer =
    * known there.
    */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
+  /** The targets of a join have been silent for a while: try more of them at once. */
+  | { readonly kind: 'join-more'; readonly command: number }
   /** Joins that wait for their reply may be due. */
   | { readonly kind: 'join-batch' }
   /** The burst in which this node has joined is probably over. */

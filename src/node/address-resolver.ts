@@ -1,15 +1,14 @@
 /** Resolves the addresses that users pass to `join` into IP addresses to dial. */
 
-import { lookup } from 'node:dns/promises';
-
 import type { JoinTarget } from '../core/input.ts';
 import { parseIp } from '../model/address.ts';
+import { errorMessage } from '../model/error-message.ts';
+import { isAbsence } from '../seeds/name-resolver.ts';
+import type { NameResolver } from '../seeds/name-resolver.ts';
+import { within } from '../workers/within.ts';
 import { abortable } from './abort.ts';
 import { parseHostPort } from './host-port.ts';
 import { optionError } from './option-values.ts';
-
-/** Looks up all IP addresses of a host name. */
-export type LookUp = (host: string) => Promise<readonly string[]>;
 
 /** An address to join, and the text that it came from. */
 export interface ResolvedTarget {
@@ -21,6 +20,8 @@ export interface ResolvedTarget {
 export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
+  /** Set if the look-up itself has failed, so that the name may well exist. */
+  readonly isInDoubt?: true;
 }
 
 /** The result of resolving a list of addresses. */
@@ -33,8 +34,11 @@ export interface AddressOptions {
   /** The port for addresses without one: this node's own bound port, as in memberlist. */
   readonly portDefault: number;
   readonly signal?: AbortSignal | undefined;
-  /** Default: the system's resolver, every address of the name. */
-  readonly lookUp?: LookUp;
+  readonly resolver: NameResolver;
+  /** Looks up the target of an SRV record. Default: as any host. */
+  readonly lookUpTarget?: (host: string, port: number) => Promise<readonly string[]>;
+  /** The most addresses that one name may give. Default {@link hostAddressesMax}. */
+  readonly ipsMax?: number;
 }
 
 /** Maximum number of addresses in one call of `join`. */
@@ -46,35 +50,94 @@ const joinAddressesMax = 1_024;
  */
 export const hostAddressesMax = 64;
 
+/** How long the addresses that are known wait for the names that are still being looked up. */
+const batchMs = 100;
+
+/** `_service._tcp.domain`. A host name has no underscores in these places. */
+const srvName = /^_[^.]+\._(?:tcp|udp)(?:\.|$)/i;
+
 /**
- * Resolves `host`, `host:port`, `[v6]:port` or a bare IPv6 address, each optionally after `nodename/`. Host
- * names are looked up all at once; each of their addresses becomes a target.
+ * Resolves `host`, `host:port`, `[v6]:port`, a bare IPv6 address or an SRV name, each optionally after
+ * `nodename/`. Names are looked up all at once, and each of their addresses becomes a target. Usually there is one
+ * batch, in the order given; a look-up that is slow comes in a later one.
  *
  * @throws FolkmootError `ERR_OPTION` for a text that is not an address; the signal's reason when aborted.
  */
-export async function resolveAddresses(
+export async function* resolveInBatches(
   addresses: readonly string[],
   options: AddressOptions,
-): Promise<Resolution> {
-  const wanted = parseAddresses(addresses);
-  const { portDefault, signal, lookUp = systemLookUp } = options;
-  const found = await abortable(
-    Promise.all(wanted.map(({ host }) => findIps(host, lookUp))),
-    signal,
-  );
-  const targets: ResolvedTarget[] = [];
-  const unknown: UnresolvedAddress[] = [];
-  for (const [index, { address, host, port, name }] of wanted.entries()) {
-    const ips = found[index] ?? [];
-    if (typeof ips === 'string') unknown.push({ address, text: `host ${host}: ${ips}` });
-    else {
-      for (const ip of ips) {
-        const target = { ip, port: port ?? portDefault };
-        targets.push({ address, target: name === undefined ? target : { ...target, name } });
-      }
-    }
+): AsyncGenerator<Resolution> {
+  let pending = addresses.map(parseAddress).map((wanted) => {
+    const entry: { found?: Resolution; done: Promise<unknown> } = {
+      done: resolveOne(wanted, options).then((found) => (entry.found = found)),
+    };
+    return entry;
+  });
+  while (pending.length > 0) {
+    const waits = pending.map(({ done }) => done);
+    await abortable(Promise.race(waits), options.signal);
+    await abortable(within(batchMs, Promise.all(waits)), options.signal);
+    const batch = pending.flatMap(({ found }) => found ?? []);
+    pending = pending.filter(({ found }) => found === undefined);
+    yield merged(batch);
   }
-  return { targets, unknown };
+}
+
+function merged(parts: readonly Resolution[]): Resolution {
+  return {
+    targets: parts.flatMap(({ targets }) => targets),
+    unknown: parts.flatMap(({ unknown }) => unknown),
+  };
+}
+
+/** Never rejects. */
+async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promise<Resolution> {
+  const { resolver, portDefault, lookUpTarget = resolver.ips, ipsMax = hostAddressesMax } = options;
+  const { host, port = portDefault } = wanted;
+  const literal = parseIp(host);
+  const own = (): Promise<readonly string[]> =>
+    literal === undefined ? resolver.ips(host) : Promise.resolve([literal]);
+  let records: Awaited<ReturnType<NameResolver['srv']>>;
+  try {
+    records = srvName.test(host) ? await resolver.srv(host) : [];
+  } catch (error) {
+    return unresolved(wanted, error);
+  }
+  const parts =
+    records.length === 0
+      ? [targetsOf({ ...wanted, port }, own)]
+      : records.map((record) =>
+          // The final dot keeps the search domains away from a name that is complete.
+          targetsOf({ ...wanted, host: record.name, port: record.port }, () =>
+            lookUpTarget(`${record.name}.`, record.port),
+          ),
+        );
+  const { targets, unknown } = merged(await Promise.all(parts));
+  return { targets: targets.slice(0, ipsMax), unknown };
+}
+
+async function targetsOf(
+  wanted: WantedAddress & { readonly port: number },
+  lookUp: () => Promise<readonly string[]>,
+): Promise<Resolution> {
+  const { address, host, port, name } = wanted;
+  try {
+    const ips = [...new Set(await lookUp())];
+    if (ips.length === 0)
+      return { targets: [], unknown: [{ address, text: `host ${host}: no address` }] };
+    const named = name === undefined ? {} : { name };
+    return { targets: ips.map((ip) => ({ address, target: { ip, port, ...named } })), unknown: [] };
+  } catch (error) {
+    return unresolved(wanted, error);
+  }
+}
+
+function unresolved({ address, host }: WantedAddress, error: unknown): Resolution {
+  const text = `host ${host}: ${errorMessage(error)}`;
+  return {
+    targets: [],
+    unknown: [{ address, text, ...(!isAbsence(error) && { isInDoubt: true }) }],
+  };
 }
 
 interface WantedAddress {
@@ -84,12 +147,13 @@ interface WantedAddress {
   readonly name: string | undefined;
 }
 
-function parseAddresses(addresses: readonly string[]): readonly WantedAddress[] {
+/** @throws FolkmootError `ERR_OPTION` unless `join` takes this list. */
+export function checkAddresses(addresses: readonly string[]): void {
   if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > joinAddressesMax) {
     const remedy = `Give a list of 1 to ${joinAddressesMax} addresses, such as ['127.0.0.1:7946'].`;
     throw optionError('addresses', addresses, remedy);
   }
-  return addresses.map((address: unknown) => parseAddress(address));
+  for (const address of addresses) parseAddress(address);
 }
 
 function parseAddress(address: unknown): WantedAddress {
@@ -107,6 +171,11 @@ function readAddress(address: string): WantedAddress | undefined {
   return host === '' || name === '' ? undefined : { address, host, port, name };
 }
 
+/** The host of an address to join; `undefined` if the text is none. */
+export function hostOf(text: string): string | undefined {
+  return readAddress(text)?.host;
+}
+
 /** Whether a text has the form of an address to join. */
 export function isJoinable(text: string): boolean {
   return readAddress(text) !== undefined;
@@ -120,21 +189,4 @@ export function isJoinable(text: string): boolean {
 export function joinable(texts: readonly string[]): readonly string[] {
   const addresses = texts.filter(isJoinable);
   return addresses.length === 0 ? texts : addresses;
-}
-
-/** The IP addresses of a host, or the reason why there are none. */
-async function findIps(host: string, lookUp: LookUp): Promise<readonly string[] | string> {
-  const literal = parseIp(host);
-  if (literal !== undefined) return [literal];
-  try {
-    const ips = new Set(await lookUp(host));
-    return ips.size === 0 ? 'no address' : [...ips].slice(0, hostAddressesMax);
-  } catch (error) {
-    return error instanceof Error ? error.message : String(error);
-  }
-}
-
-async function systemLookUp(host: string): Promise<readonly string[]> {
-  const found = await lookup(host, { all: true });
-  return found.map(({ address }) => parseIp(address)).filter((ip) => ip !== undefined);
 }

@@ -14,12 +14,19 @@ import { FolkmootError } from '../model/error.ts';
 /** The machine's interfaces, in the form of `os.networkInterfaces()`. */
 export type Interfaces = NodeJS.Dict<readonly NetworkInterfaceInfo[]>;
 
-/** Ranges that memberlist regards as private (RFC 6890): the internet does not route them. */
+/** Ranges for private networks. */
 const privateRanges: readonly string[] = ['private', 'carrierGradeNat', 'uniqueLocal'];
+
+/**
+ * Other ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Pod networks
+ * use them where private addresses have run out. VPNs and proxies do too, so they are the second choice.
+ */
+const reservedRanges: readonly string[] = ['reserved', 'benchmarking', 'deprecatedSiteLocal'];
 
 /** Ranges that the internet cannot reach, so that no warning about a public address is needed. */
 const unroutedRanges: ReadonlySet<string> = new Set([
   ...privateRanges,
+  ...reservedRanges,
   'loopback',
   'linkLocal',
   'unspecified',
@@ -38,14 +45,17 @@ export function privateAddress(
 ): Address {
   const families = bind.ip === '::' ? ['IPv6', 'IPv4'] : ['IPv4', 'IPv6'];
   const others: string[] = [];
+  let reserved: string | undefined;
   for (const family of families) {
     for (const info of Object.values(interfaces).flatMap((list) => list ?? [])) {
       const ip = parseIp(info.address);
       if (info.internal || info.family !== family || ip === undefined) continue;
       if (privateRanges.includes(rangeOf(ip))) return { ip, port: 0 };
+      if (reservedRanges.includes(rangeOf(ip))) reserved ??= ip;
       if (isPublic(ip)) others.push(ip);
     }
   }
+  if (reserved !== undefined) return { ip: reserved, port: 0 };
   const message = `No interface of this machine has a private IP address that others could reach. ${remedyFor(others)}`;
   throw new FolkmootError('ERR_OPTION', message, { option: 'advertise', value: undefined });
 }

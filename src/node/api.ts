@@ -79,10 +79,32 @@ export type JournalView = Pick<
   'lastIndex' | 'base' | 'entries' | 'since' | 'about' | 'replay'
 >;
 
+/** What one source of seeds has given, and what became of it. */
+export interface SeedStats {
+  /** The host name, `provider=k8s`, `exec=PROGRAM`, `function NAME`, `snapshot`, or `addresses` for all IP addresses. */
+  readonly source: string;
+  readonly lookUps: number;
+  readonly lookUpFailures: number;
+  /** Dials that a member has answered. Addresses of live members are not dialled. */
+  readonly joins: number;
+  readonly joinFailures: number;
+  /** How many addresses the last look-up gave, and the first 16 of them. */
+  readonly addressCount: number;
+  readonly addresses: readonly string[];
+  /** Why the last look-up failed, if it did. */
+  readonly error?: string;
+  /** Up to 16 of its present seeds that could not be resolved or joined. */
+  readonly failures: readonly FailedAddress[];
+}
+
 /** Statistics of the running node. Counters never decrease. */
 export interface NodeStats extends RuntimeStats, MessageStats {
   readonly state: LocalNodeState;
   readonly encrypted: boolean;
+  readonly isReady: boolean;
+  /** Whether the machine has lost the IP address that the node advertises. */
+  readonly isAddressGone: boolean;
+  readonly seeds: readonly SeedStats[];
 }
 
 /**
@@ -144,12 +166,12 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    */
   ready(options?: WaitOptions): Promise<void>;
   /**
-   * Joins the cluster of the nodes at `addresses`: `host`, `host:port`, `[v6]:port` or a bare IPv6 address,
-   * each optionally prefixed by `nodename/`; the default port is this node's own, or Consul's with the option `consul`. All addresses are tried,
+   * Joins the cluster of the nodes at `addresses`: `host`, `host:port`, `[v6]:port`, a bare IPv6 address or
+   * an SRV name, each optionally prefixed by `nodename/`; the default port is this node's own, or Consul's with the option `consul`. All addresses are tried,
    * including every address of a host name, except this node's own, so that all machines can use the same
    * list. Resolves if at least one node answered. If the list contains this node and no other node answered,
-   * it resolves with an empty `joined`, because this may be the first node of its cluster: call it again
-   * until another node is reached.
+   * it resolves with an empty `joined`, because this may be the first node of its cluster. It tries once:
+   * the option `seeds` goes on trying. With an open registry, it also waits for the cluster's services.
    *
    * @throws FolkmootError `ERR_JOIN` if no node answered and this node is not on the list: `details.failures`
    *   has a {@link FailedAddress} for each address. `ERR_OPTION` for a text that is not an address; then none

@@ -5,6 +5,8 @@ import type { Observable } from 'rxjs';
 import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-protocol.ts';
 import type { ProtocolTiming } from '../core/options.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
+import type { SeedSource } from '../seeds/source.ts';
+import type { SeedStats } from './api.ts';
 import { optionError } from './option-values.ts';
 import type { NodeLogger } from './logger.ts';
 import type { Commander } from './pending-commands.ts';
@@ -31,6 +33,23 @@ export interface RegistryFeed {
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
+/** How far the first search for the cluster has come. `tried`: each seed was dialled once. `met`: another member is known. */
+export type SeedStage = 'searching' | 'tried' | 'met';
+
+/** What finds the node's cluster. */
+export interface NodeSeeder {
+  readonly stats: readonly SeedStats[];
+  /** Whether this node's own address is among its seeds, so that it may be the first of its cluster. */
+  readonly isListed: boolean;
+  /** Emits the name of a source whenever a member has answered at one of its addresses. */
+  readonly joined$: Observable<string>;
+  /** Begins to search, by the node's own sources and these. Only a deferred search needs this call. */
+  start(more?: readonly SeedSource[]): void;
+  /** Resolves when the search has come at least so far, or has ended. */
+  reached(stage: Exclude<SeedStage, 'searching'>): Promise<SeedStage>;
+  close(): void;
+}
+
 export interface NodeInternals {
   readonly log: NodeLogger;
   readonly commands: Commander;
@@ -46,6 +65,7 @@ export interface NodeInternals {
   readonly feed: RegistryFeed;
   readonly timing: ProtocolTiming;
   readonly readiness: Readiness;
+  readonly seeder: NodeSeeder;
   /** What `stop` and disposal wait for before the node leaves. All of it runs at once. */
   readonly beforeLeave: Set<BeforeLeave>;
   /** What a join that reached somebody waits for before it resolves. */

@@ -1,11 +1,14 @@
 /** The result of a join, as users get it: which addresses answered, which did not, and what to do about it. */
 
 import type { JoinTarget } from '../core/input.ts';
-import type { CommandValue, JoinFailure } from '../core/output.ts';
+import type { JoinFailure } from '../core/output.ts';
 import { formatAddress, sameAddress } from '../model/address.ts';
+import type { Address } from '../model/address.ts';
+import { consulGossipPort } from '../model/default-ports.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ResolvedTarget, UnresolvedAddress } from './address-resolver.ts';
-import type { FailedAddress, JoinResult } from './api.ts';
+import type { FailedAddress } from './api.ts';
+import type { ResolvedOptions } from './options.ts';
 
 /** The failure of an address whose host name could not be resolved. */
 export function unknownAddress({ address, text }: UnresolvedAddress): FailedAddress {
@@ -13,15 +16,9 @@ export function unknownAddress({ address, text }: UnresolvedAddress): FailedAddr
   return { address, dialled: undefined, reason, text, remedy: remedies[reason] };
 }
 
-/** Converts the engine's report, so that it names the addresses as they were passed to `join`. */
-export function joinResult(
-  value: Extract<CommandValue, { kind: 'join' }>,
-  targets: readonly ResolvedTarget[],
-  unknown: readonly FailedAddress[],
-): JoinResult {
-  const failures = value.failures.flatMap((failure) => failedAddress(failure, targets) ?? []);
-  const joined = value.joined.map(({ ip, port }) => ({ ip, port }));
-  return { joined, failures: [...unknown, ...failures] };
+/** The port for an address without one. Beside Consul it is not the node's own, since an agent may have taken that. */
+export function portToJoin({ consul }: Pick<ResolvedOptions, 'consul'>, bound: Address): number {
+  return consul === undefined ? bound.port : consulGossipPort;
 }
 
 /** An `ERR_JOIN` whose message has a line for each address. */
@@ -39,7 +36,7 @@ export function describeFailure({ address, dialled, text, remedy }: FailedAddres
 }
 
 /** Converts one failure. Returns `undefined` if this node had only reached itself, which is not a failure. */
-function failedAddress(
+export function failedAddress(
   { target, reason, text }: JoinFailure,
   targets: readonly ResolvedTarget[],
 ): FailedAddress | undefined {

@@ -1,11 +1,13 @@
 /** The options of a node: their documentation, their checks, and their conversion into the options of the runtime. */
 
-import { hostname } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 
 import type { ProtocolLimits, ProtocolTiming } from '../core/options.ts';
 import { journalEntriesMaxDefault } from '../journal/journal.ts';
 import { isIpAllowed } from '../model/address.ts';
 import { consulGossipPort, gossipPort } from '../model/default-ports.ts';
+import { openResolver } from '../seeds/name-resolver.ts';
+import type { OpenResolver } from '../seeds/name-resolver.ts';
 import { loadKeyringFile } from '../workers/keyring-file.ts';
 import type { RuntimeOptions } from '../workers/runtime.ts';
 import type { Transport } from '../workers/transport.ts';
@@ -33,6 +35,8 @@ import {
   parseTags,
   refuseUnknown,
 } from './option-values.ts';
+import { parseSeeds } from './seeding/seed-options.ts';
+import type { Seed, SeedPlan } from './seeding/seed-options.ts';
 import { withSharing } from './sharing-option.ts';
 import { parseSnapshot } from './snapshot-option.ts';
 import type { SnapshotInput } from './snapshot-option.ts';
@@ -40,6 +44,8 @@ import { defaultLimits, profiles, receiveBufferBytesDefault } from './profiles.t
 import type { ProfileName } from './profiles.ts';
 import { parseRecorder } from './recorder-option.ts';
 import type { RecorderInput } from './recorder-option.ts';
+import { parseStages } from './verify-option.ts';
+import type { VerifyInput } from './verify-option.ts';
 
 /** The settings of the option `limits`: Serf's own, and our bounds. */
 export type LimitsInput = Partial<
@@ -64,6 +70,22 @@ export interface NodeOptions {
    * bound one. Default: the bound one, or a private one of this machine.
    */
   readonly advertise?: string | undefined;
+  /**
+   * Where other members may be: addresses, host names, SRV names, `provider=k8s …`, `provider=mdns …`, `exec=…`
+   * and functions. They are tried in the background, and again for as long as the node runs. Default: none.
+   * More: docs/SEEDS.md.
+   */
+  readonly seeds?: readonly Seed[] | undefined;
+  /**
+   * The time between two look-ups of a seed in a settled cluster; 0: none while another member is alive. Default
+   * 60,000. More: docs/SEEDS.md#healing.
+   */
+  readonly seedIntervalMs?: number | undefined;
+  /**
+   * The node is not ready before it knows this many live members, itself included. Default 1. More:
+   * docs/SEEDS.md#ready.
+   */
+  readonly minMembers?: number | undefined;
   /**
    * The timing: `'lan'`, `'wan'`, `'local'` or an object such as `{ ...profiles.lan, probeIntervalMs: 500 }`.
    * Fields that an object lacks are those of `'lan'`. Use the same in the whole cluster. Fields: {@link
@@ -110,6 +132,13 @@ export interface NodeOptions {
   readonly sharedSocket?: string | undefined;
   /** Separates clusters that share a network: at most 255 bytes. Default: none. */
   readonly label?: string | undefined;
+  /**
+   * `{ incoming, outgoing }`: the stages by which a key is turned on in a running cluster. Fields: {@link
+   * VerifyInput}. Default: both `true`. More: docs/UPGRADING.md#turn-on-a-key-or-a-label.
+   */
+  readonly encryptVerify?: VerifyInput | undefined;
+  /** The same for a label. Default: both `true`. More: docs/UPGRADING.md#turn-on-a-key-or-a-label. */
+  readonly labelVerify?: VerifyInput | undefined;
   /**
    * `true` compresses whatever gets smaller, as Serf; `false` nothing. Compressed messages from others are
    * always accepted, and compression does not reduce the number of packets. Default: streams of 64 KiB to 2
@@ -172,6 +201,9 @@ export interface ResolvedOptions {
   readonly delegates: Delegates;
   /** `undefined`: not in a pool of Consul. */
   readonly consul: ConsulMembership | undefined;
+  readonly seeding: SeedPlan;
+  /** What the main thread asks of its machine. The simulator has its own. */
+  readonly host: { readonly openResolver: OpenResolver; readonly interfaces: () => Interfaces };
 }
 
 /**
@@ -224,7 +256,7 @@ export function resolveOptions(options: NodeOptions, interfaces?: Interfaces): R
     ...(recorder !== undefined && { recorder }),
   };
   return {
-    runtime: withSharing(runtime, options),
+    runtime: withSharing({ ...runtime, ...parseStages(options, runtime) }, options),
     ...resolveRuntime(options),
     journalEntriesMax: parseInteger(
       'journalEntriesMax',
@@ -234,6 +266,8 @@ export function resolveOptions(options: NodeOptions, interfaces?: Interfaces): R
     logger: resolveLogger(options.logger),
     delegates,
     consul,
+    seeding: parseSeeds(options),
+    host: { openResolver, interfaces: networkInterfaces },
   };
 }
 
@@ -261,6 +295,9 @@ const optionNames = Object.keys({
   name: 0,
   bind: 0,
   advertise: 0,
+  seeds: 0,
+  seedIntervalMs: 0,
+  minMembers: 0,
   profile: 0,
   tags: 0,
   encryptKey: 0,
@@ -270,6 +307,8 @@ const optionNames = Object.keys({
   consul: 0,
   sharedSocket: 0,
   label: 0,
+  encryptVerify: 0,
+  labelVerify: 0,
   compression: 0,
   allowedCidrs: 0,
   limits: 0,

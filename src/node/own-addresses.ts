@@ -32,7 +32,8 @@ export function ownAddresses(
   };
 }
 
-function ipsOf(interfaces: () => Interfaces): ReadonlySet<string> {
+/** The IP addresses of this machine. */
+export function ipsOf(interfaces: () => Interfaces): ReadonlySet<string> {
   try {
     const all = Object.values(interfaces()).flatMap((list) => list ?? []);
     return new Set(all.map(({ address }) => parseIp(address) ?? ''));

@@ -8,7 +8,6 @@ import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
 import { formatAddress } from '../model/address.ts';
 import { FolkmootError } from '../model/error.ts';
-import { consulGossipPort } from '../model/default-ports.ts';
 import type { Member, Tags } from '../model/member.ts';
 import type { StatusChange } from '../model/status-change.ts';
 import type { MemberEvent, SuspicionEvent } from '../streams/member-events.ts';
@@ -19,7 +18,7 @@ import { processNow } from '../system/process-now.ts';
 import type { Runtime } from '../workers/runtime.ts';
 import { idSuffix } from '../workers/sharing/protocol.ts';
 import { abortable, admitSignal } from './abort.ts';
-import { resolveAddresses } from './address-resolver.ts';
+import { AddressWatch } from './address-watch.ts';
 import { isPublic } from './advertise.ts';
 import type {
   CloseReason,
@@ -39,8 +38,6 @@ import { MemberFollowers } from './follow-members.ts';
 import { Inbox } from './inbox.ts';
 import { internals } from './internals.ts';
 import type { NodeInternals } from './internals.ts';
-import { describeFailure, joinError, joinResult, unknownAddress } from './join.ts';
-import { ownAddresses } from './own-addresses.ts';
 import { messagingOf, obeyDelegates } from './messaging.ts';
 import type { Messaging } from './messaging.ts';
 import type { NodeParts } from './node-parts.ts';
@@ -53,6 +50,8 @@ import { PendingCommands } from './pending-commands.ts';
 import { Projection } from './projection.ts';
 import { Readiness } from './readiness.ts';
 import { RequestTally } from './request-tally.ts';
+import { runJoin } from './run-join.ts';
+import { Seeder } from './seeding/seeder.ts';
 import type { StartRuntime } from './start-runtime.ts';
 import { stopTimeoutOf } from './stop-timeout.ts';
 import { stopTimeoutMsDefault, windDown } from './stopping.ts';
@@ -99,11 +98,14 @@ export async function startNode(
   const parts = { options, projection, inbox, runtime, commands };
   const node = Object.assign(new RunningNode(parts), messagingOf(parts), observingOf(parts));
   obeyDelegates(parts);
+  if (!options.seeding.isDeferred) node[internals].seeder.start();
   return node;
 }
 
 /** The node itself; messaging and observing are separate parts, which are added to it. */
 class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof ObservingApi> {
+  readonly #parts: NodeParts;
+  readonly #addressWatch: AddressWatch;
   readonly #options: ResolvedOptions;
   readonly #projection: Projection;
   readonly #runtime: Runtime;
@@ -118,6 +120,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
 
   constructor(parts: NodeParts) {
     const { options, projection, inbox, runtime, commands } = parts;
+    this.#parts = parts;
     this.#options = options;
     this.#projection = projection;
     this.#inbox = inbox;
@@ -125,8 +128,13 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     this.#runtime = runtime;
     this.#commands = commands;
     this[internals] = internalsOfParts(parts);
+    const { interfaces } = options.host;
+    this.#addressWatch = new AddressWatch(runtime.advertised.ip, interfaces, options.logger);
     this.closed = new Promise((resolve) => {
       projection.lifecycle.state$.subscribe({
+        next: (state) => {
+          if (state === 'leaving' || state === 'shutdown') this[internals].seeder.close();
+        },
         complete: () => {
           resolve(this.#close());
         },
@@ -205,49 +213,11 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
       kind: 'client',
       attributes: { 'folkmoot.node': this.name },
     });
-    return observed(info, () => this.#join(addresses, options));
-  }
-
-  async #join(addresses: readonly string[], options: JoinOptions): Promise<JoinResult> {
-    refuseUnknown('join', options, ['ignoreOld', 'signal']);
-    const { signal } = options;
-    const ignoreOld = parseBoolean('ignoreOld', options.ignoreOld ?? false);
-    await this.#commands.admit('join', signal);
-    // This node may have another port than Consul's agents, because one of them is on the same machine.
-    const portDefault = this.#options.consul === undefined ? this.bound.port : consulGossipPort;
-    const { targets, unknown } = await resolveAddresses(addresses, { portDefault, signal });
-    const failures = unknown.map(unknownAddress);
-    const isOwn = ownAddresses({ bound: this.bound, advertised: this.address });
-    const others = targets.filter(({ target }) => !isOwn(target));
-    const isListed = others.length < targets.length;
-    if (others.length === 0) return this.#joined({ joined: [], failures }, isListed);
-    // The node may have been shut down during the DNS look-up.
-    await this.#commands.admit('join', signal);
-    const command = {
-      kind: 'join',
-      targets: others.map(({ target }) => target),
-      ignoreOld,
-    } as const;
-    const value = await abortable(this.#commands.run(command), signal);
-    if (value.joined.length > 0) await this[internals].afterJoin?.(signal);
-    const reachedItself = value.failures.some(({ reason }) => reason === 'itself');
-    return this.#joined(joinResult(value, others, failures), isListed || reachedItself);
-  }
-
-  /**
-   * Returns the result of a join, or throws `ERR_JOIN`. `isListed`: whether this node itself was among the
-   * addresses to join.
-   */
-  #joined(result: JoinResult, isListed: boolean): JoinResult {
-    const { joined, failures } = result;
-    if (joined.length > 0) return result;
-    if (!isListed) throw joinError(failures);
-    const text = 'a join reached nobody but this node itself';
-    this.#options.logger[failures.length > 0 ? 'warn' : 'info'](
-      { failures: failures.map(describeFailure) },
-      text,
-    );
-    return result;
+    return observed(info, async () => {
+      const result = await runJoin(this.#parts, addresses, options);
+      if (result.joined.length > 0) await this[internals].afterJoin?.(options.signal);
+      return result;
+    });
   }
 
   follow(follower: Follower<Member>, options?: FollowOptions): Following<Member> {
@@ -305,7 +275,14 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     if (lifecycle.state === 'shutdown') throw lifecycle.error ?? lifecycle.refusal('read stats');
     const stats = await this.#runtime.stats();
     const encrypted = this.#options.runtime.keys.length > 0;
-    return { ...stats, ...this.#inbox.stats, state: this.state, encrypted };
+    const own = {
+      state: this.state,
+      encrypted,
+      isReady: this.isReady,
+      isAddressGone: this.#addressWatch.isGone,
+      seeds: this[internals].seeder.stats,
+    };
+    return { ...stats, ...this.#inbox.stats, ...own };
   }
 
   ref(): void {
@@ -356,6 +333,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
 
   async #close(): Promise<CloseReason> {
     const { lifecycle, view, services } = this.#projection;
+    this.#addressWatch.close();
     this.#commands.rejectAll(lifecycle.error ?? lifecycle.refusal('go on'));
     try {
       await this.#runtime.close();
@@ -372,6 +350,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
 
 function internalsOfParts({ options, projection, runtime, commands }: NodeParts): NodeInternals {
   const { sharing } = options.runtime;
+  const readiness = new Readiness();
   return {
     ...(sharing !== undefined && { idSuffix: idSuffix(sharing.process) }),
     log: options.logger,
@@ -386,7 +365,8 @@ function internalsOfParts({ options, projection, runtime, commands }: NodeParts)
     },
     feed: projection.services,
     timing: options.runtime.engine,
-    readiness: new Readiness(),
+    readiness,
+    seeder: new Seeder({ options, projection, runtime }, readiness),
     beforeLeave: new Set(),
     startedAt: processNow(),
     requests: new RequestTally(),

@@ -4,18 +4,20 @@ import type { JoinTarget } from '../core/input.ts';
 import type { Address } from '../model/address.ts';
 import { shuffle } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
+import type { SnapshotState } from './snapshot-replay.ts';
 
 /**
- * The members of a snapshot except `self`, in random order, so that the nodes of a restarting cluster do not
- * all contact the same member. As in Serf, try them one after the other until a join succeeds.
+ * The members of a snapshot except `self`, in the order in which to try them. The live ones come first, shuffled
+ * so that the nodes of a restarting cluster do not all contact the same member. The failed ones follow, the most
+ * recent first.
  */
 export function rejoinTargets(
-  nodes: ReadonlyMap<string, Address>,
+  { nodes, failed }: Pick<SnapshotState, 'nodes' | 'failed'>,
   { self, random }: { readonly self: string; readonly random: Random },
 ): readonly JoinTarget[] {
-  const others = Array.from(nodes, ([name, { ip, port }]) => ({ name, ip, port }));
-  return shuffle(
-    others.filter(({ name }) => name !== self),
-    random,
-  );
+  const others = (members: ReadonlyMap<string, Address>): JoinTarget[] =>
+    Array.from(members, ([name, { ip, port }]) => ({ name, ip, port })).filter(
+      ({ name }) => name !== self,
+    );
+  return [...shuffle(others(nodes), random), ...others(failed).toReversed()];
 }

@@ -18,9 +18,14 @@ export interface FoldOptions {
   readonly nodesMax: number;
 }
 
+/** Failed members that are remembered; the one that failed first is forgotten first. */
+export const failedMax = 64;
+
 /** The state after the records applied so far. */
 export class SnapshotFold implements SnapshotClocks {
   readonly nodes = new Map<string, Address>();
+  /** In the order in which they failed. */
+  readonly failed = new Map<string, Address>();
   memberTime: LamportTime = 0;
   eventTime: LamportTime = 0;
   queryTime: LamportTime = 0;
@@ -36,9 +41,11 @@ export class SnapshotFold implements SnapshotClocks {
   /** Starts from the state of a file. */
   adopt(
     state: SnapshotClocks &
-      Pick<SnapshotFold, 'left'> & { readonly nodes: ReadonlyMap<string, Address> },
+      Pick<SnapshotFold, 'left'> &
+      Readonly<Record<'nodes' | 'failed', ReadonlyMap<string, Address>>>,
   ): void {
     for (const [name, address] of state.nodes) this.nodes.set(name, address);
+    for (const [name, address] of state.failed) this.failed.set(name, address);
     this.memberTime = state.memberTime;
     this.eventTime = state.eventTime;
     this.queryTime = state.queryTime;
@@ -52,10 +59,18 @@ export class SnapshotFold implements SnapshotClocks {
         this.left = false;
         if (this.nodes.size >= this.#nodesMax && !this.nodes.has(record.name)) return false;
         this.nodes.set(record.name, record.address);
+        this.failed.delete(record.name);
         return true;
       case 'not-alive':
         this.nodes.delete(record.name);
+        this.failed.delete(record.name);
         return true;
+      case 'failed': {
+        this.failed.set(record.name, record.address);
+        const [oldest] = this.failed.keys();
+        if (oldest !== undefined && this.failed.size > failedMax) this.failed.delete(oldest);
+        return true;
+      }
       case 'clock':
         this.memberTime = record.time;
         return true;
@@ -77,6 +92,7 @@ export class SnapshotFold implements SnapshotClocks {
     this.left = true;
     if (this.#rejoinAfterLeave) return;
     this.nodes.clear();
+    this.failed.clear();
     this.memberTime = 0;
     this.eventTime = 0;
     this.queryTime = 0;

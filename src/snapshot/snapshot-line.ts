@@ -17,6 +17,8 @@ export type SnapshotRecord =
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
   /** The member left or failed. */
   | { readonly kind: 'not-alive'; readonly name: string }
+  /** The member has failed at this address. It is written as a comment, which Serf and earlier releases skip. */
+  | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
   /** The newest Lamport time seen, of intents, user events or queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }
   /** This node left gracefully: the lines before are ignored, unless `rejoinAfterLeave` is set. */
@@ -40,6 +42,8 @@ export interface TextCodec {
   decode(bytes: Uint8Array): string;
 }
 
+const failedPrefix = '# failed: ';
+
 /** The longest name that is written, in UTF-16 units. Serf's own limit is 128 bytes. */
 export const nameUnitsMax = 4_096;
 
@@ -59,6 +63,9 @@ export function formatLine(record: SnapshotRecord): string | undefined {
     case 'alive':
       if (!isRecordable(record.name)) return undefined;
       return `alive: ${record.name} ${formatAddress(record.address)}\n`;
+    case 'failed':
+      if (!isRecordable(record.name)) return undefined;
+      return `${failedPrefix}${record.name} ${formatAddress(record.address)}\n`;
     case 'not-alive':
       return isRecordable(record.name) ? `not-alive: ${record.name}\n` : undefined;
     case 'clock':
@@ -75,6 +82,10 @@ export function formatLine(record: SnapshotRecord): string | undefined {
 /** Parses a line without its line break. Never throws. */
 export function parseLine(line: string): ParsedLine {
   if (line === 'leave') return { kind: 'leave' };
+  if (line.startsWith(failedPrefix)) {
+    const parsed = parseAlive(line.slice(failedPrefix.length));
+    return parsed.kind === 'alive' ? { ...parsed, kind: 'failed' } : { kind: 'ignored' };
+  }
   if (line.startsWith('#') || line.startsWith('coordinate: ')) return { kind: 'ignored' };
   const colon = line.indexOf(': ');
   const value = line.slice(colon + 2);

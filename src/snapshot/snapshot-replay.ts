@@ -13,6 +13,8 @@ export type SnapshotWarning = LineFault | 'line-too-long' | 'too-many-nodes';
 export interface SnapshotState extends SnapshotClocks {
   /** The members that were alive last, including this node. */
   readonly nodes: ReadonlyMap<string, Address>;
+  /** The members that failed last, in the order in which they did. */
+  readonly failed: ReadonlyMap<string, Address>;
   /** Whether this node left gracefully, and no member joined after that. */
   readonly left: boolean;
   /** The number of occurrences of each warning. */
@@ -52,9 +54,10 @@ export class SnapshotReplay {
   }
 
   get state(): SnapshotState {
-    const { nodes, memberTime, eventTime, queryTime, left } = this.#fold;
+    const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#fold;
     return {
       nodes,
+      failed,
       memberTime,
       eventTime,
       queryTime,

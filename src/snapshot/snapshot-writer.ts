@@ -88,12 +88,16 @@ export class SnapshotWriter {
         this.#alive(fact.name);
         return;
       case 'member-left':
-      case 'member-failed':
         this.#record({ kind: 'not-alive', name: fact.name });
+        return;
+      case 'member-failed':
+        this.#failed(fact.name);
         return;
       case 'member-reaped':
         // Serf writes nothing here, so a member that was pruned while leaving would stay in the file forever.
-        if (this.#file.nodes.has(fact.name)) this.#record({ kind: 'not-alive', name: fact.name });
+        if (this.#file.nodes.has(fact.name) || this.#file.failed.has(fact.name)) {
+          this.#record({ kind: 'not-alive', name: fact.name });
+        }
         return;
       case 'node-suspected':
       case 'suspicion-confirmed':
@@ -128,7 +132,10 @@ export class SnapshotWriter {
       if (memberState === 'alive' || memberState === 'leaving') {
         if (recorded === undefined) this.#alive(name);
         else this.#moved(name, { ip, port });
-      } else if (recorded !== undefined) this.#record({ kind: 'not-alive', name });
+      } else if (recorded !== undefined) {
+        if (memberState === 'failed') this.#failed(name);
+        else this.#record({ kind: 'not-alive', name });
+      }
     }
   }
 
@@ -174,6 +181,13 @@ export class SnapshotWriter {
     if (address !== undefined) this.#record({ kind: 'alive', name, address });
   }
 
+  /** A failed member may be back before this node is, and the only one left to rejoin. */
+  #failed(name: string): void {
+    const address = this.#file.nodes.get(name);
+    this.#record({ kind: 'not-alive', name });
+    if (address !== undefined) this.#record({ kind: 'failed', name, address });
+  }
+
   /** Records the new address of a member. Serf does not, and would contact the member at its old address. */
   #moved(name: string, address: Address): void {
     const recorded = this.#file.nodes.get(name);
@@ -214,7 +228,7 @@ export class SnapshotWriter {
    * change during the writing.
    */
   #wholeFile(): readonly SnapshotRecord[] {
-    const { nodes, memberTime, eventTime, queryTime, left } = this.#file;
+    const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#file;
     const leave: readonly SnapshotRecord[] = left ? [{ kind: 'leave' }] : [];
     // Without `rejoinAfterLeave`, a leave line discards the lines before it, so it is written first. The
     // leave has also reset the clocks in `#file` to 0.
@@ -222,6 +236,7 @@ export class SnapshotWriter {
     return [
       ...(rejoinAfterLeave ? [] : leave),
       ...Array.from(nodes, ([name, address]) => ({ kind: 'alive', name, address }) as const),
+      ...Array.from(failed, ([name, address]) => ({ kind: 'failed', name, address }) as const),
       { kind: 'clock', time: memberTime },
       { kind: 'event-clock', time: eventTime },
       { kind: 'query-clock', time: queryTime },

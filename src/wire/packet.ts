@@ -11,14 +11,15 @@ import { readCompound } from './compound.ts';
 import { compressIfShorter, decompress } from './compression.ts';
 import { open, seal, sealedBytes } from './encryption.ts';
 import type { EncryptionVersion } from './encryption.ts';
-import { labelBytes, labelledBytes, readLabel, writeLabel } from './label.ts';
+import { hasLabel, labelBytes, labelledBytes, readLabel, writeLabel } from './label.ts';
 import { limits } from './limits.ts';
 import { readPacketMessage } from './memberlist-reader.ts';
 import { messageTypes } from './message-types.ts';
+import { expectedLabel, outgoing } from './security.ts';
 import type { Security } from './security.ts';
 import { encodeText } from './text.ts';
 import { leaveSpace } from './unfolding-space.ts';
-import { assertSendable, dropReasonOf, wireErrors } from './wire-error.ts';
+import { assertSendable, dropReasonOf, WireError, wireErrors } from './wire-error.ts';
 
 export interface SealPacketOptions {
   readonly security: Security;
@@ -43,7 +44,7 @@ const checksumBytes = 5;
 /** Compresses, encrypts and labels an encoded message for a packet. Throws a `RangeError` if it is empty. */
 export function sealPacket(message: Uint8Array, options: SealPacketOptions): Uint8Array {
   assertSendable(message.length > 0, 'an empty packet');
-  const { security } = options;
+  const security = outgoing(options.security);
   const body = (options.compression ? compressIfShorter(message) : undefined) ?? message;
   const text = options.checksum ? [checksumOf(body), body] : [body];
   const label = labelBytes(security.label);
@@ -98,13 +99,19 @@ interface Text {
 function readEnvelope(bytes: Uint8Array, security: Security): Text {
   if (bytes.length === 0) throw wireErrors.empty;
   if (bytes.length > limits.packetBytesMax) throw wireErrors.tooLarge;
-  const start = readLabel(bytes, bytes.length, security.label);
+  const label = expectedLabel(security, hasLabel(bytes));
+  const start = readLabel(bytes, bytes.length, label);
   if (security.keyring === undefined) return { bytes, start };
-  // An envelope starts with the version 0 or 1. Of the plain messages, only pings and indirect pings do so,
-  // too.
-  if ((bytes[start] ?? 0) > 1) throw wireErrors.notEncrypted;
-  const range = { start, end: bytes.length };
-  return { bytes: open(security.keyring, bytes, range, encodeText(security.label)), start: 0 };
+  try {
+    // An envelope starts with the version 0 or 1. Of the plain messages, only pings and indirect pings do so,
+    // too.
+    if ((bytes[start] ?? 0) > 1) throw wireErrors.notEncrypted;
+    const range = { start, end: bytes.length };
+    return { bytes: open(security.keyring, bytes, range, encodeText(label)), start: 0 };
+  } catch (error) {
+    if (security.keyStage === undefined || !(error instanceof WireError)) throw error;
+    return { bytes, start };
+  }
 }
 
 /** Verifies the checksum, if there is one, and returns where the message starts. */

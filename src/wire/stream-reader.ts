@@ -8,6 +8,7 @@ import { hasLabel, labelHeaderEnd, readLabel } from './label.ts';
 import { limits } from './limits.ts';
 import { messageTypes } from './message-types.ts';
 import { MsgpackScanner } from './msgpack-scanner.ts';
+import { expectedLabel, outgoing } from './security.ts';
 import type { Security } from './security.ts';
 import { StreamBody } from './stream-body.ts';
 import { envelopeHeaderBytes, streamAssociated } from './stream-envelope.ts';
@@ -55,6 +56,8 @@ type Stage =
 export class StreamReader {
   readonly #security: Security;
   readonly #isDialer: boolean;
+  /** The label of the request, which an encrypted reply authenticates too. */
+  #label: string;
   #stage: Stage;
   #bytes: Uint8Array = none;
   #used = 0;
@@ -69,7 +72,15 @@ export class StreamReader {
   constructor(options: StreamReaderOptions) {
     this.#security = options.security;
     this.#isDialer = options.isDialer;
+    this.#label = outgoing(options.security).label;
     this.#stage = { kind: options.isDialer ? 'type' : 'label' };
+  }
+
+  /** What the reply to this request is sealed with. */
+  get replySecurity(): Security {
+    const security = this.#security;
+    if (security.labelStage === undefined) return security;
+    return { ...security, label: this.#label, labelStage: undefined };
   }
 
   /**
@@ -160,7 +171,8 @@ export class StreamReader {
       const end = labelHeaderEnd(this.#bytes, this.#used);
       if (end === undefined || end > this.#used) return false;
     }
-    this.#start = readLabel(this.#bytes, this.#used, this.#security.label);
+    this.#label = expectedLabel(this.#security, hasLabel(this.#bytes));
+    this.#start = readLabel(this.#bytes, this.#used, this.#label);
     this.#stage = { kind: 'type' };
     return true;
   }
@@ -168,14 +180,16 @@ export class StreamReader {
   #readType(): boolean {
     if (this.#start >= this.#used) return false;
     const isEncrypted = this.#bytes[this.#start] === messageTypes.encrypt;
-    if (isEncrypted && this.#security.keyring === undefined) throw wireErrors.encrypted;
-    if (!isEncrypted && this.#security.keyring !== undefined) throw wireErrors.notEncrypted;
+    const { keyring, keyStage } = this.#security;
+    if (isEncrypted && keyring === undefined) throw wireErrors.encrypted;
+    if (!isEncrypted && keyring !== undefined && keyStage === undefined)
+      throw wireErrors.notEncrypted;
     this.#stage = isEncrypted ? { kind: 'envelope' } : this.#plainStage();
     return true;
   }
 
   #readEnvelope(): boolean {
-    const { keyring, label } = this.#security;
+    const { keyring } = this.#security;
     const start = this.#start;
     const textStart = start + envelopeHeaderBytes;
     if (textStart > this.#used || keyring === undefined) return false;
@@ -183,7 +197,7 @@ export class StreamReader {
     if (length > limits.streamEncryptedBytesMax) throw wireErrors.tooLarge;
     const end = textStart + length;
     if (end > this.#used) return false;
-    const associated = streamAssociated(length, label);
+    const associated = streamAssociated(length, this.#label);
     this.#replace(open(keyring, this.#bytes, { start: textStart, end }, associated));
     this.#stage = this.#plainStage();
     return true;

@@ -10,6 +10,7 @@ import type { EncryptionVersion } from './encryption.ts';
 import { labelBytes, labelledBytes, writeLabel } from './label.ts';
 import { limits } from './limits.ts';
 import { encodeStreamMessage } from './memberlist-writer.ts';
+import { outgoing } from './security.ts';
 import type { Security } from './security.ts';
 import { envelopeHeaderBytes, streamAssociated, writeEnvelopeHeader } from './stream-envelope.ts';
 import { assertSendable } from './wire-error.ts';
@@ -39,7 +40,8 @@ export function sealStream(message: StreamMessage, options: SealStreamOptions): 
 
 /** As {@link sealStream}, for a message that is already encoded, type byte first. */
 export function sealStreamBytes(message: Uint8Array, options: SealStreamOptions): Uint8Array {
-  const { security, compression, isDialer } = options;
+  const { compression, isDialer } = options;
+  const security = outgoing(options.security);
   assertSendable(message.length > 0, 'an empty stream message');
   assertSendable(message.length <= limits.streamBytesMax, `${message.length} bytes on a stream`);
   const body = compression ? compress(message) : message;

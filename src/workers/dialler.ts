@@ -2,6 +2,7 @@
 
 import type { DropReason } from '../core/codec.ts';
 import type { ExchangeFailure, Input } from '../core/input.ts';
+import { joinConcurrencyMax } from '../core/join-pace.ts';
 import type { Output } from '../core/output.ts';
 import { formatAddress } from '../model/address.ts';
 import { holdsTether } from '../model/message.ts';
@@ -14,7 +15,10 @@ import { sealed } from './sealed.ts';
 import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionFailure, ConnectionListener, Transport } from './transport.ts';
 
-/** Maximum number of exchanges in progress at once; further ones fail with `overload`. */
+/**
+ * Maximum number of exchanges in progress at once; further ones fail with `overload`. Joins are counted apart, so
+ * that silent seeds do not hold up probes.
+ */
 export const exchangesMax = 128;
 
 type ExchangeOutput = Extract<Output, { kind: 'exchange' }>;
@@ -40,6 +44,7 @@ export interface DiallerOptions {
 export class Dialler {
   readonly #options: DiallerOptions;
   readonly #exchanges = new Map<number, Exchange>();
+  #joins = 0;
   #dialled = 0;
 
   constructor(options: DiallerOptions) {
@@ -59,9 +64,12 @@ export class Dialler {
   }
 
   start(output: ExchangeOutput, now: number): void {
-    if (this.#exchanges.size >= exchangesMax) {
+    const [running, max] = isJoin(output)
+      ? [this.#joins, joinConcurrencyMax]
+      : [this.#exchanges.size - this.#joins, exchangesMax];
+    if (running >= max) {
       this.#options.countDrop('overload');
-      const text = `${exchangesMax} exchanges are already under way`;
+      const text = `${max} exchanges are already under way`;
       this.#fail(output.exchange, { reason: 'overload', text });
       return;
     }
@@ -75,6 +83,7 @@ export class Dialler {
     this.#dialled += 1;
     const exchange = new Exchange(output, now, security);
     this.#exchanges.set(output.exchange, exchange);
+    if (isJoin(output)) this.#joins += 1;
     exchange.connection = transport.dial(output.to, this.#listenerOf(exchange));
     if (exchange.isPushPull) this.#options.tally.stateBytesSent.add(request.length);
     exchange.connection.write(request);
@@ -159,7 +168,8 @@ export class Dialler {
 
   #finish(exchange: Exchange, failure: ExchangeFailure | undefined): void {
     exchange.isFinished = true;
-    this.#exchanges.delete(exchange.output.exchange);
+    const wasRunning = this.#exchanges.delete(exchange.output.exchange);
+    if (wasRunning && isJoin(exchange.output)) this.#joins -= 1;
     const { tally } = this.#options;
     if (exchange.isPushPull) tally.pushPullMs.add(this.#options.now() - exchange.startedAt);
     if (exchange.heldBy === undefined) exchange.connection?.destroy();
@@ -196,6 +206,10 @@ class Exchange {
   get isPushPull(): boolean {
     return this.output.request.kind === 'push-pull';
   }
+}
+
+function isJoin({ request }: ExchangeOutput): boolean {
+  return request.kind === 'push-pull' && request.join;
 }
 
 const closedEarly: ExchangeFailure = {

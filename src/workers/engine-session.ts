@@ -23,7 +23,6 @@ import type { Receipts } from './receipts.ts';
 import type { CreateRegistrar } from './registrar-host.ts';
 import type { RuntimeOptions } from './runtime.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
-import { rejoinCommand } from './rejoin.ts';
 import type { Transport } from './transport.ts';
 
 export interface SessionDependencies {
@@ -137,8 +136,14 @@ export class EngineSession {
       this.#driver.start();
       outbox.flush();
     }
-    await this.#audience.started({ kind: 'started', bound, advertised: this.#advertised });
-    this.#snapshot?.begin(this.#advertised);
+    const remembered = this.#snapshot?.remembered();
+    await this.#audience.started({
+      kind: 'started',
+      bound,
+      advertised: this.#advertised,
+      ...(remembered !== undefined && { remembered }),
+    });
+    this.#snapshot?.begin();
   }
 
   receive(message: ToEngine): void {
@@ -164,10 +169,7 @@ export class EngineSession {
     return {
       fact: (fact) => this.#audience.fact(fact),
       message: (message) => this.#audience.message(message),
-      answered: (id, result) => {
-        if (id === rejoinCommand) this.#snapshot?.rejoined(result);
-        else this.#audience.answered(id, result);
-      },
+      answered: (id, result) => this.#audience.answered(id, result),
       note: (note) => this.#audience.note(note),
       nameLost: (vote) => this.#audience.nameLost(vote),
       catalogueChanged: (owner) => this.#audience.catalogueChanged(owner),
@@ -191,9 +193,6 @@ export class EngineSession {
       now: processNow,
       clocks: () => this.#driver.clocks(),
       checkpoint: () => this.#engine?.checkpoint(),
-      join: (target) => {
-        this.#driver.command(rejoinCommand, { kind: 'join', targets: [target], ignoreOld: false });
-      },
       note: (note) => this.#audience.note(note),
     });
   }
@@ -232,16 +231,18 @@ function advertisedAt(advertise: Address | undefined, bound: Address): Address {
 
 function securityOf(options: RuntimeOptions): Security {
   const keyring = options.keys.length === 0 ? undefined : new Keyring(options.keys);
-  return { keyring, label: options.label };
+  const { label, keyStage, labelStage } = options;
+  return { keyring, label, keyStage, labelStage };
 }
 
 /** The keyring as used by key queries. The main thread receives each change before the query is answered. */
 function accessTo(
-  { keyring }: Security,
+  { keyring, keyStage }: Security,
   file: string | undefined,
   changed: (keys: readonly Uint8Array[]) => void,
 ): KeyringAccess | undefined {
-  if (keyring === undefined) return undefined;
+  // As long as plain messages are accepted, anybody could list or replace the keys.
+  if (keyring === undefined || keyStage !== undefined) return undefined;
   return announcedKeyring(keyringAccess(keyring, file), () => changed(keyring.all));
 }
 

@@ -16,7 +16,7 @@ import type {
 } from '../checks/registrar-protocol.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Verdict } from '../core/delegate-request.ts';
-import type { Command } from '../core/input.ts';
+import type { Command, JoinTarget } from '../core/input.ts';
 import type { Checkpoint, Clocks } from '../core/options.ts';
 import type { CommandResult, Note, Output } from '../core/output.ts';
 import type { Address } from '../model/address.ts';
@@ -102,7 +102,13 @@ export interface Batch {
 export type ToHost =
   | Batch
   /** The engine has started. The first batch, with a checkpoint and the outputs of the start, was sent before. */
-  | { readonly kind: 'started'; readonly bound: Address; readonly advertised: Address }
+  | {
+      readonly kind: 'started';
+      readonly bound: Address;
+      readonly advertised: Address;
+      /** The members in the snapshot file, if there is one. */
+      readonly remembered?: readonly JoinTarget[];
+    }
   /** A restarted engine needs the port of the previous one. The main thread answers `port-free`. */
   | { readonly kind: 'port-wanted' }
   | { readonly kind: 'stats'; readonly id: number; readonly stats: DriverStats }

@@ -10,7 +10,7 @@ import type {
 } from '../checks/registrar-protocol.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { DelegateRequest, Verdict } from '../core/delegate-request.ts';
-import type { Command } from '../core/input.ts';
+import type { Command, JoinTarget } from '../core/input.ts';
 import type { Checkpoint, EngineOptions } from '../core/options.ts';
 import type { CommandValue, Note, ReceivedEvent, ReceivedQuery } from '../core/output.ts';
 import type { EngineStats } from '../core/engine-stats.ts';
@@ -20,6 +20,7 @@ import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Fact } from '../model/fact.ts';
 import type { RecorderBounds } from '../recorder/bounds.ts';
 import type { SnapshotStats } from '../snapshot/snapshot-file.ts';
+import type { Stage } from '../wire/security.ts';
 import type { RuntimeMeasures } from './driver-tally.ts';
 import type { SnapshotSettings } from './snapshot-keeper.ts';
 
@@ -42,6 +43,9 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network; empty: none. At most 255 bytes of UTF-8. */
   readonly label: string;
+  /** Present while the key, or the label, is being turned on in a running cluster. */
+  readonly keyStage?: Stage;
+  readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed; `Infinity`: none. */
   readonly compressedBytesMin: number;
   /** The requested size of the UDP receive buffer. Some kernels grant less, which is reported. */
@@ -155,6 +159,8 @@ export interface Runtime {
   readonly bound: Address;
   /** The address that the node advertises. */
   readonly advertised: Address;
+  /** The members in the snapshot file at the start, in the order in which to try them. */
+  readonly remembered?: readonly JoinTarget[] | undefined;
   /** Runs a command. Resolves after all facts that it caused were delivered. Rejects with a `FolkmootError`. */
   command(command: Command, listener?: CommandListener): Promise<CommandValue>;
   stats(): Promise<RuntimeStats>;

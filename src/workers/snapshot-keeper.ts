@@ -4,10 +4,8 @@
  */
 
 import type { Checkpoint, Clocks } from '../core/options.ts';
-import type { CommandResult, Note } from '../core/output.ts';
+import type { Note } from '../core/output.ts';
 import type { JoinTarget } from '../core/input.ts';
-import type { Address } from '../model/address.ts';
-import { sameAddress } from '../model/address.ts';
 import type { Fact } from '../model/fact.ts';
 import { noSamples } from '../model/samples.ts';
 import type { Disk } from '../snapshot/disk.ts';
@@ -16,7 +14,6 @@ import { rejoinTargets } from '../snapshot/rejoin.ts';
 import { openSnapshot, recoveryIntervalMs } from '../snapshot/snapshot-file.ts';
 import type { SnapshotFile, SnapshotStats } from '../snapshot/snapshot-file.ts';
 import { decodeText, encodeText } from '../wire/text.ts';
-import { Rejoin } from './rejoin.ts';
 import { within } from './within.ts';
 
 /** Settings of the snapshot file, from which a node restores its clocks and members after a restart. Plain data. */
@@ -40,8 +37,6 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
   clocks(): Clocks;
   /** The engine's current state; `undefined` before it was created. */
   checkpoint(): Checkpoint | undefined;
-  /** Starts a push/pull with one member. The result arrives at {@link SnapshotKeeper.rejoined}. */
-  join(target: JoinTarget): void;
   note(note: Note): void;
   readonly disk?: Disk;
 }
@@ -57,7 +52,6 @@ export class SnapshotKeeper {
   /** Attempts to open the file that failed. */
   #failures = 0;
   #hasLeft = false;
-  #rejoin: Rejoin | undefined;
   /** Notes buffered until the engine runs and its listener can receive them; `undefined` from then on. */
   #notes: Note[] | undefined = [];
   #closed: Promise<void> | undefined;
@@ -84,32 +78,18 @@ export class SnapshotKeeper {
     };
   }
 
-  /**
-   * Called when the engine runs and advertises the address `advertised`. Starts to rejoin the cluster in the
-   * background.
-   */
-  begin(advertised: Address): void {
+  /** The members through which the node can rejoin its cluster, in the order in which to try them. */
+  remembered(): readonly JoinTarget[] {
+    const state = this.#file?.state;
+    if (state === undefined) return [];
+    return rejoinTargets(state, { self: this.#options.self, random: Math.random });
+  }
+
+  /** Called when the engine runs, so that its listener can receive notes. */
+  begin(): void {
     const notes = this.#notes ?? [];
     this.#notes = undefined;
     for (const note of notes) this.#options.note(note);
-    const { self, resume } = this.#options;
-    // A restarted engine that knows other members does not need to rejoin.
-    if (resume?.members.some(({ name }) => name !== self) === true) return;
-    const nodes = this.#file?.state.nodes ?? new Map<string, Address>();
-    const targets = rejoinTargets(nodes, { self, random: Math.random });
-    this.#rejoin = new Rejoin({
-      // A member recorded at this node's own address had it earlier; joining it would mean joining ourselves.
-      targets: targets.filter((target) => !sameAddress(target, advertised)),
-      join: (target) => this.#options.join(target),
-      now: () => this.#options.now(),
-      note: (note) => this.#note(note),
-    });
-    this.#rejoin.begin();
-  }
-
-  /** Takes the result of the latest attempt to join. */
-  rejoined(result: CommandResult): void {
-    this.#rejoin?.answered(result);
   }
 
   fact(fact: Fact): void {
@@ -124,13 +104,12 @@ export class SnapshotKeeper {
 
   /** The latest time at which to call {@link expire}. */
   get deadline(): number {
-    return Math.min(this.#file?.deadline ?? this.#openAt, this.#rejoin?.deadline ?? Infinity);
+    return this.#file?.deadline ?? this.#openAt;
   }
 
   /** Starts whatever is due, without waiting for it. Never throws. */
   expire(now: number): void {
     this.#file?.expire(now);
-    this.#rejoin?.expire(now);
     if (now < this.#openAt) return;
     this.#openAt = Infinity;
     void this.#openAtLeisure(); // Never rejects.

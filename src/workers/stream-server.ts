@@ -91,7 +91,10 @@ export class StreamServer {
       return;
     }
     if (message !== null) {
-      const { security, compressedBytesMin, tally } = this.#options;
+      const { compressedBytesMin, tally } = this.#options;
+      const security = stream.reader.replySecurity;
+      // While a label is being turned on, each reply has that of its request.
+      const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??
         sealed(message, { security, compressedBytesMin, isDialer: false });
@@ -99,7 +102,7 @@ export class StreamServer {
       else {
         if (message.kind === 'push-pull') {
           tally.stateBytesSent.add(bytes.length);
-          if (message.join) this.#sealedReplies.set(message, bytes);
+          if (message.join && isShared) this.#sealedReplies.set(message, bytes);
         }
         stream.connection.write(bytes);
       }

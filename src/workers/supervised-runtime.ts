@@ -9,7 +9,7 @@ import type { Actor } from 'xstate';
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { RegistrarReply, RegistrarRequest } from '../checks/registrar-protocol.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
-import type { Command } from '../core/input.ts';
+import type { Command, JoinTarget } from '../core/input.ts';
 import type { CommandValue } from '../core/output.ts';
 import { supervisionMachine } from '../machines/supervision-machine.ts';
 import type { SupervisionOptions, SupervisionState } from '../machines/supervision-machine.ts';
@@ -34,6 +34,8 @@ import type {
 import { BatchDispatcher } from './batch-dispatcher.ts';
 import { SlicedQueue } from '../system/sliced-queue.ts';
 import type { SlicedJob } from '../system/sliced-queue.ts';
+
+type Started = Extract<ToHost, { readonly kind: 'started' }>;
 
 /** The default limits and delays for restarting a lost engine. */
 export const supervisionDefaults: SupervisionOptions = {
@@ -92,7 +94,8 @@ export class SupervisedRuntime implements Runtime {
   #loss: Loss | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isReferenced = true;
-  #addresses: { readonly bound: Address; readonly advertised: Address } | undefined;
+  /** What the first engine reported at its start. */
+  #addresses: Started | undefined;
   #closed: Promise<void> | undefined;
 
   constructor(options: SupervisedOptions) {
@@ -124,6 +127,10 @@ export class SupervisedRuntime implements Runtime {
 
   get advertised(): Address {
     return this.#known().advertised;
+  }
+
+  get remembered(): readonly JoinTarget[] | undefined {
+    return this.#known().remembered;
   }
 
   command(command: Command, listener?: CommandListener): Promise<CommandValue> {
@@ -187,7 +194,7 @@ export class SupervisedRuntime implements Runtime {
     return this.#actor.getSnapshot().context.restarts;
   }
 
-  #known(): { readonly bound: Address; readonly advertised: Address } {
+  #known(): Started {
     if (this.#addresses === undefined) throw new Error('the runtime has not started');
     return this.#addresses;
   }
@@ -282,7 +289,7 @@ export class SupervisedRuntime implements Runtime {
   #take(message: Exclude<ToHost, Batch>, instance: EngineInstance): void {
     switch (message.kind) {
       case 'started':
-        this.#addresses ??= { bound: message.bound, advertised: message.advertised };
+        this.#addresses ??= message;
         this.#actor.send({ type: 'started' });
         return;
       case 'port-wanted':

@@ -1,16 +1,26 @@
-/** Validates how an agent finds its cluster: by addresses, and by mDNS. */
+/** Validates how an agent finds its cluster: by seeds and by mDNS, and in which stage its key and label are. */
 
+import { FolkmootError } from '../../model/error.ts';
 import { isJoinable } from '../../node/address-resolver.ts';
+import type { VerifyInput } from '../../node/verify-option.ts';
+import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import { configError } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
-import { atLeast } from './resolve-numbers.ts';
+import { atLeast, whole } from './resolve-numbers.ts';
 
 export interface JoinPlan {
   readonly start: readonly string[];
+  /** The seeds of `retry_join` that can be used. */
   readonly retry: readonly string[];
+  /** Why providers in `retry_join` cannot be used. The agent logs these errors and goes on. */
+  readonly refused: readonly string[];
+  /** Whether `retry_join` has any entry, usable or not. */
+  readonly hasRetry: boolean;
   /** How many failed attempts are followed by another one; 0: no limit. */
   readonly retriesMax: number;
   readonly retryIntervalMs: number;
+  readonly seedIntervalMs: number;
+  readonly minMembers: number | undefined;
   /** Whether to receive user events from before the join. */
   readonly replay: boolean;
 }
@@ -18,23 +28,60 @@ export interface JoinPlan {
 /** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value. */
 export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan {
   const { startJoin = [], retryJoin = [], retryMaxAttempts = 0, replayOnJoin } = merged.config;
-  if (startJoin.length > 0 && !startJoin.some(isJoinable)) {
-    const text = `'${startJoin[0]}' is no address to join. Write it as 10.0.0.1, 10.0.0.1:7946 or [::1]:7946.`;
+  const retryIntervalMs = atLeast(merged, 'retryIntervalMs', warnings);
+  const start = startJoin.filter((text) => !isProviderSeed(text));
+  if (start.length < startJoin.length) {
+    const text = 'provider= and exec= are only taken by retry_join (-retry-join).';
+    if (start.length === 0) throw configError(merged.origin('startJoin'), text);
+    warnings.push(`${merged.origin('startJoin')}: ${text}`);
+  }
+  if (start.length > 0 && !start.some(isJoinable)) {
+    const text = `'${start[0]}' is no address to join. Write it as 10.0.0.1, 10.0.0.1:7946 or [::1]:7946.`;
     throw configError(merged.origin('startJoin'), text);
   }
+  const isSeed = (text: string): boolean => isProviderSeed(text) || isJoinable(text);
   for (const name of ['startJoin', 'retryJoin'] as const) {
-    for (const text of merged.config[name]?.filter((each) => !isJoinable(each)) ?? []) {
+    for (const text of merged.config[name]?.filter((each) => !isSeed(each)) ?? []) {
       warnings.push(`${merged.origin(name)}: '${text}' is no address to join: it is passed over.`);
     }
   }
+  const seeds = retryJoin.filter(isSeed).map((text) => ({ text, fault: providerFault(text) }));
   return {
-    start: startJoin,
-    retry: retryJoin,
+    start,
+    retry: seeds.filter(({ fault }) => fault === undefined).map(({ text }) => text),
+    refused: seeds.flatMap(({ fault }) =>
+      fault === undefined ? [] : [`${merged.origin('retryJoin')}: ${fault}`],
+    ),
+    hasRetry: retryJoin.length > 0,
     // A negative number means no limit either, as in Serf.
     retriesMax: Math.max(0, retryMaxAttempts),
-    retryIntervalMs: atLeast(merged, 'retryIntervalMs', warnings),
+    retryIntervalMs,
+    seedIntervalMs: whole(merged, 'seedIntervalMs') ?? Math.min(2 * retryIntervalMs, 2 ** 30),
+    minMembers: whole(merged, 'minMembers'),
     replay: replayOnJoin === true,
   };
+}
+
+function providerFault(seed: string): string | undefined {
+  try {
+    if (isProviderSeed(seed)) providerSource(seed);
+    return undefined;
+  } catch (error) {
+    if (FolkmootError.is(error)) return error.message;
+    throw error;
+  }
+}
+
+/** The stage in which a key or a label is being turned on. @throws FolkmootError `ERR_OPTION` */
+export function resolveVerify(
+  { config, origin }: MergedConfig,
+  what: 'encrypt' | 'label',
+): VerifyInput {
+  const incoming = config[`${what}VerifyIncoming`];
+  const outgoing = config[`${what}VerifyOutgoing`];
+  if (outgoing !== false || incoming === false) return { incoming, outgoing };
+  const text = `Set ${what}_verify_incoming to false too, or members refuse what the others send.`;
+  throw configError(origin(`${what}VerifyOutgoing`), text);
 }
 
 export interface DiscoveryPlan {

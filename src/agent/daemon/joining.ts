@@ -1,10 +1,17 @@
-/** How an agent joins its cluster: once at the start, or with retries until it succeeds. */
+/** How an agent joins its cluster: once at the start, and by the node's seeds. It logs in Serf's words. */
 
-import { joinable } from '../../node/address-resolver.ts';
-import type { FolkmootNode, JoinResult } from '../../node/api.ts';
-import type { NodeLogger } from '../../node/logger.ts';
 import { formatGoDuration } from '../../model/go-duration.ts';
+import { joinable } from '../../node/address-resolver.ts';
+import type { FolkmootNode, SeedStats } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import type { NodeSeeder } from '../../node/internals.ts';
+import { describeFailure } from '../../node/join.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import type { ResolvedOptions } from '../../node/options.ts';
+import { parseSeeds } from '../../node/seeding/seed-options.ts';
+import type { Mdns } from '../../seeds/mdns/mdns.ts';
 import type { JoinPlan } from '../config/resolve-joins.ts';
+import { componentLogger } from './component-logger.ts';
 
 export interface JoinSetting {
   readonly node: Pick<FolkmootNode, 'join'>;
@@ -21,82 +28,95 @@ export interface JoinSetting {
  */
 export async function joinOnce(
   addresses: readonly string[],
-  setting: JoinSetting,
-): Promise<number> {
-  return (await join(addresses, setting)).joined.length;
-}
-
-async function join(
-  addresses: readonly string[],
   { node, log, replay, signal }: JoinSetting,
-): Promise<JoinResult> {
+): Promise<number> {
   log.info({}, `joining: [${addresses.join(' ')}] replay: ${replay}`);
   const wanted = joinable(addresses);
   for (const text of addresses.filter((each) => !wanted.includes(each))) {
     log.warn({}, `could not join '${text}': it is no address`);
   }
-  const result = await node.join(wanted, { ignoreOld: !replay, signal });
-  for (const { address, text } of result.failures) {
-    log.warn({}, `could not join ${address}: ${text}`);
-  }
-  log.info({}, `joined: ${result.joined.length} nodes`);
-  return result;
+  const { joined, failures } = await node.join(wanted, { ignoreOld: !replay, signal });
+  for (const { address, text } of failures) log.warn({}, `could not join ${address}: ${text}`);
+  log.info({}, `joined: ${joined.length} nodes`);
+  return joined.length;
 }
 
-export interface RetrySetting extends JoinSetting {
-  readonly node: Pick<FolkmootNode, 'join' | 'name' | 'members'>;
+/** Gives the node the agent's seeds. It neither searches nor gets ready before {@link startSeeding}. */
+export function withSeeds(options: ResolvedOptions, plan: JoinPlan): ResolvedOptions {
+  const { retry: seeds, seedIntervalMs, minMembers, replay } = plan;
+  const seeding = parseSeeds({ seeds, seedIntervalMs, minMembers });
+  return { ...options, seeding: { ...seeding, ignoreOld: !replay, isDeferred: true } };
+}
+
+export interface SeedingSetting {
+  readonly node: FolkmootNode;
+  readonly log: NodeLogger;
   readonly plan: JoinPlan;
+  readonly mdns: Mdns | undefined;
+}
+
+/** Starts the search by `retry_join`, mDNS and the snapshot. The node is not ready before `startJoin` is over. */
+export async function startSeeding(
+  { node, log, plan, mdns }: SeedingSetting,
+  startJoin: () => Promise<void>,
+): Promise<void> {
+  const { seeder, readiness } = internalsOf(node);
+  const release = readiness.hold();
+  for (const text of plan.refused) componentLogger(log, 'agent').error({}, text);
+  const mdnsLog = componentLogger(log, 'agent.mdns');
+  for (const reason of mdns?.missing ?? []) mdnsLog.info({}, `mDNS without ${reason}`);
+  seeder.joined$.subscribe((source) => {
+    if (source === 'discover') mdnsLog.info({}, 'Joined 1 hosts');
+  });
+  seeder.start(
+    mdns === undefined ? [] : [{ name: 'discover', isDynamic: true, lookUp: mdns.lookUp }],
+  );
+  await startJoin();
+  release();
+}
+
+export interface RetrySetting {
+  readonly seeder: Pick<NodeSeeder, 'reached' | 'isListed' | 'stats'>;
+  readonly log: NodeLogger;
+  readonly plan: Pick<JoinPlan, 'retriesMax' | 'retryIntervalMs' | 'replay'>;
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
+  readonly signal: AbortSignal;
 }
 
 /**
- * Tries to join until another member answers. Resolves to whether the agent may continue: `false`
- * after the maximum number of attempts, unless the agent's own address is in the list, because the
- * first member of a cluster finds nobody. Rejects only when aborted.
+ * Reports on the search once in each `retry_interval`, which counts as one attempt, until another member is known.
+ * Resolves to whether the agent may continue: `false` after the maximum number of attempts, unless the agent's own
+ * address is among the seeds, because the first member of a cluster finds nobody. Rejects only when aborted.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
-  const { log, plan, pause, signal } = setting;
-  const { retry, retriesMax, retryIntervalMs, replay } = plan;
-  for (let attempts = 1; ; attempts += 1) {
-    log.info({}, `Joining cluster...(replay: ${replay})`);
-    const { joined, failures, reason, isListed } = await attempt(retry, setting);
-    if (joined > 0 || (isListed && failures === 0 && hasCompany(setting.node))) {
-      log.info({}, `Join completed. Synced with ${joined} initial agents`);
-      return true;
-    }
+  const { seeder, log, plan, pause, signal } = setting;
+  const { retriesMax, retryIntervalMs, replay } = plan;
+  log.info({}, `Joining cluster...(replay: ${replay})`);
+  const met = seeder.reached('met');
+  let stage = await seeder.reached('tried');
+  for (let attempts = 1; stage === 'tried'; attempts += 1) {
     if (retriesMax > 0 && attempts > retriesMax) {
-      const end = isListed ? 'going on without others' : 'exiting';
+      const end = seeder.isListed ? 'going on without others' : 'exiting';
       log.error({}, `maximum retry join attempts made, ${end}`);
-      return isListed;
+      return seeder.isListed;
     }
-    log.warn({}, `Join failed: ${reason}, retrying in ${formatGoDuration(retryIntervalMs)}`);
-    await pause(retryIntervalMs, signal);
+    log.warn(
+      {},
+      `Join failed: ${whyAlone(seeder)}, retrying in ${formatGoDuration(retryIntervalMs)}`,
+    );
+    stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
-}
-
-interface Attempt {
-  readonly joined: number;
-  readonly failures: number;
-  readonly reason: string;
-  /** Whether the agent's own address is in the list. */
-  readonly isListed: boolean;
-}
-
-async function attempt(addresses: readonly string[], setting: RetrySetting): Promise<Attempt> {
-  try {
-    const { joined, failures } = await join(addresses, setting);
-    const reason = 'nobody but this agent itself was reached';
-    return { joined: joined.length, failures: failures.length, reason, isListed: true };
-  } catch (error) {
-    setting.signal.throwIfAborted();
-    const reason = error instanceof Error ? error.message : String(error);
-    return { joined: 0, failures: addresses.length, reason, isListed: false };
+  if (stage === 'met') {
+    const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
+    log.info({}, `Join completed. Synced with ${joins} initial agents`);
   }
+  return true;
 }
 
-/** Whether there are other live members, because some may have joined this agent in the meantime. */
-function hasCompany({ name: own, members }: RetrySetting['node']): boolean {
-  return Array.from(members.values()).some(
-    ({ name, status }) => name !== own && status === 'alive',
+function whyAlone({ stats, isListed }: RetrySetting['seeder']): string {
+  const reasons = stats.flatMap(({ source, error, failures }: SeedStats) =>
+    error === undefined ? failures.map(describeFailure) : [`${source}: ${error}`],
   );
+  if (reasons.length > 0) return reasons.join('; ').replace(/\.$/, '');
+  return isListed ? 'nobody but this agent itself was reached' : 'no seed has answered';
 }

@@ -3,6 +3,7 @@
 import { optionError } from '../../node/option-values.ts';
 import { resolveOptions } from '../../node/options.ts';
 import type { NodeOptions, ResolvedOptions } from '../../node/options.ts';
+import { systemResolver } from '../../seeds/name-resolver.ts';
 import type { Address } from '../../model/address.ts';
 import { formatAddress } from '../../model/address.ts';
 
@@ -19,6 +20,7 @@ const refusals = {
   recorder: 'A run is repeated by its seed, not by a recording.',
   consul: 'There is no Consul among simulated machines.',
   sharedSocket: 'A simulated machine has one process.',
+  labelVerify: 'The label of a simulated cluster cannot be turned on in stages.',
   compression: 'Simulated packets are not compressed.',
 } as const;
 
@@ -39,7 +41,7 @@ export function resolveServerOptions(
     const value: unknown = Reflect.get(options, option);
     if (value !== undefined) throw optionError(option, value, remedy);
   }
-  return resolveOptions({
+  const resolved = resolveOptions({
     logger: false,
     ...options,
     name,
@@ -47,4 +49,6 @@ export function resolveServerOptions(
     runtime: 'inline',
     compression: false,
   });
+  // The system's look-up is the one that the simulator replaces.
+  return { ...resolved, host: { openResolver: () => systemResolver, interfaces: () => ({}) } };
 }

@@ -1,13 +1,9 @@
 /** mDNS: questions and answers of whoever is on the local network. */
 
-import {
-  answersTo,
-  questionOf,
-  responseOf,
-  serviceName,
-} from '../../../src/agent/mdns/mdns-message.ts';
-import { readMessage } from '../../../src/agent/mdns/mdns-reader.ts';
-import { ServiceFinder } from '../../../src/agent/mdns/service-finder.ts';
+import { answersTo, questionOf, responseOf } from '../../../src/seeds/mdns/mdns-message.ts';
+import { readMessage } from '../../../src/seeds/mdns/mdns-reader.ts';
+import { serviceName } from '../../../src/seeds/mdns/mdns-names.ts';
+import { ServiceFinder } from '../../../src/seeds/mdns/service-finder.ts';
 import { demand, words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 

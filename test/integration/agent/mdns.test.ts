@@ -5,14 +5,14 @@ import { once } from 'node:events';
 import { decode, encode } from 'dns-packet';
 import { describe, expect, it } from 'vitest';
 
-import type { Discovery, DiscoveryOptions } from '../../../src/agent/agent-parts.ts';
-import { openDiscovery } from '../../../src/agent/mdns/discovery.ts';
-import { mdnsLimits } from '../../../src/agent/mdns/mdns-limits.ts';
-import type { MdnsLimits } from '../../../src/agent/mdns/mdns-limits.ts';
+import { createNode } from '../../../src/index.ts';
+import { openMdns } from '../../../src/seeds/mdns/mdns.ts';
+import type { MdnsOptions } from '../../../src/seeds/mdns/mdns.ts';
+import { mdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
+import type { MdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
 import { Crew } from '../../support/crew.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { KeptLog } from '../../unit/agent/handlers/events.ts';
 
 let clusters = 0;
 
@@ -22,62 +22,62 @@ function newCluster(): string {
   return `test-${process.pid}-${clusters}`;
 }
 
-interface Seeker extends AsyncDisposable {
-  readonly discovery: Discovery;
-  readonly joins: (readonly string[])[];
-  readonly log: KeptLog;
-}
-
 async function seeker(
-  options: Partial<DiscoveryOptions> & { readonly cluster: string },
-  answered: (addresses: readonly string[]) => number = ({ length }) => length,
+  options: Partial<MdnsOptions> & { readonly cluster: string },
   limits: Partial<MdnsLimits> = {},
-): Promise<Seeker> {
-  const joins: (readonly string[])[] = [];
-  const log = new KeptLog();
-  const discovery: Discovery = await openDiscovery(
+) {
+  const mdns = await openMdns(
     {
       nodeName: `n${options.address?.port}`,
       address: { ip: '127.0.0.1', port: 7946 },
       interface: 'lo',
       ipv4: true,
       ipv6: false,
-      join: (addresses) => {
-        joins.push(addresses);
-        return Promise.resolve(answered(addresses));
-      },
-      logger: log.logger,
       ...options,
     },
-    { ...mdnsLimits, mdnsPollMs: 300, mdnsQuietMs: 50, ...limits },
+    { ...mdnsLimits, mdnsWaitMs: 50, ...limits },
   );
-  return { discovery, joins, log, [Symbol.asyncDispose]: () => discovery.close() };
+  const lookUp = () => mdns.lookUp(new AbortController().signal);
+  /** All that look-ups have given, once that is at least `count` addresses. */
+  const finds = async (count: number): Promise<readonly string[]> => {
+    const found = new Set<string>();
+    const isDone = async (): Promise<boolean> => {
+      for (const one of await lookUp()) found.add(one);
+      return found.size >= count;
+    };
+    await waitFor(isDone, { describe: `${count} members are found` });
+    return [...found].toSorted();
+  };
+  return { mdns, lookUp, finds, [Symbol.asyncDispose]: async () => mdns.close() };
 }
 
 const address = (port: number, ip = '127.0.0.1') => ({ ip, port });
 
 describe('members of a cluster', () => {
   // Go: TestCommandRun_mDNS
-  it('find each other, join once, and not themselves', async () => {
+  it('find each other, those that come later too, and not themselves', async () => {
     const cluster = newCluster();
     await using a = await seeker({ cluster, nodeName: 'a', address: address(1001) });
     await using b = await seeker({ cluster, nodeName: 'b.c', address: address(1002, '::1') });
-    await waitFor(() => a.joins.length > 0 && b.joins.length > 0, {
-      describe: 'both join',
-      everyMs: 20,
-    });
-    // Another one is found by later looks, and those that are known are not joined again.
+    expect(await a.finds(1)).toEqual(['[::1]:1002']);
+    expect(await b.finds(1)).toEqual(['127.0.0.1:1001']);
     await using c = await seeker({ cluster, nodeName: 'c', address: address(1003) });
-    await waitFor(() => a.joins.length > 1 && b.joins.length > 1, {
-      describe: 'both join the third',
-      everyMs: 20,
-    });
-    expect(a.joins).toEqual([['[::1]:1002'], ['127.0.0.1:1003']]);
-    expect(b.joins).toEqual([['127.0.0.1:1001'], ['127.0.0.1:1003']]);
-    // Answers that come in time are one batch; how many do is a matter of the machine's load.
-    await waitFor(() => c.joins.flat().length > 1, { describe: 'the third joins both' });
-    expect(c.joins.flat().toSorted()).toEqual(['127.0.0.1:1001', '[::1]:1002']);
-    expect(a.log.lines).toEqual(['info Joined 1 hosts', 'info Joined 1 hosts']);
+    expect(await a.finds(2)).toEqual(['127.0.0.1:1003', '[::1]:1002']);
+    expect(await c.finds(2)).toEqual(['127.0.0.1:1001', '[::1]:1002']);
+  });
+
+  it('may be a program and an agent', async () => {
+    await using crew = new Crew();
+    const cluster = newCluster();
+    const seeds = [`provider=mdns cluster=${cluster} interface=lo`];
+    const node = crew.add(
+      await createNode({ name: 'program', bind: '127.0.0.1:0', seeds, logger: false }),
+    );
+    await node.ready();
+    crew.add(
+      await startOurAgent({ name: 'agent', flags: [`-discover=${cluster}`, '-mdns-iface=lo'] }),
+    );
+    await waitFor(() => node.members.has('agent'), { describe: 'they meet' });
   });
 
   it('are whole agents: two meet that know nothing but the name of their cluster', async () => {
@@ -104,32 +104,9 @@ describe('members of a cluster', () => {
     const cluster = newCluster();
     await using b = await seeker({ cluster, address: address(1002) });
     await using c = await seeker({ cluster, address: address(1003) });
-    await waitFor(() => b.joins.length > 0 && c.joins.length > 0, { describe: 'two join' });
-    expect(a.joins).toEqual([]);
-  });
-
-  it('are tried again when they do not answer, but not for ever', async () => {
-    const cluster = newCluster();
-    let tries = 0;
-    await using a = await seeker({ cluster, address: address(1001) }, () => {
-      tries += 1;
-      if (tries % 2 === 0) throw new Error('no answer');
-      return 0;
-    });
-    await using _b = await seeker({ cluster, address: address(1002) });
-    await waitFor(() => tries === mdnsLimits.mdnsTriesMax, { describe: 'all tries', everyMs: 20 });
-    await using c = await seeker({ cluster, address: address(1003) });
-    await waitFor(() => a.joins.some((batch) => batch.includes('127.0.0.1:1003')), {
-      describe: 'another one is tried',
-      everyMs: 20,
-    });
-    await waitFor(() => c.joins.flat().length > 1, { describe: 'that one joins both' });
-    expect(c.joins.flat().toSorted()).toEqual(['127.0.0.1:1001', '127.0.0.1:1002']);
-    expect(a.joins.slice(0, mdnsLimits.mdnsTriesMax).flat()).toEqual(
-      Array.from({ length: mdnsLimits.mdnsTriesMax }, () => '127.0.0.1:1002'),
-    );
-    expect(a.joins.at(-1)).toEqual(['127.0.0.1:1003']);
-    expect(a.log.lines).toContain('error Failed to join: no answer');
+    expect(await b.finds(1)).toEqual(['127.0.0.1:1003']);
+    expect(await c.finds(1)).toEqual(['127.0.0.1:1002']);
+    expect(await a.lookUp()).toEqual([]);
   });
 });
 
@@ -166,9 +143,12 @@ describe('an answer', () => {
 
   it('is given a few times a second, and to further questions in the next', async () => {
     const cluster = newCluster();
-    await using a = await seeker({ cluster, address: address(1001) }, undefined, {
-      mdnsAnswersMax: 1,
-    });
+    await using a = await seeker(
+      { cluster, address: address(1001) },
+      {
+        mdnsAnswersMax: 1,
+      },
+    );
     const socket = createSocket('udp4').bind(0);
     await once(socket, 'listening');
     socket.setMulticastInterface('127.0.0.1');
@@ -182,7 +162,7 @@ describe('an answer', () => {
     };
     await waitFor(ask, { describe: 'answers in two seconds', everyMs: 20 });
     socket.close();
-    expect(a.discovery.stats.unanswered).toBeGreaterThan(0);
+    expect(a.mdns.stats.unanswered).toBeGreaterThan(0);
   });
 });
 
@@ -190,8 +170,8 @@ it('a second agent on the machine can be found too: the port is shared', async (
   const cluster = newCluster();
   await using a = await seeker({ cluster, address: address(1001), ipv6: true });
   await using b = await seeker({ cluster, address: address(1002), ipv6: true });
-  await waitFor(() => a.joins.length > 0 && b.joins.length > 0, { describe: 'both join' });
-  expect(a.joins).toEqual([['127.0.0.1:1002']]);
+  expect(await a.finds(1)).toEqual(['127.0.0.1:1002']);
+  expect(await b.finds(1)).toEqual(['127.0.0.1:1001']);
 });
 
 it.each([

@@ -49,6 +49,10 @@ export const records: fc.Arbitrary<SnapshotRecord> = fc.oneof(
     arbitrary: fc.record({ kind: fc.constant('alive'), name: names, address: addressesOf }),
   },
   { weight: 3, arbitrary: fc.record({ kind: fc.constant('not-alive'), name: names }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({ kind: fc.constant('failed'), name: names, address: addressesOf }),
+  },
   { weight: 3, arbitrary: fc.record({ kind: clockKinds, time: fc.nat() }) },
   { weight: 1, arbitrary: fc.constant({ kind: 'leave' } as const) },
 );
@@ -66,7 +70,7 @@ export function statesOf(
     else if (record.kind === 'not-alive') nodes.delete(record.name);
     else if (record.kind === 'leave') {
       if (!rejoinAfterLeave) [nodes, clocks] = [new Map(), [0, 0, 0]];
-    } else {
+    } else if (record.kind !== 'failed') {
       const index = ['clock', 'event-clock', 'query-clock'].indexOf(record.kind);
       clocks = clocks.with(index, record.time);
     }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
-import { hostAddressesMax, resolveAddresses } from '../../../src/node/address-resolver.ts';
+import { hostAddressesMax, resolveInBatches } from '../../../src/node/address-resolver.ts';
 import { rejection } from './fake-runtime.ts';
+import { resolveAddresses } from './resolve-all.ts';
 
 const portDefault = 7_777;
 const hosts: Readonly<Record<string, readonly string[]>> = {
@@ -9,12 +10,13 @@ const hosts: Readonly<Record<string, readonly string[]>> = {
   two: ['10.0.0.2', 'fd00::2', '10.0.0.2'],
   none: [],
 };
-const lookUp = async (host: string): Promise<readonly string[]> => {
+const ips = async (host: string): Promise<readonly string[]> => {
   const found = hosts[host];
-  if (found === undefined) throw new Error(`no such host ${host}`);
+  if (found === undefined)
+    throw Object.assign(new Error(`no such host ${host}`), { code: 'ENOTFOUND' });
   return found;
 };
-const resolve = (...addresses: string[]) => resolveAddresses(addresses, { portDefault, lookUp });
+const resolve = (...addresses: string[]) => resolveAddresses(addresses, { portDefault, ips });
 
 describe('addresses to join', () => {
   // Go: TestUtil_PortFunctions
@@ -57,11 +59,52 @@ describe('addresses to join', () => {
     ]);
   });
 
+  it('may well exist if their look-up has failed', async () => {
+    const failing = () => Promise.reject(new Error('no DNS server answers'));
+    const { unknown } = await resolveAddresses(['one'], { portDefault, ips: failing });
+    expect(unknown).toEqual([
+      { address: 'one', text: 'host one: no DNS server answers', isInDoubt: true },
+    ]);
+  });
+
+  it('have the ports of their records if they are SRV names, even if one target is unknown', async () => {
+    const srv = async () => [
+      { name: 'one', port: 11 },
+      { name: 'gone', port: 12 },
+      { name: 'two', port: 13 },
+    ];
+    const absolute = (host: string) => ips(host.replace(/\.$/, ''));
+    const found = await resolveAddresses(['_gossip._tcp.shop:1'], {
+      portDefault,
+      ips: absolute,
+      srv,
+    });
+    expect(found.targets.map(({ target }) => `${target.ip} ${target.port}`)).toEqual([
+      '10.0.0.1 11',
+      '10.0.0.2 13',
+      'fd00::2 13',
+    ]);
+    expect(found.unknown).toEqual([
+      { address: '_gossip._tcp.shop:1', text: 'host gone: no such host gone' },
+    ]);
+  });
+
+  it('do not wait for a look-up that hangs', async () => {
+    const hanging = (host: string) =>
+      host === 'slow' ? new Promise<never>(() => undefined) : ips(host);
+    const resolver = { ips: hanging, srv: async () => [] };
+    const { value } = await resolveInBatches(['slow', 'one'], { portDefault, resolver }).next();
+    expect(value).toEqual({
+      targets: [{ address: 'one', target: { ip: '10.0.0.1', port: portDefault } }],
+      unknown: [],
+    });
+  });
+
   it('are bounded for one host', async () => {
     const many = Array.from({ length: 200 }, (_, index) => `10.1.0.${index}`);
     const { targets } = await resolveAddresses(['fleet'], {
       portDefault,
-      lookUp: async () => many,
+      ips: async () => many,
     });
     expect(targets).toHaveLength(hostAddressesMax);
   });
@@ -92,7 +135,7 @@ describe('addresses to join', () => {
     const never = new Promise<readonly string[]>(() => undefined);
     const waiting = resolveAddresses(['slow'], {
       portDefault,
-      lookUp: () => never,
+      ips: () => never,
       signal: abort.signal,
     });
     const reason = new Error('enough');

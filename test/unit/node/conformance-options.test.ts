@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { isIpAllowed, parseCidr, parseIp } from '../../../src/model/address.ts';
 import type { Cidr } from '../../../src/model/address.ts';
-import { resolveAddresses } from '../../../src/node/address-resolver.ts';
+import { resolveAddresses } from './resolve-all.ts';
 import { parseHostPort } from '../../../src/node/host-port.ts';
 import { resolveOptions } from '../../../src/node/options.ts';
 import type { NodeOptions } from '../../../src/node/options.ts';

@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
 
-import type { JoinTarget } from '../../../src/core/input.ts';
 import type { Checkpoint } from '../../../src/core/options.ts';
 import type { Note } from '../../../src/core/output.ts';
 import { evolve } from '../../../src/model/evolve.ts';
@@ -45,44 +44,23 @@ describe('the snapshot of an instance', () => {
     expect(replayed(disk.bytes(path)).clocks).toEqual([7, 8, 9]);
   });
 
-  it('leads back: to the others only, not to itself nor to who was at its own address', async () => {
-    const { keeper, asked, notes } = keep(new MemoryDisk({ [path]: remembered }));
+  it('leads back to the others: the live ones, then the failed ones', async () => {
+    const failed = 'not-alive: c\n# failed: c 127.0.0.1:3\n';
+    const { keeper } = keep(new MemoryDisk({ [path]: remembered + failed }));
     await keeper.open();
-    keeper.begin(at(3));
-    expect(asked).toEqual([{ name: 'b', ...at(2) }]);
-    expect(notes.map(({ text }) => text)).toEqual(['attempting re-join to previously known node']);
+    expect(keeper.remembered()).toEqual([
+      { name: 'b', ...at(2) },
+      { name: 'c', ...at(3) },
+    ]);
     await keeper.close();
-    // Whom it tries first is a matter of chance: here there is nobody else.
-    const alone = keep(
-      new MemoryDisk({ [path]: 'alive: self 127.0.0.1:1\nalive: c 127.0.0.1:3\n' }),
-    );
-    await alone.keeper.open();
-    alone.keeper.begin(at(3));
-    expect(alone.asked).toEqual([]);
-    await alone.keeper.close();
   });
 
   it('leads nobody back who left, unless told to', async () => {
     for (const rejoinAfterLeave of [false, true]) {
-      const disk = new MemoryDisk({ [path]: `${remembered}leave\n` });
-      const { keeper, asked } = keep(disk, { rejoinAfterLeave });
+      const disk = new MemoryDisk({ [path]: `${remembered}# failed: d 127.0.0.1:4\nleave\n` });
+      const { keeper } = keep(disk, { rejoinAfterLeave });
       await keeper.open();
-      keeper.begin(at(1));
-      expect(asked).toHaveLength(rejoinAfterLeave ? 1 : 0);
-      await keeper.close();
-    }
-  });
-
-  it('leads an instance that takes over back only if that knows nobody', async () => {
-    for (const members of [
-      joined('self', at(1)),
-      [...joined('self', at(1)), ...joined('x', at(9))],
-    ]) {
-      const resume = checkpointOf(members);
-      const { keeper, asked } = keep(new MemoryDisk({ [path]: remembered }), { resume });
-      await keeper.open();
-      keeper.begin(at(1));
-      expect(asked).toHaveLength(resume.members.length === 1 ? 1 : 0);
+      expect(keeper.remembered()).toHaveLength(rejoinAfterLeave ? 3 : 0);
       await keeper.close();
     }
   });
@@ -91,7 +69,7 @@ describe('the snapshot of an instance', () => {
     const { keeper, notes } = keep(new MemoryDisk({ [path]: 'nonsense\n' }));
     await keeper.open();
     expect(notes).toEqual([]);
-    keeper.begin(at(1));
+    keeper.begin();
     expect(notes).toMatchObject([{ level: 'warn', fields: { unrecognised: 1 } }]);
     await keeper.close();
   });
@@ -116,7 +94,7 @@ describe('a snapshot file that cannot be opened', () => {
     const resume = checkpointOf([...joined('self', at(1)), ...joined('b', at(2))]);
     const { keeper, notes, engine, world } = keep(disk, { resume });
     expect(await keeper.open()).toBeUndefined();
-    keeper.begin(at(1));
+    keeper.begin();
     expect(notes).toMatchObject([{ level: 'warn', fields: { path } }]);
     expect(keeper.stats).toMatchObject({ errors: 1, isBehind: true });
     expect(keeper.deadline).toBe(world.now + recoveryIntervalMs);
@@ -193,7 +171,6 @@ describe('a disk that does not answer', () => {
 });
 
 function keep(disk: MemoryDisk, changes: Partial<SnapshotKeeperOptions> = {}) {
-  const asked: JoinTarget[] = [];
   const notes: Note[] = [];
   const world = { now: 1_000_000 };
   const engine: { clocks: SnapshotKeeperClocks; checkpoint: Checkpoint | undefined } = {
@@ -210,12 +187,11 @@ function keep(disk: MemoryDisk, changes: Partial<SnapshotKeeperOptions> = {}) {
     now: () => world.now,
     clocks: () => engine.clocks,
     checkpoint: () => engine.checkpoint,
-    join: (target) => asked.push(target),
     note: (note) => notes.push(note),
     disk,
     ...changes,
   });
-  return { keeper, asked, notes, world, engine };
+  return { keeper, notes, world, engine };
 }
 
 type SnapshotKeeperClocks = ReturnType<SnapshotKeeperOptions['clocks']>;

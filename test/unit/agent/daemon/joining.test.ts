@@ -1,115 +1,110 @@
-/** Joining at the start, and until it works. */
+/** What an agent says and decides while its seeds are searched. */
 
 import { describe, expect, it } from 'vitest';
 
 import { joinUntilItWorks } from '../../../../src/agent/daemon/joining.ts';
 import type { RetrySetting } from '../../../../src/agent/daemon/joining.ts';
-import type { Member } from '../../../../src/model/member.ts';
-import type { JoinResult } from '../../../../src/node/api.ts';
-import { memberOf } from '../handlers/events.ts';
+import type { SeedStats } from '../../../../src/node/api.ts';
+import type { SeedStage } from '../../../../src/node/internals.ts';
 
 interface Story {
+  /** The retry intervals that begin before another member is known. */
   readonly failures: number;
   readonly retriesMax: number;
-  /** What a join resolves to whose list has this agent itself; without, it fails. */
-  readonly alone?: JoinResult;
+  readonly isListed?: boolean;
+  readonly source?: Partial<SeedStats>;
 }
 
-const nobody: JoinResult = { joined: [], failures: [] };
-const down = { address: 'b', dialled: undefined, reason: 'refused', text: '', remedy: '' } as const;
+const down = {
+  address: 'a',
+  dialled: undefined,
+  reason: 'refused',
+  text: 'connection refused',
+  remedy: 'Start it.',
+} as const;
 
-function story({ failures, retriesMax, alone }: Story) {
-  const members = new Map<string, Member>();
+function story({ failures, retriesMax, isListed = false, source = { failures: [down] } }: Story) {
   const lines: string[] = [];
   const waits: number[] = [];
-  const stop = new AbortController();
-  const asked: (boolean | undefined)[] = [];
   const note = (_: object, text: string): void => {
     lines.push(text);
   };
+  let meet = (_stage: SeedStage): void => undefined;
+  const met = new Promise<SeedStage>((resolve) => {
+    meet = resolve;
+  });
+  const counts = { lookUps: 1, lookUpFailures: 0, joins: 1, joinFailures: 0, addressCount: 0 };
   const setting: RetrySetting = {
-    node: {
-      name: 'me',
-      members,
-      join: async (addresses, { ignoreOld } = {}): Promise<JoinResult> => {
-        asked.push(ignoreOld);
-        if (asked.length <= failures && alone !== undefined) return alone;
-        if (asked.length <= failures) throw new Error(`no answer from ${addresses.join()}`);
-        return { joined: [{ ip: '10.0.0.1', port: 7_946 }], failures: [] };
-      },
+    seeder: {
+      isListed,
+      stats: [{ source: 'addresses', ...counts, addresses: [], failures: [], ...source }],
+      reached: async (stage) => (stage === 'met' ? met : failures === 0 ? 'met' : 'tried'),
     },
     log: { debug: note, info: note, warn: note, error: note },
-    plan: { start: [], retry: ['a'], retriesMax, retryIntervalMs: 30_000, replay: true },
-    replay: true,
-    signal: stop.signal,
+    plan: { retriesMax, retryIntervalMs: 30_000, replay: true },
+    signal: new AbortController().signal,
     pause: async (ms) => {
-      waits.push(ms);
+      if (waits.push(ms) < failures) return;
+      meet('met');
+      await new Promise(() => undefined);
     },
   };
-  return { setting, lines, waits, asked, stop, members };
+  return { setting, lines, waits };
 }
 
 describe('a join that is tried until it works', () => {
-  it('says what fails and when it tries again, then that it has joined', async () => {
-    const { setting, lines, waits, asked } = story({ failures: 2, retriesMax: 0 });
+  it('says what fails once in each interval, and at once that it has joined', async () => {
+    const { setting, lines, waits } = story({ failures: 2, retriesMax: 0 });
     expect(await joinUntilItWorks(setting)).toBe(true);
     expect(waits).toEqual([30_000, 30_000]);
-    expect(asked).toEqual([false, false, false]);
-    expect(lines).toContain('Join failed: no answer from a, retrying in 30s');
-    expect(lines.at(-1)).toBe('Join completed. Synced with 1 initial agents');
+    expect(lines).toEqual([
+      'Joining cluster...(replay: true)',
+      'Join failed: a: connection refused. Start it, retrying in 30s',
+      'Join failed: a: connection refused. Start it, retrying in 30s',
+      'Join completed. Synced with 1 initial agents',
+    ]);
   });
 
-  // As Serf's agent: a variable that was not set leaves an empty one.
-  it('passes over what is no address, and joins the others', async () => {
-    const { setting, lines } = story({ failures: 1, retriesMax: 0 });
-    const plan = { ...setting.plan, retry: ['', 'b', 'c d'] };
-    expect(await joinUntilItWorks({ ...setting, plan })).toBe(true);
-    expect(lines).toContain("could not join 'c d': it is no address");
-    expect(lines).toContain('Join failed: no answer from b, retrying in 30s');
+  it('says nothing of failures if a seed answers at once', async () => {
+    const { setting, lines } = story({ failures: 0, retriesMax: 0 });
+    expect(await joinUntilItWorks(setting)).toBe(true);
+    expect(lines.at(1)).toBe('Join completed. Synced with 1 initial agents');
+  });
+
+  it('names the source that has failed', async () => {
+    const source = { source: 'exec=aws', error: 'the command ended with exit code 1' };
+    const { setting, lines } = story({ failures: 1, retriesMax: 0, source });
+    await joinUntilItWorks(setting);
+    expect(lines).toContain(
+      'Join failed: exec=aws: the command ended with exit code 1, retrying in 30s',
+    );
   });
 
   it('is given up after one failure more than was allowed, as in Serf', async () => {
-    const { setting, lines, waits, asked } = story({ failures: 9, retriesMax: 1 });
+    const { setting, lines, waits } = story({ failures: 9, retriesMax: 1 });
     expect(await joinUntilItWorks(setting)).toBe(false);
-    expect(asked).toHaveLength(2);
     expect(waits).toHaveLength(1);
     expect(lines.at(-1)).toBe('maximum retry join attempts made, exiting');
   });
 
-  it('goes on while it reaches nobody but the agent itself', async () => {
-    const alone = { joined: [], failures: [down] };
-    const { setting, lines, waits } = story({ failures: 2, retriesMax: 0, alone });
+  it('does not end the first agent of a cluster, which is on the list itself', async () => {
+    const { setting, lines, waits } = story({
+      failures: 9,
+      retriesMax: 2,
+      isListed: true,
+      source: {},
+    });
     expect(await joinUntilItWorks(setting)).toBe(true);
     expect(waits).toHaveLength(2);
     expect(lines).toContain(
       'Join failed: nobody but this agent itself was reached, retrying in 30s',
     );
-    expect(lines.at(-1)).toBe('Join completed. Synced with 1 initial agents');
-  });
-
-  it('does not end the first agent of a cluster, which is on the list itself', async () => {
-    const { setting, lines, waits } = story({ failures: 9, retriesMax: 2, alone: nobody });
-    expect(await joinUntilItWorks(setting)).toBe(true);
-    expect(waits).toHaveLength(2);
     expect(lines.at(-1)).toBe('maximum retry join attempts made, going on without others');
   });
 
-  it('is over for the only seed once others have joined it', async () => {
-    const { setting, members, waits } = story({ failures: 9, retriesMax: 0, alone: nobody });
-    const pause = async (ms: number): Promise<void> => {
-      waits.push(ms);
-      members.set('b', memberOf({ name: 'b' }));
-    };
-    expect(await joinUntilItWorks({ ...setting, pause })).toBe(true);
-    expect(waits).toHaveLength(1);
-  });
-
   it('ends when the agent does', async () => {
-    const { setting, stop } = story({ failures: 9, retriesMax: 0 });
-    const pause = (): Promise<void> => {
-      stop.abort(new Error('stopped'));
-      return Promise.resolve();
-    };
+    const { setting } = story({ failures: 9, retriesMax: 0 });
+    const pause = (): Promise<void> => Promise.reject(new Error('stopped'));
     await expect(joinUntilItWorks({ ...setting, pause })).rejects.toThrow('stopped');
   });
 });

@@ -5,16 +5,12 @@ import { decode, encode } from 'dns-packet';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import {
-  answersTo,
-  questionOf,
-  responseOf,
-  serviceName,
-} from '../../../../src/agent/mdns/mdns-message.ts';
-import { mdnsMessageBytesMax, readMessage } from '../../../../src/agent/mdns/mdns-reader.ts';
-import { ServiceFinder } from '../../../../src/agent/mdns/service-finder.ts';
-import { formatAddress } from '../../../../src/model/address.ts';
-import { cpuTimeMs } from '../../../support/cpu-time.ts';
+import { answersTo, questionOf, responseOf } from '../../../src/seeds/mdns/mdns-message.ts';
+import { mdnsMessageBytesMax, readMessage } from '../../../src/seeds/mdns/mdns-reader.ts';
+import { serviceName } from '../../../src/seeds/mdns/mdns-names.ts';
+import { ServiceFinder } from '../../../src/seeds/mdns/service-finder.ts';
+import { formatAddress } from '../../../src/model/address.ts';
+import { cpuTimeMs } from '../../support/cpu-time.ts';
 
 const service = serviceName('x');
 const finder = (namesMax = 10): ServiceFinder => new ServiceFinder(service, namesMax);

@@ -10,6 +10,7 @@ import { AUTHORITATIVE_ANSWER, encode } from 'dns-packet';
 
 import type { Address } from '../../model/address.ts';
 import { unmapIp } from '../../model/address.ts';
+import { labelBytesMax, serviceName } from './mdns-names.ts';
 
 /** A member that others can discover. */
 export interface MdnsService {
@@ -20,14 +21,6 @@ export interface MdnsService {
 
 /** How long others may cache an answer, in seconds. Serf's agents use the same value. */
 const timeToLive = 120;
-
-/** Maximum length of a DNS label. */
-export const labelBytesMax = 63;
-
-/** The name under which all members of a cluster are found, without the final dot. */
-export function serviceName(cluster: string): string {
-  return `_serf_${cluster}._tcp.local`;
-}
 
 /** DNS names are case-insensitive. */
 export function sameName(a: string, b: string): boolean {

@@ -1,65 +1,86 @@
 /** Finds members of a cluster by mDNS, as Serf's agents do, and lets them find this node. */
 
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import type { RemoteInfo } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import type { Packet } from 'dns-packet';
 
-import type { Address } from '../../model/address.ts';
 import { formatAddress } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { Discovery, DiscoveryOptions, DiscoveryStats } from '../agent-parts.ts';
+import { errorMessage } from '../../model/error-message.ts';
+import type { LookUp } from '../source.ts';
 import type { MdnsLimits } from './mdns-limits.ts';
 import { mdnsLimits } from './mdns-limits.ts';
-import { answersTo, labelBytesMax, questionOf, responseOf, serviceName } from './mdns-message.ts';
+import { answersTo, questionOf, responseOf } from './mdns-message.ts';
+import type { MdnsService } from './mdns-message.ts';
+import { checkCluster, serviceName } from './mdns-names.ts';
 import { readMessage } from './mdns-reader.ts';
 import type { Family } from './mdns-socket.ts';
 import { MdnsSocket } from './mdns-socket.ts';
 import { ServiceFinder } from './service-finder.ts';
 
+export interface MdnsOptions extends MdnsService {
+  /** Name of the network interface; `undefined`: the system chooses one. */
+  readonly interface: string | undefined;
+  readonly ipv4: boolean;
+  readonly ipv6: boolean;
+}
+
+/** Counts mDNS messages that had no effect. The counters never decrease. */
+export interface MdnsStats {
+  /** Messages that are malformed or exceed a limit. */
+  readonly unreadable: number;
+  /** Questions without an answer, because there were more than `mdnsAnswersMax` in a second. */
+  readonly unanswered: number;
+}
+
+/** Finds members of the same cluster, and answers those who look for them. */
+export interface Mdns {
+  readonly stats: MdnsStats;
+  /** The IP families that were wanted and cannot be used, each with the reason. */
+  readonly missing: readonly string[];
+  /** Gives the other members that have answered. */
+  readonly lookUp: LookUp;
+  close(): void;
+}
+
 /**
- * Resolves when others can find this node. The first search is in progress by then.
+ * Resolves when others can find this node.
  *
  * @throws FolkmootError `ERR_OPTION` for a cluster name or an interface that cannot be used,
  * `ERR_BIND` if there is no multicast.
  */
-export async function openDiscovery(
-  options: DiscoveryOptions,
+export async function openMdns(
+  options: MdnsOptions,
   limits: MdnsLimits = mdnsLimits,
-): Promise<Discovery> {
+): Promise<Mdns> {
   check(options);
-  const discovery = new RunningDiscovery(options, limits);
-  await discovery.open();
-  return discovery;
+  const mdns = new RunningMdns(options, limits);
+  await mdns.open();
+  return mdns;
 }
 
-class RunningDiscovery implements Discovery {
-  readonly #options: DiscoveryOptions;
+class RunningMdns implements Mdns {
+  missing: readonly string[] = [];
+  readonly #options: MdnsOptions;
   readonly #limits: MdnsLimits;
-  readonly #own: string;
   #sockets: readonly MdnsSocket[] = [];
   #finder: ServiceFinder;
-  /**
-   * The number of failed attempts to join each address. For those that answered it is the maximum,
-   * so that they are not tried again.
-   */
-  readonly #known = new Map<string, number>();
-  readonly #batch = new Set<string>();
-  #quiet: NodeJS.Timeout | undefined;
-  #polling: NodeJS.Timeout | undefined;
+  /** The addresses that no look-up has given yet. */
+  readonly #found = new Set<string>();
   readonly #answered = { second: 0, count: 0 };
   readonly #stats = { unreadable: 0, unanswered: 0 };
   #isClosed = false;
 
-  constructor(options: DiscoveryOptions, limits: MdnsLimits) {
+  constructor(options: MdnsOptions, limits: MdnsLimits) {
     this.#options = options;
     this.#limits = limits;
-    this.#own = formatAddress(options.address);
     this.#finder = this.#newFinder();
   }
 
-  get stats(): DiscoveryStats {
+  get stats(): MdnsStats {
     return { ...this.#stats };
   }
 
@@ -72,27 +93,34 @@ class RunningDiscovery implements Discovery {
     const opened = await Promise.allSettled(families.map((family) => this.#openSocket(family)));
     this.#sockets = opened.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
     const reasons = opened.flatMap((one, index) =>
-      one.status === 'rejected' ? [`${families[index]}: ${textOf(one.reason)}`] : [],
+      one.status === 'rejected' ? [`${families[index]}: ${errorMessage(one.reason)}`] : [],
     );
     if (this.#sockets.length === 0) {
       throw new FolkmootError(
         'ERR_BIND',
         `mDNS cannot be used (${reasons.join('; ')}). Name a network interface that does multicast ` +
-          '(-mdns-iface), or join members by their addresses instead of -discover.',
+          '(-mdns-iface, or interface= in a seed), or join members by their addresses.',
         { option: 'discover', reasons },
       );
     }
-    for (const reason of reasons) this.#log('info', `mDNS without ${reason}`);
-    this.#poll();
-    this.#polling = setInterval(() => this.#poll(), this.#limits.mdnsPollMs).unref();
+    this.missing = reasons;
   }
 
-  // oxlint-disable-next-line typescript/require-await -- The contract leaves room to wait.
-  async close(): Promise<void> {
+  readonly lookUp: LookUp = async (signal) => {
+    if (this.#isClosed) return [];
+    this.#finder = this.#newFinder();
+    const question = questionOf(serviceName(this.#options.cluster), 'PTR');
+    for (const socket of this.#sockets) socket.ask(question);
+    await pause(this.#limits.mdnsWaitMs, undefined, { signal, ref: false });
+    this.#found.delete(formatAddress(this.#options.address));
+    const found = [...this.#found];
+    this.#found.clear();
+    return found;
+  };
+
+  close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    clearInterval(this.#polling);
-    clearTimeout(this.#quiet);
     for (const socket of this.#sockets) socket.close();
   }
 
@@ -111,12 +139,6 @@ class RunningDiscovery implements Discovery {
       socket.close();
       throw error;
     }
-  }
-
-  #poll(): void {
-    this.#finder = this.#newFinder();
-    const question = questionOf(serviceName(this.#options.cluster), 'PTR');
-    for (const socket of this.#sockets) socket.ask(question);
   }
 
   #newFinder(): ServiceFinder {
@@ -155,60 +177,12 @@ class RunningDiscovery implements Discovery {
   #read(socket: MdnsSocket, message: Packet): void {
     const { addresses, missing } = this.#finder.read(message);
     for (const { name, type } of missing) socket.ask(questionOf(name, type));
-    for (const address of addresses) this.#found(address);
-  }
-
-  #found(found: Address): void {
-    const address = formatAddress(found);
-    const tries = this.#known.get(address) ?? 0;
-    if (address === this.#own || tries >= this.#limits.mdnsTriesMax) return;
-    this.#batch.add(address);
-    clearTimeout(this.#quiet);
-    const isFull = this.#batch.size >= this.#limits.mdnsBatchMax;
-    // `#join` never rejects.
-    this.#quiet = setTimeout(
-      () => void this.#join(),
-      isFull ? 0 : this.#limits.mdnsQuietMs,
-    ).unref();
-  }
-
-  async #join(): Promise<void> {
-    const addresses = [...this.#batch];
-    this.#batch.clear();
-    let count = 0;
-    try {
-      count = await this.#options.join(addresses);
-    } catch (error) {
-      this.#log('error', `Failed to join: ${textOf(error)}`);
-    }
-    if (count > 0) this.#log('info', `Joined ${count} hosts`);
-    // The result does not show which addresses failed, so the whole batch is tried again after
-    // later searches.
-    for (const address of addresses) this.#remember(address, count === addresses.length);
-  }
-
-  #remember(address: string, isJoined: boolean): void {
-    const { mdnsTriesMax, mdnsKnownMax } = this.#limits;
-    const tries = this.#known.get(address) ?? 0;
-    this.#known.delete(address);
-    this.#known.set(address, isJoined ? mdnsTriesMax : tries + 1);
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > mdnsKnownMax && oldest !== undefined) this.#known.delete(oldest);
-  }
-
-  #log(level: 'info' | 'error', text: string): void {
-    this.#options.logger[level]({ component: 'agent.mdns' }, text);
+    for (const address of addresses) this.#found.add(formatAddress(address));
   }
 }
 
-function check({ cluster, interface: name, ipv4, ipv6 }: DiscoveryOptions): void {
-  const labels = `_serf_${cluster}`.split('.');
-  const isBad = labels.some((label) => label === '' || Buffer.byteLength(label) > labelBytesMax);
-  if (isBad) {
-    const bytesMax = labelBytesMax - '_serf_'.length;
-    const text = `discover is '${cluster}', which is no name for mDNS. Take at most ${bytesMax} bytes.`;
-    throw new FolkmootError('ERR_OPTION', text, { option: 'discover', value: cluster });
-  }
+function check({ cluster, interface: name, ipv4, ipv6 }: MdnsOptions): void {
+  checkCluster(cluster, 'discover');
   if (!ipv4 && !ipv6) {
     const text =
       'mDNS is disabled for IPv4 and for IPv6. Leave one of them, or leave out -discover.';
@@ -216,11 +190,7 @@ function check({ cluster, interface: name, ipv4, ipv6 }: DiscoveryOptions): void
   }
   if (name !== undefined && networkInterfaces()[name] === undefined) {
     const names = Object.keys(networkInterfaces()).join(', ');
-    const text = `There is no network interface '${name}' for mDNS (-mdns-iface). There are: ${names}.`;
+    const text = `There is no network interface '${name}' for mDNS. There are: ${names}.`;
     throw new FolkmootError('ERR_OPTION', text, { option: 'mdns_interface', value: name });
   }
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,0 +1,67 @@
+/**
+ * Looks for members that have failed, which heals partitions. Their addresses may belong to another cluster by
+ * now, so nothing is sent there before a ping for the member's name was answered.
+ */
+
+import type { Member } from '../model/member.ts';
+import type { Context } from './context.ts';
+import { gossipTo, sendParts } from './gossip.ts';
+import { addressOf, pingFor } from './prober.ts';
+import { startPushPullByName } from './push-pull.ts';
+
+/** Unanswered pings that are remembered; the oldest is forgotten first. */
+const greetingsMax = 64;
+
+/** The fewest members that count as recently failed. */
+const recentMin = 3;
+
+export class FailedMembers {
+  /** The members that were pinged, by the ping's sequence number. */
+  readonly #greeted = new Map<number, string>();
+
+  /** Pings a member that has just failed, in place of sending it gossip. */
+  greet(ctx: Context, member: Member): void {
+    const sequence = ctx.nextSequence();
+    const [oldest] = this.#greeted.keys();
+    if (oldest !== undefined && this.#greeted.size >= greetingsMax) this.#greeted.delete(oldest);
+    this.#greeted.set(sequence, member.name);
+    sendParts(ctx, member, [ctx.codec.encode(pingFor(ctx, member, sequence))], false);
+  }
+
+  /** Sends gossip to a member that has answered, so that it learns that it was wrongly declared failed. */
+  acknowledged(ctx: Context, sequence: number): void {
+    const name = this.#greeted.get(sequence);
+    if (name === undefined) return;
+    this.#greeted.delete(sequence);
+    const member = ctx.members.get(name);
+    if (member !== undefined) gossipTo(ctx, member);
+  }
+
+  /**
+   * Tries to exchange states with failed members. Those that failed last are the likeliest to live, so they get
+   * an attempt of their own, however many names earlier deployments have left behind.
+   */
+  reconnect(ctx: Context): void {
+    ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
+    if (ctx.failedMembers === 0) return;
+    const failed = [...ctx.members.values()]
+      .filter(({ memberState }) => memberState === 'failed')
+      .sort((a, b) => (b.goneSince ?? 0) - (a.goneSince ?? 0));
+    const alive = Math.max(1, ctx.knownMembers - failed.length - ctx.leftMembers);
+    const recent = Math.max(recentMin, alive);
+    for (const group of [failed.slice(0, recent), failed.slice(recent)]) tryOne(ctx, group, alive);
+  }
+}
+
+/**
+ * Tries one of `failed`, with such a probability that the whole cluster makes about one attempt per failed member
+ * and interval. The chance of each falls with its place in the list.
+ */
+function tryOne(ctx: Context, failed: readonly Member[], alive: number): void {
+  if (failed.length === 0 || ctx.random() > failed.length / alive) return;
+  const member = failed[Math.floor((failed.length + 1) ** ctx.random()) - 1];
+  if (member === undefined) return;
+  const { name } = member;
+  ctx.note('info', 'trying to reconnect to a failed member', { member: name });
+  startPushPullByName(ctx, { name, ...addressOf(member) }, { kind: 'reconnect', name });
+}

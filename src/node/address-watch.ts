@@ -1,0 +1,38 @@
+/** Notices when the machine loses the IP address that the node advertises, as by DHCP or a new network. */
+
+import { isLoopback, unmapIp } from '../model/address.ts';
+import type { Interfaces } from './advertise.ts';
+import type { NodeLogger } from './logger.ts';
+import { ipsOf } from './own-addresses.ts';
+
+const checkEveryMs = 10_000;
+
+export class AddressWatch {
+  #isGone = false;
+  readonly #timer: NodeJS.Timeout | undefined;
+
+  /** An address that the machine does not have at the start, such as that of a NAT, is not watched. */
+  constructor(advertised: string, interfaces: () => Interfaces, log: NodeLogger) {
+    const ip = unmapIp(advertised);
+    if (isLoopback(ip) || !ipsOf(interfaces).has(ip)) return;
+    this.#timer = setInterval(() => {
+      const ips = ipsOf(interfaces);
+      // Without any address, not even loopback's, the list could not be read.
+      if (ips.size === 0 || ips.has(ip) !== this.#isGone) return;
+      this.#isGone = !this.#isGone;
+      if (!this.#isGone) return log.info({ address: ip }, 'the advertised address is back');
+      return log.error(
+        { address: ip, present: [...ips].filter((other) => !isLoopback(other)) },
+        'this machine no longer has the address that the node advertises, so other members cannot reach it: restart the node',
+      );
+    }, checkEveryMs).unref();
+  }
+
+  get isGone(): boolean {
+    return this.#isGone;
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}

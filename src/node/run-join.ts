@@ -1,0 +1,71 @@
+/** Carries out `node.join`: resolves the addresses, and joins each as soon as it is known. */
+
+import type { Address } from '../model/address.ts';
+import { abortable } from './abort.ts';
+import { checkAddresses, resolveInBatches } from './address-resolver.ts';
+import type { Resolution } from './address-resolver.ts';
+import type { FailedAddress, JoinOptions, JoinResult } from './api.ts';
+import { describeFailure, failedAddress, joinError, portToJoin, unknownAddress } from './join.ts';
+import type { NodeParts } from './node-parts.ts';
+import { parseBoolean, refuseUnknown } from './option-values.ts';
+import { ownAddresses } from './own-addresses.ts';
+
+export async function runJoin(
+  { options, runtime, commands }: NodeParts,
+  addresses: readonly string[],
+  given: JoinOptions,
+): Promise<JoinResult> {
+  refuseUnknown('join', given, ['ignoreOld', 'signal']);
+  const { signal } = given;
+  const ignoreOld = parseBoolean('ignoreOld', given.ignoreOld ?? false);
+  await commands.admit('join', signal);
+  checkAddresses(addresses);
+  const isOwn = ownAddresses(runtime, options.host.interfaces);
+  const joined: Address[] = [];
+  const failures: FailedAddress[] = [];
+  let isListed = false;
+
+  const joinAll = async ({ targets, unknown }: Resolution): Promise<void> => {
+    failures.push(...unknown.map(unknownAddress));
+    const others = targets.filter(({ target }) => !isOwn(target));
+    isListed ||= others.length < targets.length;
+    if (others.length === 0) return;
+    // The node may have been shut down during the DNS look-up.
+    await commands.admit('join', signal);
+    const command = {
+      kind: 'join',
+      targets: others.map(({ target }) => target),
+      ignoreOld,
+    } as const;
+    const value = await commands.run(command);
+    isListed ||= value.failures.some(({ reason }) => reason === 'itself');
+    joined.push(...value.joined.map(({ ip, port }) => ({ ip, port })));
+    failures.push(...value.failures.flatMap((failure) => failedAddress(failure, others) ?? []));
+  };
+
+  const lookUps = new AbortController();
+  const resolveAndJoin = async (): Promise<void> => {
+    const portDefault = portToJoin(options, runtime.bound);
+    const resolver = options.host.openResolver(lookUps.signal);
+    const joins: Promise<void>[] = [];
+    for await (const batch of resolveInBatches(addresses, { portDefault, resolver })) {
+      const join = joinAll(batch);
+      join.catch(() => undefined); // It is awaited below.
+      joins.push(join);
+    }
+    await Promise.all(joins);
+  };
+  try {
+    await commands.during(() => abortable(resolveAndJoin(), signal));
+  } finally {
+    lookUps.abort();
+  }
+
+  if (joined.length > 0) return { joined, failures };
+  if (!isListed) throw joinError(failures);
+  options.logger[failures.length > 0 ? 'warn' : 'info'](
+    { failures: failures.map(describeFailure) },
+    'a join reached nobody but this node itself',
+  );
+  return { joined, failures };
+}

@@ -1,0 +1,67 @@
+/** Keeps the addresses of the live members, and notices when the node needs its seeds again. */
+
+import type { Observable, Subscription } from 'rxjs';
+
+import { formatAddress } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import type { LifecycleState, StatusChange } from '../../model/status-change.ts';
+
+/** The share of the members whose failure suggests a partition. */
+const lostShare = 0.25;
+
+export interface MemberSource {
+  readonly members: ReadonlyMap<string, Member>;
+  readonly status$: Observable<StatusChange>;
+}
+
+export class LiveMembers {
+  readonly #members: ReadonlyMap<string, Member>;
+  readonly #subscription: Subscription;
+  #count: number;
+  #failed = 0;
+  #addresses: ReadonlySet<string> | undefined;
+
+  /** `changed` is told whether the node has just become alone, or has lost many members. */
+  constructor({ members, status$ }: MemberSource, changed: (isLoss: boolean) => void) {
+    this.#members = members;
+    this.#count = this.#live().length;
+    this.#subscription = status$.subscribe(({ from, to }) => {
+      this.#addresses = undefined;
+      if (isLive(from) === isLive(to)) return;
+      this.#count += isLive(to) ? 1 : -1;
+      // A member that comes makes up for one that has failed: a deployment is no partition.
+      if (to === 'failed') this.#failed += 1;
+      else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);
+      const isMany = this.#failed >= lostShare * (this.#count + this.#failed);
+      const isLoss = !isLive(to) && (this.isAlone || isMany);
+      if (isLoss) this.#failed = 0;
+      changed(isLoss);
+    });
+  }
+
+  /** Live members, this node included. */
+  get count(): number {
+    return this.#count;
+  }
+
+  get isAlone(): boolean {
+    return this.#count <= 1;
+  }
+
+  /** As `formatAddress` writes them. */
+  get addresses(): ReadonlySet<string> {
+    return (this.#addresses ??= new Set(this.#live().map((member) => formatAddress(member))));
+  }
+
+  close(): void {
+    this.#subscription.unsubscribe();
+  }
+
+  #live(): readonly Member[] {
+    return [...this.#members.values()].filter(({ status }) => isLive(status));
+  }
+}
+
+function isLive(state: LifecycleState): boolean {
+  return state === 'alive' || state === 'suspect' || state === 'leaving';
+}

@@ -1,0 +1,95 @@
+/** Turns sources of seeds, and the members in a snapshot, into IP addresses to dial. */
+
+import type { JoinTarget } from '../../core/input.ts';
+import { formatAddress } from '../../model/address.ts';
+import { shuffle } from '../../model/random.ts';
+import { processNow } from '../../system/process-now.ts';
+import type { OpenResolver } from '../../seeds/name-resolver.ts';
+import type { Seeker, SeedSource } from '../../seeds/source.ts';
+import { abortable } from '../abort.ts';
+import { isJoinable, resolveInBatches } from '../address-resolver.ts';
+import type { Resolution } from '../address-resolver.ts';
+
+export interface SeedFinder {
+  readonly name: string;
+  /** Whether an address only counts if the member of the target's name answers there. */
+  readonly isByName: boolean;
+  /** Asks once. Gives the addresses as they become known, in the order in which to try them. */
+  find(signal: AbortSignal): AsyncIterable<Resolution> | Iterable<Resolution>;
+  close(): void;
+}
+
+export interface FinderSetting {
+  readonly seeker: Seeker;
+  readonly portDefault: number;
+  readonly openResolver: OpenResolver;
+  /** The addresses of the live members, as `formatAddress` writes them. */
+  readonly liveAddresses: () => ReadonlySet<string>;
+}
+
+export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFinder {
+  const { seeker, portDefault, openResolver } = setting;
+  /** The IP addresses of the SRV targets in the last answer. */
+  let known = new Map<string, readonly string[]>();
+  return {
+    name: source.name,
+    isByName: false,
+    async *find(signal) {
+      const answer = await abortable(source.lookUp(signal, seeker), signal);
+      const unknown = answer
+        .filter((address) => !isJoinable(address))
+        .map((address) => ({ address: clipped(address), text: 'it is no address' }));
+      if (unknown.length > 0) yield { targets: [], unknown };
+      const resolver = openResolver(signal);
+      const [before, live] = [known, setting.liveAddresses()];
+      known = new Map();
+      // Otherwise each look-up of an SRV name would cost a further one for each member.
+      const lookUpTarget = async (host: string, port: number): Promise<readonly string[]> => {
+        const kept = before.get(host) ?? [];
+        const isMember = kept.some((ip) => live.has(formatAddress({ ip, port })));
+        const ips = isMember ? kept : await resolver.ips(host);
+        known.set(host, ips);
+        return ips;
+      };
+      const options = { portDefault, signal, resolver, lookUpTarget, ipsMax: Infinity };
+      for await (const batch of resolveInBatches(answer.filter(isJoinable), options)) {
+        // Nodes that start together must not all dial the same member.
+        yield { ...batch, targets: shuffle([...batch.targets], Math.random) };
+      }
+    },
+    close: () => source.close?.(),
+  };
+}
+
+/** The name of the source that gives the members in the snapshot file. */
+export const snapshotSource = 'snapshot';
+
+/** Gives each remembered member until the node knows it, and at most for `forMs`. */
+export function snapshotFinder(
+  remembered: readonly JoinTarget[],
+  { isKnown, forMs }: { readonly isKnown: (name: string) => boolean; readonly forMs: number },
+): SeedFinder {
+  const endsAt = processNow() + forMs;
+  let missing = remembered;
+  let isFirst = true;
+  return {
+    name: snapshotSource,
+    isByName: true,
+    *find() {
+      const isOver = !isFirst && processNow() > endsAt;
+      isFirst = false;
+      missing = isOver ? [] : missing.filter(({ name = '' }) => !isKnown(name));
+      const targets = missing.map((target) => ({
+        target,
+        address: `${target.name}/${formatAddress(target)}`,
+      }));
+      yield { targets, unknown: [] };
+    },
+    close: () => undefined,
+  };
+}
+
+/** What a command prints may be long, and may hold control characters. */
+function clipped(text: string): string {
+  return JSON.stringify(text.slice(0, 80));
+}

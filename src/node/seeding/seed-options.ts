@@ -1,0 +1,101 @@
+/** The options `seeds`, `seedIntervalMs` and `minMembers`. */
+
+import { isLoopback, parseIp } from '../../model/address.ts';
+import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
+import type { SeedSource } from '../../seeds/source.ts';
+import { hostOf } from '../address-resolver.ts';
+import { optionError, parseInteger } from '../option-values.ts';
+
+/** Gives addresses in the forms that `join` takes. `signal` is aborted when the answer is no longer wanted. */
+export type SeedFunction = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;
+
+/** An address, a host name, an SRV name, `provider=…`, `exec=…`, or a function that gives addresses. */
+export type Seed = string | SeedFunction;
+
+export interface SeedOptions {
+  readonly seeds?: readonly Seed[] | undefined;
+  readonly seedIntervalMs?: number | undefined;
+  readonly minMembers?: number | undefined;
+}
+
+export interface SeedPlan {
+  readonly sources: readonly SeedSource[];
+  /** The time between two look-ups in a settled cluster; 0: none once another member is known. */
+  readonly intervalMs: number;
+  readonly minMembers: number;
+  /** Whether the node skips the user events from before it met its cluster. */
+  readonly ignoreOld: boolean;
+  /** Whether the node's owner starts the search, because it has to prepare something first. */
+  readonly isDeferred: boolean;
+}
+
+/** Entries of the option `seeds`. */
+const seedsMax = 1_024;
+
+const seedIntervalMsDefault = 60_000;
+
+/** @throws FolkmootError `ERR_OPTION`. */
+export function parseSeeds(options: SeedOptions): SeedPlan {
+  const { seeds = [], seedIntervalMs = seedIntervalMsDefault, minMembers = 1 } = options;
+  if (!Array.isArray(seeds) || seeds.length > seedsMax) {
+    const remedy = `Give a list of at most ${seedsMax} seeds, such as ['10.0.0.1', 'peers.example.com'].`;
+    throw optionError('seeds', typeof seeds === 'string' ? 'a string' : seeds, remedy);
+  }
+  return {
+    sources: sourcesOf(seeds),
+    intervalMs: parseInteger('seedIntervalMs', seedIntervalMs, { min: 0, max: 2 ** 30 }),
+    minMembers: parseInteger('minMembers', minMembers, { min: 1, max: 100_000 }),
+    ignoreOld: false,
+    isDeferred: false,
+  };
+}
+
+/** All IP addresses are one source. Every other seed is its own, so that a slow one delays no other. */
+function sourcesOf(seeds: readonly unknown[]): readonly SeedSource[] {
+  const addresses: string[] = [];
+  const sources: SeedSource[] = [];
+  for (const seed of new Set(seeds)) {
+    const host = typeof seed === 'string' ? hostOf(seed.trim()) : undefined;
+    if (typeof seed === 'function') sources.push(functionSource(seed as SeedFunction));
+    else if (typeof seed === 'string' && isProviderSeed(seed)) sources.push(providerSource(seed));
+    else if (typeof seed !== 'string' || host === undefined) throw noSeed(seed);
+    else if (parseIp(host) !== undefined) addresses.push(seed.trim());
+    else sources.push(listSource(seed.trim(), [seed.trim()], !isLoopback(host)));
+  }
+  if (addresses.length > 0) sources.unshift(listSource('addresses', addresses, false));
+  return withUniqueNames(sources);
+}
+
+function listSource(name: string, addresses: readonly string[], isDynamic: boolean): SeedSource {
+  return { name, isDynamic, lookUp: () => Promise.resolve(addresses) };
+}
+
+function functionSource(find: SeedFunction): SeedSource {
+  return {
+    name: find.name === '' ? 'function' : `function ${find.name}`,
+    isDynamic: true,
+    lookUp: async (signal) => {
+      const found: unknown = await find(signal);
+      if (Array.isArray(found)) return found.map(String);
+      throw new TypeError('it has to return a list of addresses');
+    },
+  };
+}
+
+/** The names are values of a label in the metrics. */
+function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] {
+  const counts = new Map<string, number>();
+  return sources.map((source) => {
+    const count = (counts.get(source.name) ?? 0) + 1;
+    counts.set(source.name, count);
+    return count === 1 ? source : { ...source, name: `${source.name} (${count})` };
+  });
+}
+
+function noSeed(seed: unknown): Error {
+  // A mistyped provider may hold a secret.
+  const shown = typeof seed === 'string' && seed.includes('=') ? `${seed.split('=')[0]}=…` : seed;
+  const remedy =
+    "Give 'host', 'host:port', '[v6]:port', an SRV name, 'provider=…', 'exec=…' or a function.";
+  return optionError('seeds', shown, remedy);
+}

@@ -1,0 +1,131 @@
+/** What one source of seeds has given, and what became of it: for `stats()` and the log. */
+
+import { formatAddress } from '../../model/address.ts';
+import type { Resolution, ResolvedTarget } from '../address-resolver.ts';
+import type { FailedAddress, SeedStats } from '../api.ts';
+import { describeFailure, unknownAddress } from '../join.ts';
+import type { NodeLogger } from '../logger.ts';
+
+/** Addresses, and failures, of one source that `stats()` and the log show. */
+export const seedsShownMax = 16;
+
+type Reason = FailedAddress['reason'];
+
+/** A cluster answered and did not let this node in, so this node is not the first. */
+const refusals: ReadonlySet<Reason> = new Set([
+  'name-taken',
+  'undecryptable',
+  'remote-error',
+  'incompatible',
+  'foreign-pool',
+  'vetoed',
+]);
+
+/** Something answered that may be a cluster, or only a proxy with nothing behind it. */
+const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
+
+export class SeedRecord {
+  readonly #source: string;
+  readonly #log: NodeLogger;
+  readonly #counts = { lookUps: 0, lookUpFailures: 0, joins: 0, joinFailures: 0 };
+  #found: ReadonlySet<string> = new Set();
+  #unknown: readonly FailedAddress[] = [];
+  #error: string | undefined;
+  #isAnswerInDoubt = false;
+  /** The latest failure at each address that the source still gives. */
+  readonly #failures = new Map<string, FailedAddress>();
+  #logged: string | undefined;
+
+  constructor(source: string, log: NodeLogger) {
+    this.#source = source;
+    this.#log = log;
+  }
+
+  /** The addresses of the last answer. */
+  get found(): ReadonlySet<string> {
+    return this.#found;
+  }
+
+  /** The reasons for which the last joins have failed. */
+  get #reasons(): readonly Reason[] {
+    return Array.from(this.#failures.values(), ({ reason }) => reason);
+  }
+
+  hasFailed(reason: Reason): boolean {
+    return this.#reasons.includes(reason);
+  }
+
+  get isRefused(): boolean {
+    return this.#reasons.some((reason) => refusals.has(reason));
+  }
+
+  /** Whether there may be a cluster that the source could not name, or that could not be reached. */
+  get isInDoubt(): boolean {
+    return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
+  }
+
+  get stats(): SeedStats {
+    return {
+      source: this.#source,
+      ...this.#counts,
+      addressCount: this.#found.size,
+      addresses: [...this.#found].slice(0, seedsShownMax),
+      ...(this.#error !== undefined && { error: this.#error }),
+      failures: [...this.#unknown, ...this.#failures.values()].slice(0, seedsShownMax),
+    };
+  }
+
+  /** Records a look-up. `error`: why it ended early. */
+  lookedUp({ targets, unknown }: Resolution, error: string | undefined): void {
+    this.#counts.lookUps += 1;
+    this.#found = new Set(targets.map(({ target }) => formatAddress(target)));
+    this.#unknown = unknown.slice(0, seedsShownMax).map(unknownAddress);
+    this.#error = error ?? (targets.length === 0 ? unknown[0]?.text : undefined);
+    this.#isAnswerInDoubt = error !== undefined || unknown.some(({ isInDoubt }) => isInDoubt);
+    if (this.#error !== undefined) this.#counts.lookUpFailures += 1;
+    if (!this.#isAnswerInDoubt) this.forget((address) => !this.#found.has(address));
+    this.#logAnswer();
+  }
+
+  joined({ target }: ResolvedTarget): void {
+    const address = formatAddress(target);
+    this.#counts.joins += 1;
+    this.#failures.delete(address);
+    this.#log.info({ source: this.#source, address }, 'joined a seed');
+  }
+
+  failed({ target }: ResolvedTarget, failure: FailedAddress): void {
+    const address = formatAddress(target);
+    const isNew = this.#failures.get(address)?.reason !== failure.reason;
+    this.#counts.joinFailures += 1;
+    this.#failures.set(address, failure);
+    if (!isNew) return;
+    // Dead seeds are normal while servers come and go.
+    const level = refusals.has(failure.reason) ? 'warn' : 'info';
+    const fields = { source: this.#source, failure: describeFailure(failure) };
+    this.#log[level](fields, 'a seed could not be joined');
+  }
+
+  /** Forgets the failures at these addresses. */
+  forget(isOver: (address: string) => boolean): void {
+    for (const address of this.#failures.keys()) {
+      if (isOver(address)) this.#failures.delete(address);
+    }
+  }
+
+  /** Logs an answer only if it differs from the last. */
+  #logAnswer(): void {
+    const { source, error, addressCount } = this.stats;
+    const addresses = [...this.#found].sort().slice(0, seedsShownMax);
+    const skipped = this.#unknown.map(({ address, text }) => `${address}: ${text}`);
+    const answer = JSON.stringify([error, addressCount, addresses, skipped]);
+    if (answer === this.#logged) return;
+    this.#logged = answer;
+    if (error !== undefined) {
+      this.#log.warn({ source, reason: error }, 'a source of seeds failed; it is asked again');
+    } else {
+      const fields = { source, addressCount, addresses, ...(skipped.length > 0 && { skipped }) };
+      this.#log.info(fields, 'a source of seeds has answered');
+    }
+  }
+}

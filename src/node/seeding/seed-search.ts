@@ -1,0 +1,183 @@
+/** Asks one source of seeds again and again, and offers the addresses that are no live members to the dialler. */
+
+import type { JoinTarget } from '../../core/input.ts';
+import type { CommandValue } from '../../core/output.ts';
+import { formatAddress } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
+import { errorMessage } from '../../model/error-message.ts';
+import type { ResolvedTarget, UnresolvedAddress } from '../address-resolver.ts';
+import { failedAddress } from '../join.ts';
+import type { NodeLogger } from '../logger.ts';
+import type { LiveMembers } from './live-members.ts';
+import type { DialOutcome, SeedDialler } from './seed-dialler.ts';
+import type { SeedFinder } from './seed-finder.ts';
+import { aliasesPerLookUpMax, dialsPerLookUpMax, mayRetry, nextLookUpMs } from './seed-pace.ts';
+import { SeedRecord } from './seed-record.ts';
+
+/** A look-up that takes longer is aborted, and counts as failed. */
+export const lookUpMsMax = 30_000;
+
+export interface SearchSetting {
+  readonly intervalMs: number;
+  readonly live: LiveMembers;
+  readonly dialler: SeedDialler;
+  readonly log: NodeLogger;
+  /** Returns a function that recognises this node's present addresses. */
+  readonly ownAddresses: () => (address: Address) => boolean;
+  readonly join: (
+    target: JoinTarget,
+    isByName: boolean,
+  ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
+  /** Called when a member has answered at an address of this source. */
+  readonly joined: (source: string, target: JoinTarget) => void;
+  /** Called when a look-up has ended. */
+  readonly answered: () => void;
+  /** Called when an address is dialled for the first time. */
+  readonly dialledNew: () => void;
+}
+
+export class SeedSearch {
+  readonly record: SeedRecord;
+  /** Whether the source has given this node's own address. */
+  isListed = false;
+  hasAnswered = false;
+  readonly #finder: SeedFinder;
+  readonly #setting: SearchSetting;
+  /** Addresses that were dialled and have not become members. */
+  readonly #tried = new Set<string>();
+  #lookUps = 0;
+  #dials = 0;
+  #aliases = 0;
+  #asking: AbortController | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(finder: SeedFinder, setting: SearchSetting) {
+    this.#finder = finder;
+    this.#setting = setting;
+    this.record = new SeedRecord(finder.name, setting.log);
+  }
+
+  /** Whether the source knows of a cluster that this node could not enter. */
+  get isRefused(): boolean {
+    // A node of another name or key at a remembered address is a stranger, and not this node's cluster.
+    return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
+  }
+
+  get isInDoubt(): boolean {
+    return !this.#finder.isByName && this.record.isInDoubt;
+  }
+
+  start(): void {
+    void this.#ask(); // Never rejects.
+  }
+
+  /** Asks again soon, because the node has lost members. */
+  hurry(): void {
+    this.#lookUps = 1;
+    this.#tried.clear();
+    if (this.#asking === undefined) this.#schedule();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#asking?.abort();
+    this.#finder.close();
+  }
+
+  async #ask(): Promise<void> {
+    const { live, answered } = this.#setting;
+    const asking = new AbortController();
+    const late = new Error(`it has not answered within ${lookUpMsMax / 1_000} s`);
+    this.#asking = asking;
+    this.#timer = setTimeout(() => asking.abort(late), lookUpMsMax).unref();
+    this.#lookUps += 1;
+    [this.#dials, this.#aliases] = [0, 0];
+    const isRetrying = mayRetry(live.count, Math.random);
+    let targets: readonly ResolvedTarget[] = [];
+    let unknown: readonly UnresolvedAddress[] = [];
+    let error: string | undefined;
+    try {
+      for await (const batch of this.#finder.find(asking.signal)) {
+        [targets, unknown] = [targets.concat(batch.targets), unknown.concat(batch.unknown)];
+        if (!this.#isClosed) this.#offer(batch.targets, isRetrying);
+      }
+    } catch (cause) {
+      error = errorMessage(cause);
+    }
+    // A query for the other IP family may still be under way.
+    asking.abort();
+    this.#asking = undefined;
+    if (this.#isClosed) return;
+    this.record.lookedUp({ targets, unknown }, error);
+    this.record.forget((address) => live.addresses.has(address));
+    for (const address of error === undefined ? this.#tried : []) {
+      if (!this.record.found.has(address) || live.addresses.has(address))
+        this.#tried.delete(address);
+    }
+    this.hasAnswered = true;
+    this.#schedule();
+    answered();
+  }
+
+  #schedule(): void {
+    const { live, intervalMs } = this.#setting;
+    const situation = { lookUps: this.#lookUps, members: live.count, intervalMs };
+    const delayMs = nextLookUpMs(situation, Math.random);
+    clearTimeout(this.#timer);
+    if (delayMs === Infinity || this.#isClosed) return;
+    this.#timer = setTimeout(() => {
+      if (intervalMs > 0 || live.isAlone) this.start();
+    }, delayMs).unref();
+  }
+
+  #offer(targets: readonly ResolvedTarget[], isRetrying: boolean): void {
+    const { live, dialler, ownAddresses } = this.#setting;
+    const isOwn = ownAddresses();
+    this.isListed ||= targets.some(({ target }) => isOwn(target));
+    const candidates = targets.flatMap((seed) => {
+      const address = formatAddress(seed.target);
+      const isNew = !this.#tried.has(address);
+      if (isOwn(seed.target) || live.addresses.has(address) || !(isNew || isRetrying)) return [];
+      const isWanted = (): boolean => this.#isWanted(address);
+      return [{ ...seed, isNew, isWanted, dial: () => this.#dial(seed, isNew) }];
+    });
+    dialler.offer(candidates.sort((a, b) => Number(b.isNew) - Number(a.isNew)));
+  }
+
+  #isWanted(address: string): boolean {
+    const { live } = this.#setting;
+    if (this.#isClosed || live.addresses.has(address)) return false;
+    if (live.isAlone) return true;
+    if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
+    // It is probably an alias too.
+    this.#tried.add(address);
+    return false;
+  }
+
+  async #dial(seed: ResolvedTarget, isNew: boolean): Promise<DialOutcome> {
+    const { live, join, joined, dialledNew } = this.#setting;
+    const { target } = seed;
+    const address = formatAddress(target);
+    this.#tried.add(address);
+    if (!live.isAlone) this.#dials += 1;
+    if (isNew) dialledNew();
+    const { failures } = await join(target, this.#finder.isByName).catch((error: unknown) => ({
+      // The engine is being restarted, or has too many commands.
+      failures: [{ target, reason: 'overload', text: errorMessage(error) } as const],
+    }));
+    if (this.#isClosed) return 'failed';
+    const [first] = failures;
+    if (first !== undefined) {
+      const failure = failedAddress(first, [seed]);
+      if (failure === undefined) this.isListed = true;
+      else this.record.failed(seed, failure);
+      return 'failed';
+    }
+    if (!live.addresses.has(address)) this.#aliases += 1;
+    this.record.joined(seed);
+    joined(this.#finder.name, target);
+    return 'joined';
+  }
+}

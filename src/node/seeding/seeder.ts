@@ -1,0 +1,194 @@
+/**
+ * Finds the node's cluster, and finds it again for as long as the node runs. It holds the node's readiness until
+ * the first search is over.
+ */
+
+import { BehaviorSubject, filter, firstValueFrom, Subject } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import type { JoinTarget } from '../../core/input.ts';
+import { widenAfterMs } from '../../core/join-pace.ts';
+import { processNow } from '../../system/process-now.ts';
+import type { SeedSource } from '../../seeds/source.ts';
+import type { SeedStats } from '../api.ts';
+import type { NodeSeeder, SeedStage } from '../internals.ts';
+import { portToJoin } from '../join.ts';
+import type { NodeParts } from '../node-parts.ts';
+import { ownAddresses } from '../own-addresses.ts';
+import type { Readiness } from '../readiness.ts';
+import { LiveMembers } from './live-members.ts';
+import { SeedDialler } from './seed-dialler.ts';
+import { snapshotFinder, snapshotSource, sourceFinder } from './seed-finder.ts';
+import type { SeedFinder } from './seed-finder.ts';
+import { SeedSearch } from './seed-search.ts';
+import type { SearchSetting } from './seed-search.ts';
+
+type SeederParts = Pick<NodeParts, 'options' | 'projection' | 'runtime'>;
+
+export class Seeder implements NodeSeeder {
+  readonly #parts: SeederParts;
+  readonly #stage = new BehaviorSubject<SeedStage>('searching');
+  readonly #joined = new Subject<string>();
+  #searches: readonly SeedSearch[] = [];
+  #setting: SearchSetting | undefined;
+  /** Makes the node ready; `undefined` once it is. */
+  #release: (() => void) | undefined;
+  #startedAt = 0;
+  /** When a new seed was last dialled, or the first one answered. */
+  #progressedAt = 0;
+  #hasJoined = false;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(parts: SeederParts, readiness: Readiness) {
+    this.#parts = parts;
+    this.#release = readiness.hold();
+  }
+
+  get stats(): readonly SeedStats[] {
+    return this.#searches.map(({ record }) => record.stats);
+  }
+
+  get isListed(): boolean {
+    return this.#searches.some(({ isListed }) => isListed);
+  }
+
+  get joined$(): Observable<string> {
+    return this.#joined.asObservable();
+  }
+
+  async reached(stage: Exclude<SeedStage, 'searching'>): Promise<SeedStage> {
+    const reached$ = this.#stage.pipe(filter((now) => now === stage || now === 'met'));
+    return firstValueFrom(reached$, { defaultValue: 'searching' });
+  }
+
+  start(more: readonly SeedSource[] = []): void {
+    const { options, projection, runtime } = this.#parts;
+    const sources = [...options.seeding.sources, ...more];
+    if (this.#isClosed) return;
+    if (
+      sources.length + (runtime.remembered?.length ?? 0) === 0 &&
+      options.seeding.minMembers === 1
+    ) {
+      this.#release?.();
+      return;
+    }
+    this.#warnOfStrangers(sources);
+    const live = new LiveMembers(projection.view, (isLoss) => {
+      if (isLoss) for (const search of this.#searches) search.hurry();
+      this.#consider();
+    });
+    const setting = this.#settingOf(live);
+    this.#setting = setting;
+    this.#startedAt = processNow();
+    this.#searches = this.#finders(sources, live).map((finder) => new SeedSearch(finder, setting));
+    for (const search of this.#searches) search.start();
+    this.#consider();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    for (const search of this.#searches) search.close();
+    this.#setting?.dialler.close();
+    this.#setting?.live.close();
+    this.#stage.complete();
+    this.#joined.complete();
+  }
+
+  #finders(sources: readonly SeedSource[], live: LiveMembers): readonly SeedFinder[] {
+    const { options, projection, runtime } = this.#parts;
+    const { name, reconnectTimeoutMs: forMs } = options.runtime.engine;
+    const setting = {
+      seeker: { name, address: runtime.advertised },
+      portDefault: portToJoin(options, runtime.bound),
+      openResolver: options.host.openResolver,
+      liveAddresses: () => live.addresses,
+    };
+    const finders = sources.map((source) => sourceFinder(source, setting));
+    const { remembered = [] } = runtime;
+    if (remembered.length === 0) return finders;
+    const isKnown = (member: string): boolean => projection.view.members.has(member);
+    return [snapshotFinder(remembered, { isKnown, forMs }), ...finders];
+  }
+
+  #settingOf(live: LiveMembers): SearchSetting {
+    const { options, runtime } = this.#parts;
+    const waveMs = widenAfterMs(options.runtime.engine);
+    return {
+      intervalMs: options.seeding.intervalMs,
+      live,
+      dialler: new SeedDialler({ waveMs, changed: () => this.#consider() }),
+      log: options.logger,
+      ownAddresses: () => ownAddresses(runtime, options.host.interfaces),
+      // Not through `commands`, since the search must not keep a process alive that has unreferenced its node.
+      join: async (target, isByName) => {
+        // A node with a snapshot knows which events it has had, and wants those that it has missed.
+        const ignoreOld = options.seeding.ignoreOld && !isByName && this.#stage.value !== 'met';
+        const value = await runtime.command({
+          kind: 'join',
+          targets: [target],
+          ignoreOld,
+          isByName,
+        });
+        if (value.kind === 'join') return value;
+        throw new Error(`the runtime answered join with ${value.kind}`);
+      },
+      joined: (source, target) => this.#noteJoin(source, target),
+      answered: () => this.#consider(),
+      dialledNew: () => {
+        this.#progressedAt = processNow();
+      },
+    };
+  }
+
+  #noteJoin(source: string, { name }: JoinTarget): void {
+    if (!this.#hasJoined) this.#progressedAt = processNow();
+    this.#hasJoined = true;
+    if (source === snapshotSource) {
+      this.#parts.options.logger.info({ member: name }, 're-joined to previously known node');
+    }
+    this.#joined.next(source);
+  }
+
+  /** Advances the stage, and makes the node ready when it knows its cluster or that it is the first. */
+  #consider(): void {
+    if (this.#setting === undefined || this.#isClosed) return;
+    const { live, dialler } = this.#setting;
+    const { engine } = this.#parts.options.runtime;
+    if (!live.isAlone && this.#stage.value !== 'met') this.#stage.next('met');
+    if (this.#release === undefined || dialler.hasNewWaiting) return;
+    const isTried =
+      !dialler.hasNewRunning && this.#searches.every(({ hasAnswered }) => hasAnswered);
+    const isInDoubt = live.isAlone && this.#searches.some((search) => search.isInDoubt);
+    // Once a seed has answered, the silent ones get as long as a member gets for a probe.
+    const givenUpAt = this.#hasJoined
+      ? this.#progressedAt + engine.probeTimeoutMs
+      : Math.max(this.#startedAt, this.#progressedAt) + engine.streamTimeoutMs;
+    const waitMs = givenUpAt - processNow();
+    if ((isTried || waitMs <= 0) && this.#stage.value === 'searching') this.#stage.next('tried');
+    clearTimeout(this.#timer);
+    if ((!isTried || isInDoubt) && waitMs > 0) {
+      this.#timer = setTimeout(() => this.#consider(), Math.ceil(waitMs)).unref();
+      return;
+    }
+    if (live.isAlone && this.#searches.some(({ isRefused }) => isRefused)) return;
+    if (live.count < this.#parts.options.seeding.minMembers) return;
+    if (live.isAlone)
+      this.#parts.options.logger.info({}, 'no seed has answered: this node is the first');
+    this.#release();
+    this.#release = undefined;
+  }
+
+  #warnOfStrangers(sources: readonly SeedSource[]): void {
+    const { runtime, consul, logger } = this.#parts.options;
+    const dynamic = sources.filter(({ isDynamic }) => isDynamic).map(({ name }) => name);
+    if (dynamic.length === 0 || runtime.label !== '' || runtime.keys.length > 0) return;
+    // A member of Consul's pool refuses those of another datacenter.
+    if (consul !== undefined) return;
+    logger.warn(
+      { sources: dynamic },
+      'the addresses of these seeds change, and one may go to a node of another cluster, which would merge the two: give all members a label or a key',
+    );
+  }
+}

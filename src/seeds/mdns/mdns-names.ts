@@ -1,0 +1,22 @@
+/** The name under which the members of a cluster are found by mDNS. It is the same as for Serf's agents. */
+
+import { Buffer } from 'node:buffer';
+
+import { FolkmootError } from '../../model/error.ts';
+
+/** Maximum length of a DNS label. */
+export const labelBytesMax = 63;
+
+/** The name under which all members of a cluster are found, without the final dot. */
+export function serviceName(cluster: string): string {
+  return `_serf_${cluster}._tcp.local`;
+}
+
+/** @throws FolkmootError `ERR_OPTION` if the cluster's name does not fit into a DNS name. */
+export function checkCluster(cluster: string, option: string): void {
+  const labels = serviceName(cluster).split('.');
+  if (labels.every((label) => label !== '' && Buffer.byteLength(label) <= labelBytesMax)) return;
+  const bytesMax = labelBytesMax - '_serf_'.length;
+  const text = `${option} is '${cluster}', which is no name for mDNS. Take at most ${bytesMax} bytes.`;
+  throw new FolkmootError('ERR_OPTION', text, { option, value: cluster });
+}

@@ -1,0 +1,120 @@
+/**
+ * Looks up host names and SRV names in a way that can be aborted. The system's own look-up (`getaddrinfo`) cannot:
+ * while a DNS server is silent, it keeps the process from ending, and two such look-ups block all others.
+ */
+
+import type { SrvRecord } from 'node:dns';
+import { lookup, Resolver } from 'node:dns/promises';
+import { readFile } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { parseIp } from '../model/address.ts';
+import { hostsEntries, searchNames } from './resolver-files.ts';
+
+export interface NameResolver {
+  /** All IP addresses of a host. */
+  ips(this: void, host: string): Promise<readonly string[]>;
+  /** The records of an SRV name; none if there is no such name. */
+  srv(this: void, name: string): Promise<readonly Pick<SrvRecord, 'name' | 'port'>[]>;
+}
+
+/** Makes a resolver whose look-ups end when `signal` is aborted. */
+export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
+
+const queries = { timeout: 2_000, tries: 2 };
+
+/** How long the addresses of one family wait for those of the other: some DNS servers ignore queries for AAAA. */
+const otherFamilyMs = 100;
+
+/** Asks the system, as any other program does. It knows no SRV records. */
+export const systemResolver: NameResolver = {
+  ips: async (host) => {
+    const found = await lookup(host, { all: true });
+    return found.map(({ address }) => parseIp(address)).filter((ip) => ip !== undefined);
+  },
+  srv: () => Promise.resolve([]),
+};
+
+/** Whether a look-up failed because the name does not exist, which is an answer too. */
+export function isAbsence(error: unknown): boolean {
+  return ['ENOTFOUND', 'ENODATA'].includes(codeOf(error));
+}
+
+/**
+ * On Linux, reads `/etc/hosts` and then asks DNS, with the search domains of `/etc/resolv.conf`. Only when that has
+ * answered without an address is the system asked, which may know other sources. Other systems choose their DNS
+ * servers by rules that are not in these files, so they are asked directly.
+ */
+export const openResolver: OpenResolver = (signal) => {
+  let dns: Resolver | undefined;
+  let hosts: Promise<string> | undefined;
+  let conf: Promise<string> | undefined;
+
+  /** Tries the name in each search domain. Resolves to no records if no server has ignored a query. */
+  const search = async <T>(
+    name: string,
+    query: (resolver: Resolver, fullName: string) => Promise<readonly T[]>,
+  ): Promise<readonly T[]> => {
+    let failure: Error | undefined;
+    for (const fullName of searchNames(name, await (conf ??= textOf('/etc/resolv.conf')))) {
+      signal?.throwIfAborted();
+      try {
+        return await query((dns ??= cancelledBy(signal)), fullName);
+      } catch (cause) {
+        if (codeOf(cause) === 'ETIMEOUT') failure = new Error('no DNS server answers', { cause });
+        else if (!isAbsence(cause)) failure ??= cause as Error;
+      }
+    }
+    signal?.throwIfAborted();
+    if (failure !== undefined) throw failure;
+    return [];
+  };
+
+  return {
+    ips: async (host) => {
+      if (process.platform !== 'linux' || /^(?:localhost|[\d.]+)$/i.test(host)) {
+        return systemResolver.ips(host);
+      }
+      const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
+      if (listed.length > 0) return listed;
+      const found = await search(host, bothFamilies).catch((error: unknown) => {
+        // A server that refuses at once does not make the system's look-up hang either.
+        if (codeOf(error) === '' || signal?.aborted === true) throw error;
+        return [];
+      });
+      return found.length > 0 ? found : systemResolver.ips(host);
+    },
+    srv: (name) => search(name, (resolver, fullName) => resolver.resolveSrv(fullName)),
+  };
+};
+
+function cancelledBy(signal: AbortSignal | undefined): Resolver {
+  const resolver = new Resolver(queries);
+  signal?.addEventListener('abort', () => resolver.cancel(), { once: true });
+  return resolver;
+}
+
+async function bothFamilies(resolver: Resolver, name: string): Promise<readonly string[]> {
+  const ips: string[] = [];
+  const asked = [resolver.resolve4(name), resolver.resolve6(name)].map(async (answer) => {
+    ips.push(...(await answer).map((ip) => parseIp(ip)).filter((ip) => ip !== undefined));
+  });
+  try {
+    await Promise.any(asked);
+  } catch (error) {
+    const { errors } = error as AggregateError;
+    throw errors.find((one) => !isAbsence(one)) ?? errors[0];
+  }
+  await Promise.race([Promise.allSettled(asked), pause(otherFamilyMs, undefined, { ref: false })]);
+  return ips;
+}
+
+/** A file that cannot be read counts as empty, as it does for the system. */
+function textOf(path: string): Promise<string> {
+  return readFile(path, 'utf8').catch(() => '');
+}
+
+function codeOf(error: unknown): string {
+  const code: unknown = (error as { readonly code?: unknown } | undefined)?.code;
+  return typeof code === 'string' ? code : '';
+}

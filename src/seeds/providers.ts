@@ -1,0 +1,101 @@
+/** Reads the seeds that are no addresses: `exec=…`, and `provider=…` as HashiCorp's go-discover spells it. */
+
+import { FolkmootError } from '../model/error.ts';
+import { refuseUnknown } from '../model/known-options.ts';
+import { kubernetesSource } from './kubernetes.ts';
+import type { Mdns } from './mdns/mdns.ts';
+import { checkCluster } from './mdns/mdns-names.ts';
+import type { SeedSource } from './source.ts';
+
+type Settings = ReadonlyMap<string, string>;
+
+const providers = new Map<string, (settings: Settings) => Omit<SeedSource, 'isDynamic'>>([
+  ['k8s', (settings) => ({ name: 'provider=k8s', lookUp: kubernetesSource(settings) })],
+  ['mdns', mdnsSource],
+]);
+
+/** Whether a seed names a provider or a command. An address has no `=`, except in the name before its slash. */
+export function isProviderSeed(text: string): boolean {
+  return /^\s*exec=|(?:^|\s)provider\s*=/.test(text);
+}
+
+/**
+ * The source for a seed of which {@link isProviderSeed} holds. No error repeats the seed, which may hold a secret.
+ *
+ * @throws FolkmootError `ERR_OPTION`.
+ */
+export function providerSource(text: string): SeedSource {
+  const command = /^\s*exec=(?<command>.*)$/s.exec(text)?.groups?.['command'];
+  if (command !== undefined) return { ...execSource(command.trim()), isDynamic: true };
+  const settings = parseSettings(text);
+  const name = settings.get('provider') ?? '';
+  const provider = providers.get(name);
+  if (provider === undefined) {
+    throw seedError(
+      `There is no seed provider ${JSON.stringify(name)}; Folkmoot has ${[...providers.keys()].join(' and ')}. ` +
+        'For any other, give a command that prints the addresses: exec=COMMAND (see docs/CLOUD-SEEDS.md).',
+    );
+  }
+  settings.delete('provider');
+  return { ...provider(settings), isDynamic: true };
+}
+
+function execSource(command: string): Omit<SeedSource, 'isDynamic'> {
+  if (command === '') throw seedError('The seed exec= needs a command that prints addresses.');
+  // The arguments and leading variables may be secrets.
+  const program = /^[\w./-]+(?=\s|$)/.exec(command)?.[0] ?? '…';
+  return {
+    name: `exec=${program}`,
+    lookUp: async (signal) => (await import('./exec.ts')).runForSeeds(command, signal),
+  };
+}
+
+function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
+  refuseUnknown('mdns', Object.fromEntries(settings), ['cluster', 'interface']);
+  const cluster = settings.get('cluster') ?? '';
+  if (cluster === '') throw seedError('The seed provider=mdns needs a name: add cluster=NAME.');
+  checkCluster(cluster, 'mdns.cluster');
+  const plan = { cluster, interface: settings.get('interface'), ipv4: true, ipv6: true };
+  let opening: Promise<Mdns> | undefined;
+  return {
+    name: 'provider=mdns',
+    lookUp: async (signal, { name: nodeName, address }) => {
+      opening ??= import('./mdns/mdns.ts').then(({ openMdns }) =>
+        openMdns({ ...plan, nodeName, address }),
+      );
+      const mdns = await opening.catch((error: unknown) => {
+        // The network may be there at the next look-up.
+        opening = undefined;
+        throw error;
+      });
+      return mdns.lookUp(signal);
+    },
+    close: () => {
+      opening?.then((mdns) => mdns.close()).catch(() => undefined);
+    },
+  };
+}
+
+/** Reads `key=value` pairs. A value with blanks or quotes stands in double quotes, and `\\` escapes there. */
+function parseSettings(text: string): Map<string, string> {
+  const pair =
+    /\s*(?<key>[^\s="]+)\s*=(?:\s*"(?<quoted>(?:[^"\\]|\\.)*)"|(?<bare>[^\s"]*))(?=\s|$)/y;
+  const settings = new Map<string, string>();
+  const end = text.trimEnd().length;
+  while (pair.lastIndex < end) {
+    const at = pair.lastIndex;
+    const { key, quoted, bare } = pair.exec(text)?.groups ?? {};
+    if (key === undefined) {
+      throw seedError(
+        `A provider= seed cannot be read after character ${at}. Write it as key=value pairs, such as provider=k8s label_selector="app=web".`,
+      );
+    }
+    if (settings.has(key)) throw seedError(`A provider= seed has the key ${key} twice.`);
+    settings.set(key, quoted?.replaceAll(/\\(.)/g, '$1') ?? bare ?? '');
+  }
+  return settings;
+}
+
+function seedError(message: string): FolkmootError {
+  return new FolkmootError('ERR_OPTION', message, { option: 'seeds', value: undefined });
+}

@@ -1,0 +1,35 @@
+/** Reads what a look-up needs of `/etc/hosts` and `/etc/resolv.conf`. */
+
+import { parseIp } from '../model/address.ts';
+
+/** The addresses that the text of a hosts file gives a name. */
+export function hostsEntries(host: string, hosts: string): readonly string[] {
+  const wanted = host.toLowerCase();
+  return wordsByLine(hosts.toLowerCase())
+    .filter((words) => words.includes(wanted, 1))
+    .map(([address = '']) => parseIp(address))
+    .filter((ip) => ip !== undefined);
+}
+
+/** The full names to ask DNS for, in the order that resolv.conf(5) gives. */
+export function searchNames(name: string, resolvConf: string): readonly string[] {
+  if (name.endsWith('.')) return [name];
+  let domains: readonly string[] = [];
+  let ndots = 1;
+  for (const [key, ...values] of wordsByLine(resolvConf)) {
+    if (key === 'search' || key === 'domain') domains = values.filter((value) => value !== '.');
+    const option = key === 'options' ? values.findLast((value) => /^ndots:\d+$/.test(value)) : '';
+    if (option) ndots = Number(option.slice('ndots:'.length));
+  }
+  const searched = domains.map((domain) => `${name}.${domain}`);
+  return name.split('.').length > ndots ? [name, ...searched] : [...searched, name];
+}
+
+function wordsByLine(text: string): readonly (readonly string[])[] {
+  return text.split('\n').map((line) =>
+    line
+      .replace(/[#;].*/, '')
+      .trim()
+      .split(/\s+/),
+  );
+}
