@@ -2,13 +2,13 @@
 
 import type { Observable } from 'rxjs';
 
-import type { Address } from '../model/address.ts';
 import type { Tags } from '../model/member.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import type { AgentEvent } from '../rpc/backend.ts';
 import type { LogLevel } from '../rpc/log-level.ts';
 import type { ExtensionContext } from '../rpc/extensions/node-extensions.ts';
 import type { RpcExtensions } from '../rpc/server/extensions.ts';
+import type { Mdns, MdnsOptions } from '../seeds/mdns/mdns.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -101,36 +101,6 @@ export interface MetricsOptions {
   readonly now: () => number;
 }
 
-/** Counts mDNS messages that had no effect. The counters never decrease. */
-export interface DiscoveryStats {
-  /** Messages that are malformed or exceed a limit. */
-  readonly unreadable: number;
-  /** Questions without an answer, because there were more than `mdnsAnswersMax` in a second. */
-  readonly unanswered: number;
-}
-
-/** Finds members of the same cluster by mDNS, and answers those who look for them. */
-export interface Discovery {
-  readonly stats: DiscoveryStats;
-  /** Never rejects. */
-  close(): Promise<void>;
-}
-
-export interface DiscoveryOptions {
-  /** The name of the cluster. */
-  readonly cluster: string;
-  readonly nodeName: string;
-  /** The address at which others reach this node. */
-  readonly address: Address;
-  /** Name of the network interface; `undefined`: the system chooses one. */
-  readonly interface: string | undefined;
-  readonly ipv4: boolean;
-  readonly ipv6: boolean;
-  /** Joins the addresses that were found; resolves to the number of nodes that answered. */
-  readonly join: (addresses: readonly string[]) => Promise<number>;
-  readonly logger: NodeLogger;
-}
-
 /**
  * Creates the parts. On failure, each function throws a FolkmootError that names the configuration
  * key and a remedy.
@@ -139,7 +109,7 @@ export interface AgentParts {
   openLog(options: AgentLogOptions): Promise<AgentLog>;
   openHandlers(options: EventHandlersOptions): EventHandlers;
   openMetrics(options: MetricsOptions): Promise<Metrics>;
-  openDiscovery(options: DiscoveryOptions): Promise<Discovery>;
+  openMdns(options: MdnsOptions): Promise<Mdns>;
   /** The RPC commands that Serf does not have. */
   rpcExtensions(context: ExtensionContext): RpcExtensions;
 }

@@ -5,6 +5,7 @@ import type { Observable } from 'rxjs';
 
 import { FolkmootError } from '../model/error.ts';
 import type { CloseReason } from '../node/api.ts';
+import { internalsOf } from '../node/internals.ts';
 import { startAgent } from './daemon/agent.ts';
 import type { Agent } from './daemon/agent.ts';
 import { AgentConsole } from './daemon/agent-console.ts';
@@ -149,13 +150,13 @@ class RunningAgent {
   async #retryJoin(): Promise<boolean> {
     const { agent, host, stop, resolved } = this.#parts;
     const { join: plan } = resolved;
-    if (plan.retry.length === 0) return true;
+    if (!plan.hasRetry) return true;
     const log = componentLogger(agent.log.logger, 'agent');
     const { node } = agent;
     const { pause } = host;
     try {
       const { signal } = stop;
-      return await joinUntilItWorks({ node, log, plan, replay: plan.replay, pause, signal });
+      return await joinUntilItWorks({ seeder: internalsOf(node).seeder, log, plan, pause, signal });
     } catch (error) {
       // The agent is ending, so a failed join no longer matters.
       if (stop.signal.aborted || node.state !== 'alive') return true;

@@ -10,6 +10,6 @@ export const systemParts: AgentParts = {
   openLog: (options) => openAgentLog(options),
   openHandlers: (options) => openEventHandlers(options),
   openMetrics: (options) => openMetrics(options),
-  openDiscovery: async (options) => (await import('./mdns/discovery.ts')).openDiscovery(options),
+  openMdns: async (options) => (await import('../seeds/mdns/mdns.ts')).openMdns(options),
   rpcExtensions: (context) => nodeExtensions({ ...context, isAgent: true }),
 };

@@ -7,12 +7,11 @@
 import { gossipPort, rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { limitRules } from '../../node/number-rules.ts';
-import { defaultLimits, receiveBufferBytesDefault } from '../../node/profiles.ts';
+import { defaultLimits } from '../../node/profiles.ts';
 import type { ConfigKey, Range } from './config-key.ts';
 import { consulKeys } from './consul-keys.ts';
 import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
-
-const anyTime: Range = { min: 0, max: timerMsMax };
+import { ownKeys } from './own-keys.ts';
 
 /** Shorter times are raised to a second, as in Serf. */
 const secondOrMore: Range = { min: 1_000, max: timerMsMax };
@@ -233,9 +232,26 @@ export const configKeys = {
     name: 'retry_interval',
     kind: 'duration',
     flag: 'retry-interval',
-    help: 'time between two attempts',
+    help: 'the longest time between two attempts',
     initial: 30_000,
     range: secondOrMore,
+  },
+  seedIntervalMs: {
+    name: 'seed_interval',
+    kind: 'duration',
+    flag: 'seed-interval',
+    help: 'time between two look-ups of the seeds in a settled cluster; 0: never; twice retry_interval unless given',
+    range: { min: 0, max: 2 ** 30 },
+    isZeroValid: true,
+    own: true,
+  },
+  minMembers: {
+    name: 'min_members',
+    kind: 'integer',
+    flag: 'min-members',
+    help: 'live members that the agent has to know, itself included, before it is ready',
+    range: { min: 1, max: 100_000 },
+    own: true,
   },
   rejoinAfterLeave: {
     name: 'rejoin_after_leave',
@@ -270,94 +286,7 @@ export const configKeys = {
     kind: 'bool',
     help: 'refuse an own name with other than a-z, 0-9, . and -',
   },
-  disableTethers: {
-    name: 'disable_tethers',
-    kind: 'bool',
-    help: 'do not watch processes by idle connections',
-    own: true,
-  },
-  label: {
-    name: 'label',
-    kind: 'text',
-    flag: 'label',
-    help: 'separates clusters that share a network',
-    own: true,
-  },
-  allowUnauthenticatedRpc: {
-    name: 'allow_unauthenticated_rpc',
-    kind: 'bool',
-    flag: 'allow-unauthenticated-rpc',
-    help: 'serve RPC beyond this machine without an auth key',
-    own: true,
-  },
-  handlerTimeoutMs: {
-    name: 'handler_timeout',
-    kind: 'duration',
-    flag: 'handler-timeout',
-    help: 'end a script after this; 0: never',
-    initial: 0,
-    range: anyTime,
-    isZeroValid: true,
-    own: true,
-  },
-  handlerConcurrency: {
-    name: 'handler_concurrency',
-    kind: 'integer',
-    flag: 'handler-concurrency',
-    help: 'how many scripts run at once',
-    initial: 1,
-    range: { min: 1, max: 256 },
-    own: true,
-  },
-  logFormat: {
-    name: 'log_format',
-    kind: 'text',
-    flag: 'log-format',
-    help: 'serf, json or journald',
-    initial: 'serf',
-    own: true,
-  },
-  registry: {
-    name: 'registry',
-    kind: 'bool',
-    flag: 'registry',
-    help: 'take part in the registry of services',
-    own: true,
-  },
-  zone: {
-    name: 'zone',
-    kind: 'text',
-    flag: 'zone',
-    help: 'where this node is, for its services',
-    own: true,
-  },
-  services: { name: 'services', kind: 'services', help: 'services to register', own: true },
-  dataDir: {
-    name: 'data_dir',
-    kind: 'text',
-    flag: 'data-dir',
-    help: 'folder that keeps what clients have registered over restarts',
-    own: true,
-  },
-  allowedCidrs: {
-    name: 'allowed_cidrs',
-    kind: 'texts',
-    help: 'the networks that members may be in; else any',
-    own: true,
-  },
-  journalEntriesMax: {
-    name: 'journal_entries_max',
-    kind: 'integer',
-    help: 'facts that are kept, for why and the page',
-    own: true,
-  },
-  receiveBufferBytes: {
-    name: 'receive_buffer_bytes',
-    kind: 'integer',
-    help: "bytes of the UDP socket's receive buffer",
-    initial: receiveBufferBytesDefault,
-    own: true,
-  },
+  ...ownKeys,
   ...consulKeys,
   ...nodeLimitKeys,
   ...registryLimitKeys,

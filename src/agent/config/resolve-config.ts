@@ -26,7 +26,7 @@ import { nodeLimits } from './limit-keys.ts';
 import { resolveConsul } from './resolve-consul.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveHttp } from './resolve-http.ts';
-import { resolveDiscovery, resolveJoin } from './resolve-joins.ts';
+import { resolveDiscovery, resolveJoin, resolveVerify } from './resolve-joins.ts';
 import { atLeast, whole, wholes } from './resolve-numbers.ts';
 import { interfaceOf, resolveAddresses, systemNetwork } from './resolve-addresses.ts';
 import type { AgentAddresses, HostNetwork } from './resolve-addresses.ts';
@@ -72,6 +72,8 @@ export async function resolveConfig(
       ...resolveSnapshot(config),
       ...resolveConsul(merged, { name, tags }),
       label: named(merged, 'label', () => parseLabel(config.label ?? '')),
+      encryptVerify: resolveVerify(merged, 'encrypt'),
+      labelVerify: resolveVerify(merged, 'label'),
       compression: config.disableCompression === true ? false : config.enableCompression,
       ...resolveCidrs(merged),
       journalEntriesMax: config.journalEntriesMax,

@@ -18,8 +18,9 @@ import { parseLogLevel } from '../../rpc/log-level.ts';
 import { demandListenable } from '../../rpc/server/listening.ts';
 import { RpcServer } from '../../rpc/server/rpc-server.ts';
 import type { RpcServerStats } from '../../rpc/server/rpc-server.ts';
+import type { Mdns } from '../../seeds/mdns/mdns.ts';
 import type { AgentHost } from '../agent-host.ts';
-import type { AgentLog, Discovery, EventHandlers, Metrics } from '../agent-parts.ts';
+import type { AgentLog, EventHandlers, Metrics } from '../agent-parts.ts';
 import { configError } from '../config/config-error.ts';
 import { inKeys } from '../config/in-keys.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
@@ -31,7 +32,7 @@ import type { AgentConsole, Banner } from './agent-console.ts';
 import { Closers } from './closers.ts';
 import { componentLogger } from './component-logger.ts';
 import { DeclaredServices } from './declared-services.ts';
-import { joinOnce } from './joining.ts';
+import { joinOnce, startSeeding, withSeeds } from './joining.ts';
 import { loadTagsFile, saveTagsFile, tagsFileWarning } from './tags-file.ts';
 
 export interface AgentSetting {
@@ -93,7 +94,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const logger = componentLogger(log.logger, 'serf');
   await demandListenable(resolved.rpc.listen);
   own.info({}, 'Serf agent starting');
-  const options = resolveOptions({ ...resolved.node, tags, logger });
+  const options = withSeeds(resolveOptions({ ...resolved.node, tags, logger }), resolved.join);
   node = await startNode(options, runtimeStarter(options, setting.host.pool));
   const running = node;
   closers.add(async () => {
@@ -110,12 +111,13 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const dns = await openDns(setting, node, closers);
   const leaving = new Leaving();
   const http = await openHttp(setting, { node, log, leaving }, closers);
-  const discovery = await openDiscovery(setting, base, closers);
+  const discovery = await openDiscovery(setting, node, closers);
   console.say('Starting Serf agent RPC...');
   const server = await openRpc(setting, { ...base, discovery, leaving }, closers);
   signal.throwIfAborted();
   showBanner(setting, node, { rpc: server.address, dns: dns?.address, http: http?.address });
-  await joinAtStart(setting, base);
+  const seeding = { node, log: log.logger, plan: resolved.join, mdns: discovery };
+  await startSeeding(seeding, () => joinAtStart(setting, base));
   console.logFollows();
   log.release();
   return { ...base, services, http, left: leaving.done, close: () => closers.close() };
@@ -180,20 +182,12 @@ async function openServices(
 }
 
 async function openDiscovery(
-  { resolved, host, signal }: AgentSetting,
-  { node, log }: Base,
+  { resolved: { discovery: plan }, host }: AgentSetting,
+  { name: nodeName, address }: FolkmootNode,
   closers: Closers,
-): Promise<Discovery | undefined> {
-  const { discovery: plan, join } = resolved;
+): Promise<Mdns | undefined> {
   if (plan === undefined) return undefined;
-  const logger = componentLogger(log.logger, 'agent.mdns');
-  const discovery = await host.parts.openDiscovery({
-    ...plan,
-    nodeName: node.name,
-    address: node.address,
-    join: (addresses) => joinOnce(addresses, { node, log: logger, replay: join.replay, signal }),
-    logger,
-  });
+  const discovery = await host.parts.openMdns({ ...plan, nodeName, address });
   closers.add(() => discovery.close());
   return discovery;
 }
@@ -210,7 +204,7 @@ class Leaving {
 }
 
 interface RpcParts extends Base {
-  readonly discovery: Discovery | undefined;
+  readonly discovery: Mdns | undefined;
   readonly leaving: Leaving;
 }
 
