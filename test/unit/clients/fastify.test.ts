@@ -148,7 +148,7 @@ describe('a Fastify server with the plugin', () => {
   });
 
   it.each([
-    [{ service: 'two words' }, /service/],
+    [{ service: '' }, /service/],
     [{ tags: 'v2' }, /tags/],
     [{ helthPath: '/up' }, /helthPath/],
     [
