@@ -1,10 +1,23 @@
 /** What a server answers to others of its kind: the records that they lack, as soon as there are any. */
 
-import { answerBytesMax } from './follower.ts';
-import type { ReplicateRequest } from './follower.ts';
 import { bodyLengthMax, isOrigin, parseObject, parseOffsets } from './record.ts';
 import type { Offsets } from './record.ts';
 import type { Store } from './store.ts';
+
+/** What a server asks another for. */
+export interface ReplicateRequest {
+  /** Who asks. */
+  readonly reader: string;
+  /** What it has: where to go on, and what it may be counted for in acknowledgements. */
+  readonly have: Readonly<Record<string, number>>;
+  /** Origins that it gets from elsewhere. */
+  readonly skip: readonly string[];
+  /** How long to wait for something new before an empty answer. */
+  readonly waitMs: number;
+}
+
+/** An answer is as long as a page of each origin that the reader lacks; beyond this it is refused. */
+export const answerBytesMax = 1024 * 1024 + 8 * bodyLengthMax;
 
 const waitMsMax = 10_000;
 const skipMax = 1_000;

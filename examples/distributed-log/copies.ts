@@ -10,19 +10,22 @@ export class Copies {
   /** Rings when somebody has more than before, or somebody came or went. */
   readonly changed = new Bell();
   readonly #reports = new Map<string, Offsets>();
-  #present: ReadonlySet<string> = new Set();
-
   /** The origins of the other servers that are there now: only these count. */
-  set present(origins: ReadonlySet<string>) {
-    this.#present = origins;
-    for (const origin of this.#reports.keys()) {
-      if (!origins.has(origin)) this.#reports.delete(origin);
-    }
+  readonly #present = new Set<string>();
+
+  get peers(): number {
+    return this.#present.size;
+  }
+
+  join(origin: string): void {
+    this.#present.add(origin);
     this.changed.ring();
   }
 
-  get present(): ReadonlySet<string> {
-    return this.#present;
+  leave(origin: string): void {
+    this.#present.delete(origin);
+    this.#reports.delete(origin);
+    this.changed.ring();
   }
 
   /** What the server with this origin said that it has. It may be here before the registry names it. */

@@ -5,7 +5,6 @@
  *     GET  /records                  every record once, a line of JSON each
  *     GET  /records?origin=&from=    the log of one origin from an offset on, a page of it
  *     GET  /offsets                  how much of each origin is here
- *     GET  /health                   for the health check of the registry
  *     POST /replicate                what another log server lacks
  */
 
@@ -34,6 +33,7 @@ export interface HttpApiOptions {
 export class HttpApi {
   readonly server: Server;
   readonly #options: HttpApiOptions;
+  /** Appends that wait for their copies. */
   #appends = 0;
 
   constructor(options: HttpApiOptions) {
@@ -47,11 +47,6 @@ export class HttpApi {
     });
   }
 
-  /** Appends that wait for their copies. */
-  get appends(): number {
-    return this.#appends;
-  }
-
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const url = new URL(request.url ?? '/', 'http://log');
     switch (`${request.method} ${url.pathname}`) {
@@ -61,8 +56,6 @@ export class HttpApi {
         return this.#read(url.searchParams, response);
       case 'GET /offsets':
         return this.#offsets(response);
-      case 'GET /health':
-        return say(response, 200, { status: 'ok' });
       case 'POST /replicate':
         return this.#replicate(await bodyOf(request), response);
       default:

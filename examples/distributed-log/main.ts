@@ -1,15 +1,15 @@
 /** The command line of the example: a server, a producer, or a whole cluster of them to look at. */
 
 import { appendFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 
-import { createNode } from 'folkmoot';
+import { createNode, stopOnSignals } from 'folkmoot';
 
 import { demo } from './demo.ts';
-import { joinPatiently } from './join.ts';
 import { Producer } from './producer.ts';
 import { openRegistry } from './registry.ts';
-import { LogServer } from './server.ts';
+import { startServer } from './server.ts';
 
 const help = `A distributed log without a coordinator: its servers find each other by Folkmoot.
 
@@ -84,28 +84,25 @@ function numberOf(flag: 'servers' | 'seconds' | 'http' | 'acks' | 'every' | 'wri
 
 async function runServer(): Promise<void> {
   const { name = `log-${process.pid}`, bind, join, data = `.cache/log/${name}` } = values;
-  const server = await LogServer.start({
+  const server = await startServer({
     name,
     bind,
-    join,
+    seeds: join,
     directory: data,
     httpPort: numberOf('http'),
     acks: numberOf('acks'),
-    say: (text) => console.log(text),
   });
+  stopOnSignals(server);
   console.log(`${name} serves at ${server.url}; join it by --join ${server.address}`);
   // For who started it as a child: where it is.
   process.send?.({ url: server.url, address: server.address });
-  await ended();
-  await server.stop();
-  process.disconnect?.();
+  process.once('disconnect', () => void server.stop());
 }
 
 async function runProducer(): Promise<void> {
   const { name = `producer-${process.pid}`, bind, join } = values;
-  await using node = await createNode({ name, bind, profile: 'local' });
+  await using node = await createNode({ name, bind, seeds: join, profile: 'local' });
   await using registry = await openRegistry(node);
-  await joinPatiently(node, join);
   const stop = new AbortController();
   void ended(numberOf('seconds') * 1_000).then(() => stop.abort());
   const counts = new Map<string, number>();
@@ -132,10 +129,10 @@ async function writeOn(
       if (journal !== undefined) {
         appendFileSync(journal, `${JSON.stringify({ producer: producer.id, ...record })}\n`);
       }
+      await pause(numberOf('every'), undefined, { signal });
     } catch (error) {
       if (!signal.aborted) throw error;
     }
-    await pause(numberOf('every'), signal);
   }
 }
 
@@ -164,17 +161,5 @@ function ended(ms = Infinity): Promise<void> {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
     process.once('disconnect', () => resolve());
     if (Number.isFinite(ms)) setTimeout(resolve, ms);
-  });
-}
-
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = setTimeout(done, ms);
-    signal.addEventListener('abort', done);
   });
 }

@@ -3,9 +3,16 @@
 import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 
-export function post(url: string, body: string, signal: AbortSignal): Promise<IncomingMessage> {
+/** `timeoutMs` is the longest silence of the other side. */
+export function post(
+  url: string,
+  body: string,
+  { signal, timeoutMs }: { readonly signal?: AbortSignal; readonly timeoutMs: number },
+): Promise<IncomingMessage> {
   const headers = { 'content-type': 'application/json' };
   return new Promise((resolve, reject) => {
-    request(url, { method: 'POST', headers, signal }, resolve).on('error', reject).end(body);
+    const sent = request(url, { method: 'POST', headers, signal, timeout: timeoutMs }, resolve);
+    sent.on('timeout', () => sent.destroy(new Error(`${url} is silent for ${timeoutMs} ms`)));
+    sent.on('error', reject).end(body);
   });
 }

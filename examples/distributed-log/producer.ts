@@ -68,7 +68,7 @@ export class Producer {
     body: string,
   ): Promise<Pick<Acknowledged, 'origin' | 'offset'> | undefined> {
     const url = `http://${formatAddress({ ip: address, port })}/records`;
-    const answer = await post(url, body, AbortSignal.timeout(requestTimeoutMs))
+    const answer = await post(url, body, { timeoutMs: requestTimeoutMs })
       .then(async (response) => ({
         status: response.statusCode ?? 0,
         text: await readText(response),

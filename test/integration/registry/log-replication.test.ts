@@ -14,6 +14,8 @@ import { parseRecords } from '../../../examples/distributed-log/record.ts';
 import { Replicator } from '../../../examples/distributed-log/replicator.ts';
 import type { Peer } from '../../../examples/distributed-log/replicator.ts';
 import { Store } from '../../../examples/distributed-log/store.ts';
+import { Followers } from '../../../src/node/follow.ts';
+import { silentLogger } from '../../../src/node/logger.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 let home = '';
@@ -65,8 +67,8 @@ describe('servers of the log', () => {
     const [a, b, c] = [await start('a', 2), await start('b', 2), await start('c', 1)];
     acquaint(a, b);
     await a.post(0);
-    b.replicator.follow([a.peer, c.peer]);
-    c.replicator.follow([{ ...a.peer, url: 'http://127.0.0.1:9' }, b.peer]);
+    b.follow([a.peer, c.peer]);
+    c.follow([{ ...a.peer, url: 'http://127.0.0.1:9' }, b.peer]);
     await expectAllHave([a, b, c], [0]);
   });
 
@@ -75,7 +77,7 @@ describe('servers of the log', () => {
     acquaint(a, b);
     for (const sequence of [0, 1]) await a.post(sequence);
     a.crash();
-    b.replicator.follow([]);
+    b.follow([]);
     const again = await start('a', 2);
     expect(again.sequences()).toEqual([0, 1]);
     acquaint(again, b);
@@ -113,7 +115,7 @@ describe('servers of the log', () => {
     const [a, b, c] = [await start('a', 3, 500), await start('b', 3), await start('c', 3)];
     acquaint(a, b, c);
     await a.post(0);
-    a.replicator.follow([b.peer]);
+    a.follow([b.peer]);
     c.crash();
     await expect(a.post(0)).resolves.toMatchObject({ status: 503 });
   });
@@ -125,9 +127,8 @@ describe('servers of the log', () => {
       await a.ask('POST', '/records', 'junk'),
       await a.ask('POST', '/replicate', '{"reader":"x"}'),
       await a.ask('GET', '/nowhere'),
-      await a.ask('GET', '/health'),
     ];
-    expect(answers.map(({ status }) => status)).toEqual([400, 400, 400, 404, 200]);
+    expect(answers.map(({ status }) => status)).toEqual([400, 400, 400, 404]);
     await a.post(8);
     await expect(a.post(7)).resolves.toMatchObject({ status: 409 });
     const { status, text } = await a.ask('GET', `/records?origin=${a.store.origin}&from=0`);
@@ -138,13 +139,15 @@ describe('servers of the log', () => {
 
 class TestServer {
   readonly store: Store;
-  readonly replicator: Replicator;
   readonly http: HttpApi;
+  readonly #followers: Followers<Peer>;
 
   constructor(name: string, acks: number, ackTimeoutMs: number) {
     const copies = new Copies();
     this.store = new Store(join(home, name), name);
-    this.replicator = new Replicator(this.store, copies);
+    const replicator = new Replicator(this.store, copies);
+    const replicate = (peer: Peer, signal: AbortSignal) => replicator.replicate(peer, signal);
+    this.#followers = new Followers(replicate, {}, silentLogger);
     this.http = new HttpApi({ store: this.store, copies, acks, ackTimeoutMs });
   }
 
@@ -153,8 +156,18 @@ class TestServer {
     return { origin: this.store.origin, url: `http://127.0.0.1:${port}` };
   }
 
+  /** Follows these from now on, and no others, as the registry would have it. */
+  follow(peers: readonly Peer[]): void {
+    const others = new Map(peers.map((peer) => [peer.origin, peer]));
+    others.delete(this.store.origin);
+    for (const { origin } of this.#followers.peers) {
+      if (!others.has(origin)) this.#followers.gone(origin);
+    }
+    for (const [origin, peer] of others) this.#followers.present(origin, peer.url, peer);
+  }
+
   crash(): void {
-    this.replicator.stop();
+    this.follow([]);
     this.http.server.close();
     this.http.server.closeAllConnections();
   }
@@ -194,7 +207,7 @@ async function start(name: string, acks: number, ackTimeoutMs = 15_000): Promise
 }
 
 function acquaint(...all: readonly TestServer[]): void {
-  for (const { replicator } of all) replicator.follow(all.map(({ peer }) => peer));
+  for (const server of all) server.follow(all.map(({ peer }) => peer));
 }
 
 async function expectAllHave(
