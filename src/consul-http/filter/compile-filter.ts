@@ -1,6 +1,7 @@
 /** Compiles a filter expression to a function that tests the objects of an answer. */
 
 import { compileMatch } from '../../checks/body-match.ts';
+import { compilingSteps } from '../../wire/compiling-steps.ts';
 import { consulHttpLimits } from '../consul-http-limits.ts';
 import { booleanOf, ConsulError } from '../consul-request.ts';
 import type { FilterFields, FieldType } from './filter-fields.ts';
@@ -20,6 +21,7 @@ export function compileFilter(text: string, fields: FilterFields): Test {
   try {
     return compiled(parseFilter(text), fields, new Steps());
   } catch (error) {
+    if (error instanceof ConsulError) throw error;
     const reason = error instanceof Error ? error.message : String(error);
     throw new ConsulError(500, `Failed to create boolean expression evaluator: ${reason}`);
   }
@@ -168,6 +170,7 @@ function integerOf(text: string): number | undefined {
 
 /** Tests each text once, because the instances of a service share most of their texts. */
 function regularTest(expression: string, steps: Steps): Test {
+  steps.take(compilingSteps(expression));
   const pattern = compiledPattern(expression);
   const size = pattern.programSize();
   const verdicts = new Map<string, boolean>();

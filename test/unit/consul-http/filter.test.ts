@@ -120,6 +120,15 @@ describe('a filter', () => {
     expect(() => matches(expression)).toThrow('The filter has more than 4096 characters');
   });
 
+  it.each(['[B-\u{1E942}]', String.raw`[--\x{1E942}]`])(
+    'is refused before RE2 looks up the other case of all characters of %s, many times',
+    (range) => {
+      const filter = (times: number) => `Output matches \`(?i)${range.repeat(times)}\``;
+      expect(compileFilter(filter(1), filterFields.check)({ Output: 'c' })).toBe(true);
+      expect(() => compileFilter(filter(200), filterFields.check)).toThrow('simplify them');
+    },
+  );
+
   it('gives up an expression that would take too long', () => {
     const test = compileFilter('Output matches "(a|b|ab)*c"', filterFields.check);
     const outputs = Array.from({ length: 2_000 }, (_, index) => ({
