@@ -8,7 +8,7 @@ export interface DnsLimits {
   readonly udpBytesMax: number;
   /** Maximum number of TCP connections at one time. */
   readonly connectionsMax: number;
-  /** How long a connection may be idle. */
+  /** How long a connection may go without a complete query. */
   readonly idleMs: number;
 }
 
@@ -17,6 +17,12 @@ export const dnsLimits: DnsLimits = {
   connectionsMax: 256,
   idleMs: 10_000,
 };
+
+/** How long a query waits for a node that does not know its cluster yet: less than resolvers wait for a response. */
+export const readyMsMax = 900;
+
+/** Maximum number of queries that wait for that. Further ones get SERVFAIL at once. */
+export const unreadyQueriesMax = 1_024;
 
 /** The port of Consul's DNS server. */
 export const dnsPort = 8_600;

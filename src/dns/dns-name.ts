@@ -3,11 +3,13 @@
 import { ipFromBytes } from '../model/address.ts';
 
 export type Target =
-  /** `[tag.]name.service[.where]`, or by RFC 2782 `_name._tcp.service[.where]` and `_name._tag.service[.where]`. */
+  /** `[tag.]name.service[.where]`, or by RFC 2782 `_name._tcp[.service][.where]` and `_name._tag[.service][.where]`. */
   | {
       readonly kind: 'service';
       readonly service: string;
       readonly tag: string | undefined;
+      /** Whether the tag may also be meant as a protocol, so that it only counts if some instance has it. */
+      readonly isTagOptional?: boolean;
       /** A zone, or the name of the datacenter, which stands for all zones. */
       readonly where: string | undefined;
     }
@@ -20,27 +22,36 @@ export type Target =
   | { readonly kind: 'address'; readonly ip: string; readonly where: string | undefined }
   /** The name server. */
   | { readonly kind: 'server' }
-  /** A name without records, but with other names below it. */
-  | { readonly kind: 'between' }
+  /** `service`, `node`, `addr`, a zone or the datacenter: a name without records, but with other names below it. */
+  | { readonly kind: 'between'; readonly where: string | undefined }
   | { readonly kind: 'nothing' };
 
-const nothing: Target = { kind: 'nothing' };
-const between: Target = { kind: 'between' };
+export type ServiceTarget = Extract<Target, { readonly kind: 'service' }>;
 
-/** Parses a name, given without the domain and in lower case; `''` is the domain itself. */
+const nameLengthMax = 253;
+
+const nothing: Target = { kind: 'nothing' };
+
+/** Parses a name, given without the domain and in lower case. */
 export function targetOf(name: string): Target {
-  if (name === '') return between;
   if (name === 'ns') return { kind: 'server' };
   const labels = name.split('.');
   const last = labels.length - 1;
   // The last label is the kind of the name, or a zone or datacenter, and then the label before it is the kind.
-  for (const at of [last, last - 1]) {
+  const places = [
+    { at: last, where: undefined },
+    { at: last - 1, where: labels[last] },
+  ];
+  for (const { at, where } of places) {
     const read = readers[labels[at] ?? ''];
     if (read === undefined) continue;
-    const where = at === last ? undefined : labels[last];
-    return at === 0 ? between : read(labels.slice(0, at), where);
+    return at === 0 ? { kind: 'between', where } : read(labels.slice(0, at), where);
   }
-  return nothing;
+  // Names by RFC 2782 may leave out `service`.
+  for (const { at, where } of places) {
+    if (labels[at]?.startsWith('_') === true) return readService(labels.slice(0, at + 1), where);
+  }
+  return last === 0 ? { kind: 'between', where: name } : nothing;
 }
 
 type Read = (labels: readonly string[], where: string | undefined) => Target;
@@ -57,9 +68,8 @@ const readers: Readonly<Record<string, Read | undefined>> = Object.assign(
 function readService(labels: readonly string[], where: string | undefined): Target {
   const [first = '', second = ''] = labels;
   if (labels.length === 2 && first.startsWith('_') && second.startsWith('_')) {
-    const isProtocol = second === '_tcp' || second === '_udp';
-    const tag = isProtocol ? undefined : second.slice(1);
-    return { kind: 'service', service: first.slice(1), tag, where };
+    const tag = second === '_tcp' ? undefined : second.slice(1);
+    return { kind: 'service', service: first.slice(1), tag, isTagOptional: tag === 'udp', where };
   }
   const tag = labels.slice(0, -1).join('.');
   return {
@@ -87,4 +97,9 @@ export function reversedIp(name: string): string | undefined {
   const ipv6 = /^((?:[\da-f]\.){32})ip6\.arpa$/.exec(name)?.[1];
   if (ipv6 === undefined) return undefined;
   return ipFromBytes(Buffer.from(ipv6.replaceAll('.', '').split('').toReversed().join(''), 'hex'));
+}
+
+/** Whether a text can be a name in DNS as it is. */
+export function isDnsName(name: string): boolean {
+  return name.length <= nameLengthMax && /^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name);
 }

@@ -10,6 +10,7 @@ import type { Address } from '../model/address.ts';
 import { FolkmootError } from '../model/error.ts';
 import { dnsLimits } from './dns-limits.ts';
 import type { DnsLimits } from './dns-limits.ts';
+import { refusal } from './message.ts';
 import type { DnsAnswer, DnsQuery, DnsQuestion, Rcode } from './message.ts';
 import { readQuery } from './read-query.ts';
 import { writeResponse } from './write-response.ts';
@@ -29,8 +30,11 @@ export interface DnsStats {
   readonly refused: number;
 }
 
+/** Answers a question, usually at once. A promise must not reject. */
+type Answering = (question: DnsQuestion) => DnsAnswer | Promise<DnsAnswer>;
+
 export class DnsServer implements AsyncDisposable {
-  readonly #answer: (question: DnsQuestion) => DnsAnswer;
+  readonly #answer: Answering;
   readonly #limits: DnsLimits;
   readonly #responded: (rcode: Rcode) => void;
   readonly #connections = new Set<Socket>();
@@ -41,7 +45,7 @@ export class DnsServer implements AsyncDisposable {
 
   constructor(
     listen: Address,
-    answer: (question: DnsQuestion) => DnsAnswer,
+    answer: Answering,
     limits: DnsLimits = dnsLimits,
     responded: (rcode: Rcode) => void = () => undefined,
   ) {
@@ -66,12 +70,13 @@ export class DnsServer implements AsyncDisposable {
     for (let tries = 1; ; tries += 1) {
       const udp = await this.#listenUdp({ ip, port });
       const address = { ip, port: udp.address().port };
+      this.#udp = udp;
       try {
         this.#tcp = await this.#listenTcp(address);
-        this.#udp = udp;
         this.#address = address;
         return;
       } catch (error) {
+        this.#udp = undefined;
         udp.close();
         if (port !== 0 || tries >= portTriesMax) throw error;
       }
@@ -122,7 +127,10 @@ export class DnsServer implements AsyncDisposable {
     if (query === undefined || port === 0) return;
     const { udpBytesMax = plainUdpBytes } = query.edns ?? {};
     const bytesMax = Math.min(this.#limits.udpBytesMax, Math.max(plainUdpBytes, udpBytesMax));
-    socket.send(this.#respond(query, bytesMax), port, address, () => undefined);
+    this.#respond(query, bytesMax, (response) => {
+      // The server may have been closed while the query waited.
+      if (socket === this.#udp) socket.send(response, port, address, () => undefined);
+    });
   }
 
   #accept(socket: Socket): void {
@@ -132,14 +140,19 @@ export class DnsServer implements AsyncDisposable {
       return;
     }
     this.#connections.add(socket);
-    socket.once('close', () => this.#connections.delete(socket));
+    // Only a complete query restarts it, so that a client cannot keep its place by sending single bytes.
+    const idle = setTimeout(() => socket.destroy(), this.#limits.idleMs);
+    socket.once('close', () => {
+      clearTimeout(idle);
+      this.#connections.delete(socket);
+    });
     socket.on('error', () => undefined);
-    socket.setTimeout(this.#limits.idleMs, () => socket.destroy());
     let waiting: Buffer = Buffer.alloc(0);
     socket.on('data', (chunk) => {
       waiting = waiting.length === 0 ? chunk : Buffer.concat([waiting, chunk]);
       while (waiting.length >= 2 && waiting.length >= 2 + waiting.readUInt16BE(0)) {
         const end = 2 + waiting.readUInt16BE(0);
+        idle.refresh();
         this.#answerStream(socket, waiting.subarray(2, end));
         waiting = waiting.subarray(end);
       }
@@ -154,10 +167,11 @@ export class DnsServer implements AsyncDisposable {
       socket.destroy();
       return;
     }
-    const response = this.#respond(query, tcpBytes);
-    const length = Buffer.alloc(2);
-    length.writeUInt16BE(response.length);
-    if (!socket.write(Buffer.concat([length, response]))) socket.pause();
+    this.#respond(query, tcpBytes, (response) => {
+      const length = Buffer.alloc(2);
+      length.writeUInt16BE(response.length);
+      if (!socket.write(Buffer.concat([length, response]))) socket.pause();
+    });
   }
 
   #read(bytes: Uint8Array): DnsQuery | undefined {
@@ -167,22 +181,22 @@ export class DnsServer implements AsyncDisposable {
     return query;
   }
 
-  #respond(query: DnsQuery, bytesMax: number): Uint8Array {
+  #respond(query: DnsQuery, bytesMax: number, send: (response: Uint8Array) => void): void {
+    const respond = (answer: DnsAnswer): void => {
+      this.#responded(answer.rcode);
+      send(writeResponse(query, answer, bytesMax));
+    };
     const answer = this.#answerTo(query);
-    this.#responded(answer.rcode);
-    return writeResponse(query, answer, bytesMax);
+    if (answer instanceof Promise) void answer.then(respond);
+    else respond(answer);
   }
 
-  #answerTo({ question, opcode, edns }: DnsQuery): DnsAnswer {
-    if (opcode !== 0) return errorOf('NOTIMP');
-    if (question === undefined) return errorOf('FORMERR');
-    if (edns !== undefined && edns.version !== 0) return errorOf('BADVERS');
+  #answerTo({ question, opcode, edns }: DnsQuery): ReturnType<Answering> {
+    if (opcode !== 0) return refusal('NOTIMP');
+    if (question === undefined) return refusal('FORMERR');
+    if (edns !== undefined && edns.version !== 0) return refusal('BADVERS');
     return this.#answer(question);
   }
-}
-
-function errorOf(rcode: Rcode): DnsAnswer {
-  return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
 }
 
 /** @throws FolkmootError `ERR_BIND` */

@@ -27,13 +27,14 @@ export async function serveDns(node: FolkmootNode, options: DnsOptions = {}): Pr
   refuseUnknown('', options, ['listen', 'domains', 'datacenter', 'ttlSeconds']);
   const { listen = `127.0.0.1:${dnsPort}`, ...zone } = options;
   const address = parseSocketAddress('listen', listen, { ip: '127.0.0.1', port: dnsPort });
-  const server = await openDns(node, address, resolveZone(zone));
-  if (internalsOf(node).openRegistry !== undefined) return server;
+  const resolved = resolveZone(zone);
+  // The registry comes first: until it is open, every service would be answered as missing.
+  const hasRegistry = internalsOf(node).openRegistry !== undefined;
+  const opened = hasRegistry ? undefined : await createRegistry(node);
   try {
-    await createRegistry(node);
-    return server;
+    return await openDns(node, address, resolved);
   } catch (error) {
-    await server.close();
+    await opened?.close();
     throw error;
   }
 }

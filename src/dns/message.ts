@@ -1,5 +1,6 @@
 /** The parts of DNS queries and responses that a server of members and services needs. */
 
+import { unmapIp } from '../model/address.ts';
 import type { Random } from '../model/random.ts';
 
 /** Record types by their numbers. */
@@ -113,4 +114,18 @@ export interface DnsAnswer {
   readonly additionals: readonly DnsRecord[];
   /** The answers and additional records as bytes, which are sent in another order each time. */
   readonly ready?: ReadyRecords;
+}
+
+/** An answer without records, which resolvers do not cache. */
+export function refusal(rcode: Rcode): DnsAnswer {
+  return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
+}
+
+/** The owner of records, and how long they are valid. */
+export type Named = Pick<DnsRecord, 'name' | 'ttl'>;
+
+/** The A or AAAA record of an address. */
+export function addressRecord(named: Named, ip: string): DnsRecord {
+  const plain = unmapIp(ip);
+  return { ...named, type: plain.includes(':') ? 'AAAA' : 'A', ip: plain };
 }

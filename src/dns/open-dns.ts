@@ -8,6 +8,7 @@ import type { ServiceRegistry } from '../registry/service-registry.ts';
 import { dnsLimits } from './dns-limits.ts';
 import { DnsServer } from './dns-server.ts';
 import type { DnsAnswer, DnsQuestion } from './message.ts';
+import { whenReady } from './when-ready.ts';
 import { Zone } from './zone.ts';
 import type { ZoneOptions } from './zone.ts';
 
@@ -36,7 +37,8 @@ export async function openDns(
       listed,
       now: Date.now(),
     });
-  const server = new DnsServer(listen, answer, dnsLimits, (rcode) =>
+  const answerWhenReady = whenReady(() => registry() ?? node, answer);
+  const server = new DnsServer(listen, answerWhenReady, dnsLimits, (rcode) =>
     internals.requests.answered('dns', rcode),
   );
   await server.open();

@@ -1,15 +1,17 @@
 /** Answers DNS queries about members and services from the current state. */
 
-import { ipToBytes, parseIp, unmapIp } from '../model/address.ts';
+import { parseIp, unmapIp } from '../model/address.ts';
 import type { Member } from '../model/member.ts';
 import { isServiceName } from '../model/service.ts';
 import type { Registry, ServiceInstance } from '../registry/api.ts';
-import { doubt } from '../registry/selection.ts';
-import { reversedIp, targetOf } from './dns-name.ts';
-import type { Target } from './dns-name.ts';
-import { classIn, recordTypes } from './message.ts';
-import type { DnsAnswer, DnsQuestion, DnsRecord, Rcode } from './message.ts';
+import { isDnsName, reversedIp, targetOf } from './dns-name.ts';
+import type { ServiceTarget, Target } from './dns-name.ts';
+import { isWell, MemberNames } from './member-names.ts';
+import { addressRecord, classIn, recordTypes, refusal } from './message.ts';
+import type { DnsAnswer, DnsQuestion, DnsRecord, Named, Rcode } from './message.ts';
 import { ReadyAnswer } from './ready-answer.ts';
+import { addressRecords, srvRecords } from './service-records.ts';
+import type { Found } from './service-records.ts';
 
 export interface ZoneOptions {
   /** The domains in which names end, in lower case, such as `folkmoot` and `consul`. */
@@ -37,9 +39,8 @@ export interface ZoneSource {
   readonly now: number;
 }
 
-/** The priority of all SRV records. Resolvers try lower ones first (RFC 2782). */
-const priority = 1;
-const largestWeight = 65_535;
+/** How many CNAME records are followed for one query. */
+const aliasesMax = 4;
 
 /** How many answers about services are kept, and the size of their records. Beyond that all are dropped. */
 const keptMax = 1_024;
@@ -53,20 +54,18 @@ interface Kept {
   readonly answer: DnsAnswer;
 }
 
-/** The records of a name that exists, before they are filtered by the requested type. */
-interface Found {
-  readonly records: readonly DnsRecord[];
-  readonly additionals?: readonly DnsRecord[];
-  /** Of records in order of preference: those of the same rank are sent in any order. */
-  readonly ranks?: ReadonlyMap<DnsRecord, number>;
+interface Asked {
+  readonly question: DnsQuestion;
+  readonly domain: string;
+  readonly source: ZoneSource;
 }
 
-type Named = Pick<DnsRecord, 'name' | 'ttl'>;
+/** A name without records that has other names below it: NXDOMAIN would deny these, too (RFC 8020). */
+const parent: Found = { records: [] };
 
 export class Zone {
   readonly #options: ZoneOptions;
-  #members: readonly Member[] = [];
-  #byName: ReadonlyMap<string, Member> = new Map();
+  #members = new MemberNames([]);
   /** By type and name of the question. */
   readonly #kept = new Map<string, Kept>();
   #keptBytes = 0;
@@ -82,34 +81,70 @@ export class Zone {
     if (kept !== undefined && isTrue(kept, source)) return kept.answer;
     const ip = reversedIp(name);
     if (ip !== undefined) return this.#reverse(question, ip, source);
-    const domain = domainOf(name, this.#options.domains);
+    const domain = this.#domainOf(name);
     if (domain === undefined) return refusal('REFUSED');
     const target = targetOf(name.slice(0, -domain.length - 1));
-    const found =
-      name === domain
-        ? this.#apex(question, domain, source)
-        : this.#find(target, { question, domain, source });
+    const asked = { question, domain, source };
+    const found = name === domain ? this.#apex(asked) : this.#find(target, asked);
     if (found === undefined) return this.#none('NXDOMAIN', domain, source);
     const { type } = question;
-    const answers = found.records.filter(
-      (record) =>
-        type === recordTypes.ANY || type === recordTypes[record.type] || record.type === 'CNAME',
-    );
-    if (answers.length === 0) return this.#none('NOERROR', domain, source);
-    const { additionals = [] } = found;
+    const records = found.records.filter((record) => isWanted(record, type));
+    if (records.length === 0) return this.#none('NOERROR', domain, source);
+    const { ranks, additionals = [] } = found;
+    const ofTargets = this.#addressesOfTargets(records, additionals, source);
     const answer: DnsAnswer = {
       rcode: 'NOERROR',
       isAuthoritative: true,
-      answers,
+      answers: this.#followed(records, type, source),
       authorities: [],
-      additionals,
+      additionals: [...additionals, ...(ofTargets ?? [])],
     };
-    const { ranks } = found;
     if (target.kind !== 'service' || ranks === undefined) return answer;
-    const ready = new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0);
-    const made = { ...answer, ready };
-    this.#keep(`${type} ${name}`, target.service, made, source);
+    const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
+    // An answer that depends on other names would be outdated unnoticed.
+    if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
     return made;
+  }
+
+  /** Appends the records to which a CNAME leads within the own domains: stub resolvers do not ask again. */
+  #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
+    if (type !== recordTypes.A && type !== recordTypes.AAAA) return records;
+    const chain = [...records];
+    for (let count = 0; count < aliasesMax; count += 1) {
+      const last = chain.at(-1);
+      if (last?.type !== 'CNAME') break;
+      const name = last.target.toLowerCase();
+      if (chain.some((record) => record.name.toLowerCase() === name)) break;
+      chain.push(...(this.#recordsOf(last.target, type, source) ?? []));
+    }
+    return chain;
+  }
+
+  /** The addresses of those SRV targets that are host names in the own domains; `undefined` if none is. */
+  #addressesOfTargets(
+    records: readonly DnsRecord[],
+    known: readonly DnsRecord[],
+    source: ZoneSource,
+  ): readonly DnsRecord[] | undefined {
+    const targets = new Set(records.flatMap((one) => (one.type === 'SRV' ? [one.target] : [])));
+    for (const { name } of known) targets.delete(name);
+    const own = [...targets].filter((name) => this.#domainOf(name.toLowerCase()) !== undefined);
+    if (own.length === 0) return undefined;
+    return own.flatMap((name) =>
+      [recordTypes.A, recordTypes.AAAA]
+        .flatMap((type) => this.#followed(this.#recordsOf(name, type, source) ?? [], type, source))
+        .flatMap((record) => (record.type === 'CNAME' ? [] : [{ ...record, name }])),
+    );
+  }
+
+  /** The records of a name that another record points to; `undefined` if this zone does not have it. */
+  #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
+    const lower = name.toLowerCase();
+    const domain = this.#domainOf(lower);
+    if (domain === undefined) return undefined;
+    const asked = { question: { name, type, class: classIn }, domain, source };
+    const found = this.#find(targetOf(lower.slice(0, -domain.length - 1)), asked);
+    return found?.records.filter((record) => isWanted(record, type));
   }
 
   #keep(key: string, service: string, answer: DnsAnswer, source: ZoneSource): void {
@@ -124,22 +159,28 @@ export class Zone {
   }
 
   #find(target: Target, asked: Asked): Found | undefined {
-    const named = { name: asked.question.name, ttl: this.#options.ttl };
+    const { question, source } = asked;
+    const named = { name: question.name, ttl: this.#options.ttl };
     switch (target.kind) {
       case 'service':
         return this.#service(target, asked);
       case 'node': {
-        const member = this.#isHere(target.where) && this.#member(target.name, asked.source);
-        return member
-          ? { records: [...addresses(named, member.ip), ...tags(named, member)] }
-          : undefined;
+        if (!this.#isHere(target.where)) return undefined;
+        const members = this.#membersOf(source);
+        const member = members.get(target.name);
+        if (member === undefined) return members.isParent(target.name) ? parent : undefined;
+        return { records: [addressRecord(named, member.ip), ...tags(named, member)] };
       }
       case 'address':
-        return this.#isHere(target.where) ? { records: addresses(named, target.ip) } : undefined;
+        return this.#isHere(target.where)
+          ? { records: [addressRecord(named, target.ip)] }
+          : undefined;
       case 'server':
-        return { records: addresses(named, asked.source.self.ip) };
-      case 'between':
-        return { records: [] };
+        return { records: [addressRecord(named, source.self.ip)] };
+      case 'between': {
+        const isThere = (instance: ServiceInstance): boolean => this.#isIn(instance, target.where);
+        return this.#isHere(target.where) || isAny(source, isThere) ? parent : undefined;
+      }
       case 'nothing':
         return undefined;
       default:
@@ -147,71 +188,37 @@ export class Zone {
     }
   }
 
-  #service(
-    { service, tag, where }: Extract<Target, { readonly kind: 'service' }>,
-    { question, domain, source }: Asked,
-  ): Found | undefined {
-    if (!isServiceName(service)) return undefined;
-    const instances = source
-      .resolve(service)
-      .filter(
-        (instance) =>
-          (this.#isHere(where) || instance.zone.toLowerCase() === where) &&
-          (tag === undefined || instance.tags.some((each) => each.toLowerCase() === tag)),
-      );
-    if (instances.length === 0) return undefined;
+  #service(target: ServiceTarget, { question, domain, source }: Asked): Found | undefined {
+    const { service, tag, isTagOptional = false, where } = target;
+    const all = isServiceName(service)
+      ? source.resolve(service).filter((instance) => this.#isIn(instance, where))
+      : [];
+    const tagged = tag === undefined ? all : all.filter((one) => hasTag(one, tag));
+    const instances = tagged.length === 0 && isTagOptional ? all : tagged;
+    if (instances.length === 0) return this.#isParent(target, all, source) ? parent : undefined;
     const named = { name: question.name, ttl: this.#options.ttl };
-    if (question.type === recordTypes.SRV) return this.#places(instances, named, domain, source);
-    const ips = new Map<string, ServiceInstance>();
-    for (const instance of instances) {
-      const ip = parseIp(instance.address);
-      if (ip !== undefined && !ips.has(ip)) ips.set(ip, instance);
-    }
-    const ranks = new Map(
-      [...ips].flatMap(([ip, instance]) =>
-        addresses(named, ip).map((record) => [record, doubt(instance)] as const),
-      ),
-    );
-    if (ranks.size > 0) return { records: [...ranks.keys()], ranks };
-    // A name can have only one CNAME record.
-    const [{ address }] = instances as [ServiceInstance];
-    return { records: [{ ...named, type: 'CNAME', target: address }] };
+    const records = question.type === recordTypes.SRV ? srvRecords : addressRecords;
+    return records(instances, { named, domain, members: this.#membersOf(source) });
   }
 
-  /** The SRV records of instances, and the addresses of their targets. */
-  #places(
+  /** Whether a name is the end of another: `b.web.service` of `a.b.web.service`, `_v1.service` of `_web._v1.service`. */
+  #isParent(
+    { service, tag, where }: ServiceTarget,
     instances: readonly ServiceInstance[],
-    named: Named,
-    domain: string,
     source: ZoneSource,
-  ): Found {
-    const additionals = new Map<string, readonly DnsRecord[]>();
-    // Weights are whole numbers in DNS, so fractions are scaled up.
-    const scale = instances.every(({ weight }) => Number.isInteger(weight)) ? 1 : 100;
-    const ranks = new Map<DnsRecord, number>();
-    for (const instance of instances) {
-      const target = this.#targetOf(instance, domain, source);
-      const ip = parseIp(instance.address);
-      if (ip !== undefined) additionals.set(target, addresses({ ...named, name: target }, ip));
-      const { port } = instance;
-      const weight = Math.min(largestWeight, Math.max(1, Math.round(instance.weight * scale)));
-      const record = { ...named, type: 'SRV', priority, weight, port, target } as const;
-      ranks.set(record, doubt(instance));
+  ): boolean {
+    if (tag !== undefined) {
+      return instances.some((one) => one.tags.some((it) => it.toLowerCase().endsWith(`.${tag}`)));
     }
-    return { records: [...ranks.keys()], ranks, additionals: [...additionals.values()].flat() };
+    if (!service.startsWith('_')) return false;
+    const isProtocol = service === '_tcp' || service === '_udp';
+    return isAny(
+      source,
+      (one) => this.#isIn(one, where) && (isProtocol || hasTag(one, service.slice(1))),
+    );
   }
 
-  /** The name to which the SRV record of an instance points: that of its member, if that has the same address. */
-  #targetOf({ node, address }: ServiceInstance, domain: string, source: ZoneSource): string {
-    const ip = parseIp(address);
-    if (ip === undefined) return address;
-    const member = this.#member(node.toLowerCase(), source);
-    const isOwn = member !== undefined && unmapIp(member.ip) === unmapIp(ip);
-    if (isOwn && isHostName(node)) return `${node}.node.${domain}`;
-    return `${Buffer.from(ipToBytes(unmapIp(ip))).toString('hex')}.addr.${domain}`;
-  }
-
-  #apex(question: DnsQuestion, domain: string, source: ZoneSource): Found {
+  #apex({ question, domain, source }: Asked): Found {
     const { ttl } = this.#options;
     const name = `ns.${domain}`;
     return {
@@ -219,19 +226,17 @@ export class Zone {
         { ...this.#start(domain, source), name: question.name },
         { name: question.name, ttl, type: 'NS', target: name },
       ],
-      additionals: addresses({ name, ttl }, source.self.ip),
+      additionals: [addressRecord({ name, ttl }, source.self.ip)],
     };
   }
 
   #reverse(question: DnsQuestion, ip: string, source: ZoneSource): DnsAnswer {
     const [domain = ''] = this.#options.domains;
-    const names = ownersOf(ip, source);
+    const names = ownersOf(ip, domain, source);
     if (names.length === 0) return refusal('NXDOMAIN');
     const isAsked = question.type === recordTypes.PTR || question.type === recordTypes.ANY;
     const named = { name: question.name, ttl: this.#options.ttl };
-    const records = names.map(
-      (name) => ({ ...named, type: 'PTR', target: `${name}.${domain}` }) as const,
-    );
+    const records = names.map((target) => ({ ...named, type: 'PTR', target }) as const);
     return { ...refusal('NOERROR'), isAuthoritative: true, answers: isAsked ? records : [] };
   }
 
@@ -260,14 +265,19 @@ export class Zone {
     return where === undefined || where === this.#options.datacenter;
   }
 
-  #member(name: string, { members }: ZoneSource): Member | undefined {
-    if (members !== this.#members) {
-      this.#members = members;
-      this.#byName = new Map(
-        members.filter(isWell).map((member) => [member.name.toLowerCase(), member]),
-      );
-    }
-    return this.#byName.get(name);
+  #isIn({ zone }: ServiceInstance, where: string | undefined): boolean {
+    return this.#isHere(where) || zone.toLowerCase() === where;
+  }
+
+  /** The longest domain in which the name ends, since one domain may contain another. */
+  #domainOf(name: string): string | undefined {
+    const around = this.#options.domains.filter((one) => name === one || name.endsWith(`.${one}`));
+    return around.toSorted((a, b) => b.length - a.length)[0];
+  }
+
+  #membersOf({ members }: ZoneSource): MemberNames {
+    if (members !== this.#members.members) this.#members = new MemberNames(members);
+    return this.#members;
   }
 }
 
@@ -275,48 +285,34 @@ function isTrue({ service, instances, members }: Kept, source: ZoneSource): bool
   return members === source.members && instances === source.listed(service);
 }
 
-interface Asked {
-  readonly question: DnsQuestion;
-  readonly domain: string;
-  readonly source: ZoneSource;
+function isWanted(record: DnsRecord, type: number): boolean {
+  return type === recordTypes.ANY || type === recordTypes[record.type] || record.type === 'CNAME';
 }
 
-/** The longest domain in which the name ends, since one domain may contain another. */
-function domainOf(name: string, domains: readonly string[]): string | undefined {
-  const around = domains.filter((domain) => name === domain || name.endsWith(`.${domain}`));
-  return around.toSorted((a, b) => b.length - a.length)[0];
+function hasTag(instance: ServiceInstance, tag: string): boolean {
+  return instance.tags.some((each) => each.toLowerCase() === tag);
 }
 
-/** The names of who has an address, without the domain: a member, or else the services with this address. */
-function ownersOf(ip: string, { members, services, listed }: ZoneSource): readonly string[] {
-  const member = members.find(
-    (each) => unmapIp(each.ip) === ip && isWell(each) && isHostName(each.name),
-  );
-  if (member !== undefined) return [`${member.name}.node`];
+/** Whether any instance of any service passes a test. */
+function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean): boolean {
+  return [...source.services()].some((name) => source.listed(name).some(test));
+}
+
+/** The names of who has an address: a member, or else the services with this address. */
+function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
+  const { members, services, listed } = source;
+  const ofMember = members
+    .filter((member) => unmapIp(member.ip) === ip && isWell(member))
+    .map(({ name }) => `${name}.node.${domain}`)
+    .find(isDnsName);
+  if (ofMember !== undefined) return [ofMember];
   // Only IPv6 addresses can be written in several ways.
   const isThere = ({ address }: ServiceInstance): boolean =>
     address === ip || (address.includes(':') && parseIp(address) === ip);
   return [...services()]
     .filter((name) => listed(name).some(isThere))
-    .map((name) => `${name}.service`);
-}
-
-function refusal(rcode: Rcode): DnsAnswer {
-  return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
-}
-
-function isWell({ status }: Member): boolean {
-  return status !== 'failed' && status !== 'left';
-}
-
-/** Whether the name of a member can be used in DNS as it is. */
-function isHostName(name: string): boolean {
-  return name.length <= 180 && name.split('.').every((label) => /^[\w-]{1,63}$/.test(label));
-}
-
-function addresses(named: Named, ip: string): readonly DnsRecord[] {
-  const plain = unmapIp(ip);
-  return [{ ...named, type: plain.includes(':') ? 'AAAA' : 'A', ip: plain }];
+    .map((name) => `${name}.service.${domain}`)
+    .filter(isDnsName);
 }
 
 /** The tags of a member as TXT records, one for each tag. */

@@ -40,10 +40,7 @@ export const differences: Readonly<Record<string, Difference | undefined>> = {
     answer: { answers: [expect.stringMatching(/^golden-1\.node\.consul TXT rg=/)] },
   },
   '22-srv-node': noData('resolvers remember this by the SOA'),
-  '29-srv-noport': {
-    why: 'a service has a port',
-    answer: { answers: ['noport.service.consul SRV 1 1 9 127.0.0.1'] },
-  },
+  '29-srv-noport': noData('no client could connect to port 0'),
   '30-soa-zone': {
     why: 'what cannot be found is remembered for a second',
     answer: {

@@ -48,7 +48,7 @@ beforeAll(async () => {
     { service: 'sick', port: 1, checks: [{ name: 'ttl', ttlMs: 3_600_000 }] },
     { service: 'v6', address: '::1', port: 28_054 },
     { service: 'byname', address: 'db.example.test', port: 28_055 },
-    { service: 'noport', port: 9 },
+    { service: 'noport' },
     ...Array.from({ length: 40 }, (_, index) => ({
       service: 'many',
       id: `many-${index}`,

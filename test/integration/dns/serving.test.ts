@@ -129,6 +129,23 @@ describe('by TCP', () => {
     await waitFor(() => silent.isClosed, { describe: 'silence does too', deadlineMs: 5_000 });
   });
 
+  it('single bytes keep no connection open, but questions do', async () => {
+    await serve({ idleMs: 1_000 });
+    const [asking, slow] = [new Client(), new Client()];
+    slow.socket.write(Buffer.from([0xff, 0xff]));
+    await waitFor(
+      () => {
+        asking.socket.write(framed('1.test'));
+        slow.socket.write('a');
+        return slow.isClosed;
+      },
+      { describe: 'the slow client is let go', everyMs: 20 },
+    );
+    const answered = asking.counts.length;
+    asking.socket.write(framed('1.test'));
+    await waitFor(() => asking.counts.length > answered, { describe: 'the other is served' });
+  });
+
   it('there are so many connections at one time; one more is refused, and counted', async () => {
     await serve({ connectionsMax: 2 });
     const clients = [new Client(), new Client()];

@@ -40,6 +40,19 @@ const services: Readonly<Record<string, readonly object[]>> = {
   byname: [instance('Web-1', 'db.example.test', { port: 5432 })],
   node: [instance('Web-1', '10.0.0.1')],
   capital: [instance('six', 'fd00::6'), instance('Web-1', '10.0.0.1', { zone: 'EU-West' })],
+  alias: [instance('Web-1', 'V2.web.service.consul.')],
+  'alias-2': [instance('Web-1', 'alias.service.consul')],
+  dangling: [instance('Web-1', 'nothing.service.consul')],
+  self: [instance('Web-1', 'self.service.consul')],
+  ping: [instance('Web-1', 'pong.service.consul')],
+  pong: [instance('Web-1', 'ping.service.consul')],
+  unnamed: [instance('Web-1', 'a..b')],
+  portless: [instance('Web-1', '10.0.0.1', { port: 0 })],
+  mixed: [instance('Web-1', '10.0.0.1', { tags: ['udp'] }), instance('six', 'fd00::6')],
+  dual: [instance('Web-1', '10.0.0.1', { taggedAddresses: { lan_ipv6: { address: 'fd00::1' } } })],
+  warning: [0, 2].map((warningWeight) =>
+    instance('Web-1', '10.0.0.1', { port: 80 + warningWeight, status: 'warning', warningWeight }),
+  ),
   shares: [instance('Web-1', '10.0.0.1', { weight: 0.5 }), instance('six', 'fd00::6')],
 };
 
@@ -92,6 +105,19 @@ describe('a name', () => {
     ['web.service.us.consul', 'A', ['127.0.0.9']],
     ['capital.service.EU-West.consul', 'ANY', ['10.0.0.1']],
     ['byname.service.consul', 'A', ['db.example.test']],
+    ['_web._v2.consul', 'SRV', ['1 10 8081 7f000009.addr.consul']],
+    ['_byname._tcp.dc1.consul', 'SRV', ['1 1 5432 db.example.test']],
+    ['_mixed._udp.service.consul', 'ANY', ['10.0.0.1']],
+    ['_node._udp.service.consul', 'A', ['10.0.0.1']],
+    ['alias.service.consul', 'A', ['V2.web.service.consul', '127.0.0.9']],
+    ['alias.service.consul', 'CNAME', ['V2.web.service.consul']],
+    ['alias-2.service.consul', 'A', ['alias.service.consul', 'V2.web.service.consul', '127.0.0.9']],
+    ['dangling.service.consul', 'A', ['nothing.service.consul']],
+    ['self.service.consul', 'A', ['10.0.0.1']],
+    ['ping.service.consul', 'A', ['pong.service.consul', 'ping.service.consul']],
+    ['portless.service.consul', 'A', ['10.0.0.1']],
+    ['dual.service.consul', 'ANY', ['10.0.0.1', 'fd00::1']],
+    ['warning.service.consul', 'SRV', ['1 0 80 Web-1.node.consul', '1 2 82 Web-1.node.consul']],
     ['node.service.consul', 'A', ['10.0.0.1']],
     ['web-1.node.consul', 'A', ['10.0.0.1']],
     ['db.example.node.dc1.consul', 'A', ['10.0.0.2']],
@@ -138,6 +164,27 @@ describe('a name', () => {
     expect(answersTo('byname.service.consul', 'SRV')).toEqual(['1 1 5432 db.example.test']);
   });
 
+  it('of a service has the addresses of a target in the own domain', () => {
+    const { additionals } = ask('alias-2.service.consul', 'SRV');
+    expect(additionals).toMatchObject([{ name: 'alias.service.consul', ip: '127.0.0.9' }]);
+  });
+
+  it.each([
+    '_web._tcp.service.consul',
+    '_web._udp.service.eu.consul',
+    '_web._v2.service.us.consul',
+    '_web._v1.dc1.consul',
+    '_web._tcp.consul',
+    'a.b.web.service.us.consul',
+    'capital.service.eu-west.consul',
+    'db.example.node.dc1.consul',
+    '0a000001.addr.dc1.consul',
+  ])('that is above %s is never NXDOMAIN', (name) => {
+    expect(ask(name, 'ANY').answers).not.toEqual([]);
+    const above = Array.from(name.matchAll(/\./g), ({ index }) => name.slice(index + 1));
+    expect(above.filter((one) => ask(one).rcode !== 'NOERROR')).toEqual([]);
+  });
+
   it('has whole weights in the proportion of those that are none', () => {
     expect(answersTo('shares.service.consul', 'SRV')).toEqual([
       '1 50 8080 Web-1.node.consul',
@@ -152,6 +199,9 @@ describe('a name', () => {
     ['gone.node.consul', 'A', 'NXDOMAIN'],
     ['zz.addr.consul', 'A', 'NXDOMAIN'],
     ['constructor.consul', 'A', 'NXDOMAIN'],
+    ['_v3.service.consul', 'A', 'NXDOMAIN'],
+    ['service.asia.consul', 'A', 'NXDOMAIN'],
+    ['ample.node.consul', 'A', 'NXDOMAIN'],
     ['9.9.9.9.in-addr.arpa', 'PTR', 'NXDOMAIN'],
     // There is something at or below these names, but not that.
     ['web.service.consul', 'TXT', 'NOERROR'],
@@ -161,6 +211,9 @@ describe('a name', () => {
     ['service.dc1.consul', 'A', 'NOERROR'],
     ['node.consul', 'A', 'NOERROR'],
     ['consul', 'A', 'NOERROR'],
+    ['portless.service.consul', 'SRV', 'NOERROR'],
+    ['unnamed.service.consul', 'A', 'NOERROR'],
+    ['unnamed.service.consul', 'SRV', 'NOERROR'],
     // Somebody else's.
     ['example.com', 'A', 'REFUSED'],
     ['notconsul', 'A', 'REFUSED'],
