@@ -20,6 +20,7 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
         'node/option-values.ts': ['{nameBytesMax} of a name', '{keysMax} keys'],
         'wire/limits.ts': ['{labelBytesMax} of a label'],
         'node/address-resolver.ts': ['{joinAddressesMax} addresses in one join'],
+        'node/seeding/seed-options.ts': ['{seedsMax} seeds'],
         'node/query-options.ts': ['{queryTimeoutMsMax} for a query'],
         'node/delegates.ts': ['{verdictMsMax} for a delegate'],
         'node/number-rules.ts': ['{packetBytesHardMax} of a ping'],
@@ -28,8 +29,12 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
     {
       seen: '`ERR_OPTION`, of services',
       bounds: {
-        'registry/service-values.ts': ['{serviceTagBytesMax} of a tag', '{zoneBytesMax} of a zone'],
-        'model/service.ts': ['{serviceAddressBytesMax} of an address', 'weight {weightMax}'],
+        'registry/service-values.ts': ['{zoneBytesMax} of a zone'],
+        'model/service.ts': [
+          '{serviceNameLengthMax} characters of a name',
+          '{serviceAddressBytesMax} of an address',
+          'weight {weightMax}',
+        ],
         'checks/body-match.ts': ["{matchProgramMax} steps of an expression's program"],
       },
     },
@@ -208,9 +213,26 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
     {
       seen: 'further addresses wait, or are not tried',
       bounds: {
-        'core/joins.ts': ['{joinConcurrencyMax} of a join at once'],
+        'core/join-pace.ts': ['{joinConcurrencyMax} of a join at once'],
         'node/address-resolver.ts': ['{hostAddressesMax} of one host name'],
       },
+    },
+    {
+      seen: 'a look-up of seeds fails, and is repeated',
+      bounds: {
+        'node/seeding/seed-search.ts': ['after {lookUpMsMax}'],
+        'seeds/exec.ts': ['{execOutputBytesMax} of output of `exec=`'],
+      },
+    },
+    {
+      seen: 'further seeds wait for the next look-up',
+      bounds: {
+        'node/seeding/seed-pace.ts': ['{dialsPerLookUpMax} dials of a node that has a cluster'],
+      },
+    },
+    {
+      seen: 'a snapshot forgets the member that failed first',
+      bounds: { 'snapshot/snapshot-fold.ts': ['beyond {failedMax} failed members'] },
     },
     {
       seen: 'a leave is spread by gossip alone',
@@ -233,7 +255,7 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
           '{configFilesMax} files',
         ],
         'agent/daemon/tags-file.ts': ['{tagsFileBytesMax} of tags file'],
-        'agent/mdns/mdns-message.ts': ["{labelBytesMax} of a cluster's name for mDNS"],
+        'seeds/mdns/mdns-names.ts': ["{labelBytesMax} of a cluster's name for mDNS"],
       },
     },
     {
@@ -252,7 +274,16 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
     },
     {
       seen: 'it is closed',
-      bounds: { 'dns/dns-limits.ts': ['{idleMs} without a question'] },
+      bounds: { 'dns/dns-limits.ts': ['{idleMs} without a complete query'] },
+    },
+    {
+      seen: 'SERVFAIL',
+      bounds: {
+        'dns/dns-limits.ts': [
+          '{readyMsMax} for the node to become ready',
+          '{unreadyQueriesMax} queries that wait for that',
+        ],
+      },
     },
   ],
   "The port for Consul's clients": [
@@ -271,6 +302,12 @@ const sections: Readonly<Record<string, readonly Row[]>> = {
           '{headerMsMax} to send them',
           '{requestMsMax} for a whole request',
         ],
+      },
+    },
+    {
+      seen: '503',
+      bounds: {
+        'consul-http/consul-http-limits.ts': ['{readyMsMax} for the node to become ready'],
       },
     },
     {

@@ -17,7 +17,7 @@ export interface AccessOptions {
   readonly readToken?: string;
   /** The token for read and write access. Default: everyone with read access may also write. */
   readonly writeToken?: string;
-  /** Host names that requests may use for this server, besides `localhost` and IP addresses. */
+  /** Host names that requests without a token may use, besides `localhost` and IP addresses. */
   readonly hosts?: readonly string[];
   /** Let clients register checks that run a script on this machine. Default false. */
   readonly scriptChecks?: boolean;
@@ -52,32 +52,36 @@ export interface Refusal {
 /** The `Host` header that was allowed last: most clients send the same one again and again. */
 const allowedLast = new WeakMap<Access, string>();
 
+type Asking = Pick<IncomingMessage, 'headers' | 'method' | 'url'>;
+
 /** Why a request is refused; `undefined` if it is allowed. */
-export function refusalOf(
-  { headers, method }: Pick<IncomingMessage, 'headers' | 'method'>,
-  access: Access,
-): Refusal | undefined {
-  const { readToken, writeToken, hosts } = access;
+export function refusalOf(request: Asking, access: Access): Refusal | undefined {
+  const { headers, method } = request;
+  const { readToken, writeToken } = access;
+  const given = tokenOf(request);
   // Against DNS rebinding: a web page could make its own host name point to this machine, and then send
-  // requests from its visitor's browser.
-  const { host: header = '' } = headers;
-  if (header !== allowedLast.get(access)) {
-    const host = hostOf(header);
-    if (host !== '' && isIP(host) === 0 && !isLoopback(host) && !hosts.includes(host)) {
-      const text = `The host name ${host} is not among those that may be used here (http_hosts)`;
-      return { status: 403, text };
-    }
-    allowedLast.set(access, header);
+  // requests from its visitor's browser. Such a page has no token.
+  const { host = '' } = headers;
+  if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
+    const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;
+    return { status: 403, text };
   }
   const isRead = method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
+  const isOpen = readToken === '' && (isRead || writeToken === '');
   const accepted = isRead || writeToken === '' ? [readToken, writeToken] : [writeToken];
-  const wanted = accepted.filter((token) => token !== '');
-  const isOpen = isRead ? readToken === '' : wanted.length === 0;
-  const given = tokenOf(headers);
-  if (isOpen || wanted.some((token) => isSame(token, given))) return undefined;
+  if (isOpen || isAmong(given, accepted)) return undefined;
   return given === ''
-    ? { status: 401, text: 'A token is needed: X-Consul-Token, or Authorization: Bearer' }
+    ? { status: 401, text: 'A token is needed: X-Consul-Token, Authorization: Bearer, or ?token=' }
     : { status: 403, text: 'Permission denied' };
+}
+
+function isKnownHost(header: string, access: Access): boolean {
+  if (header === allowedLast.get(access)) return true;
+  const host = hostOf(header);
+  const isKnown =
+    host === '' || isIP(host) !== 0 || isLoopback(host) || access.hosts.includes(host);
+  if (isKnown) allowedLast.set(access, header);
+  return isKnown;
 }
 
 /** The host name of a `Host` header in lower case. One that cannot be parsed is returned whole, and so is refused. */
@@ -85,10 +89,18 @@ function hostOf(header: string): string {
   return (parseHostPort(header)?.host ?? header).toLowerCase();
 }
 
-function tokenOf(headers: IncomingMessage['headers']): string {
+/** The first token that is not empty, in Consul's order; empty if there is none. */
+function tokenOf({ headers, url = '' }: Asking): string {
+  const query = url.includes('token=') ? url.slice(url.indexOf('?') + 1) : undefined;
+  const inQuery = query === undefined ? null : new URLSearchParams(query).get('token');
+  if (inQuery) return inQuery;
   const own = headers['x-consul-token'];
-  if (typeof own === 'string') return own;
-  return /^Bearer (?<token>.+)$/i.exec(headers.authorization ?? '')?.groups?.['token'] ?? '';
+  if (typeof own === 'string' && own !== '') return own;
+  return /^Bearer +(?<token>\S.*)$/i.exec(headers.authorization ?? '')?.groups?.['token'] ?? '';
+}
+
+function isAmong(given: string, tokens: readonly string[]): boolean {
+  return given !== '' && tokens.some((token) => isSame(token, given));
 }
 
 /** Compares tokens in constant time, which does not reveal where they differ. */

@@ -1,9 +1,10 @@
 /** The end points `agent/health/service/…`, whose status code says how well a service of this node is. */
 
+import { nameKey } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import { ownInstances } from './agent-services.ts';
 import { Answer, json } from './answer.ts';
-import { nodeMaintenance, serviceChecks } from './check-shapes.ts';
+import { nodeRecordChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
@@ -17,7 +18,7 @@ export const agentHealthRoutes: Routes<AgentRoute> = {
       const name = wanted(rest, 'service name');
       await cluster.context.own.refresh();
       const services = ownInstances(cluster)
-        .filter(({ service }) => service === name)
+        .filter(({ service }) => nameKey(service) === nameKey(name))
         .map((instance) => healthOf(instance, cluster));
       if (services.length > 0) {
         return answer(query, worst(services.map((one) => one.AggregatedStatus)), services);
@@ -56,11 +57,11 @@ function worst(statuses: readonly Health[]): Health {
 }
 
 function healthOf(instance: ServiceInstance, { context }: ConsulCluster) {
-  const checks = [...nodeMaintenance(instance.node, context), ...serviceChecks(instance, context)];
+  const checks = [...nodeRecordChecks(instance.node, context), ...serviceChecks(instance, context)];
   const statuses = checks.map(({ Type, Status }) => (Type === 'maintenance' ? Type : Status));
   return {
     AggregatedStatus: worst(statuses),
-    Service: agentServiceShape(instance, context),
+    Service: agentServiceShape(instance),
     Checks: checks.map(agentCheckShape),
   };
 }

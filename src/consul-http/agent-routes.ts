@@ -22,10 +22,12 @@ export const agentRoutes: Routes<AgentRoute> = {
   ...agentHealthRoutes,
   ...agentCoordinateRoutes,
   ...fireRoutes,
-  'status/leader': read(({ node }) => formatAddress(node.address)),
-  'status/peers': read(({ node }) => [formatAddress(node.address)]),
+  // Start-up scripts take a leader as the sign that an agent can be used.
+  'status/leader': { ...read(({ node }) => formatAddress(node.address)), needsCluster: true },
+  'status/peers': { ...read(({ node }) => [formatAddress(node.address)]), needsCluster: true },
   'prometheus/http_sd': {
     method: 'GET',
+    needsCluster: true,
     run: async ({ query }, cluster) => targetsOf(query, cluster),
   },
   'catalog/datacenters': read(({ datacenter }) => [datacenter]),

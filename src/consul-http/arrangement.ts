@@ -15,15 +15,17 @@ type Arrange = <T>(items: readonly T[], nodeOf: (item: T) => string) => readonly
  */
 export function arrangement(
   query: URLSearchParams,
-  { node, registry }: ConsulCluster,
+  cluster: ConsulCluster,
   fields: FilterFields,
 ): Arrange {
+  const { node, registry } = cluster;
   const test = filterOf(query, fields);
   const near = query.get('near') ?? '';
-  const from = near === '_agent' ? node.name : near;
   return (items, nodeOf) => {
     const found = test === undefined ? items : items.filter(test);
-    return from === '' ? found : nearestFirst(registry.coordinates, from, found, nodeOf);
+    if (near === '') return found;
+    const from = near === '_agent' ? node.name : (cluster.member(near)?.name ?? near);
+    return nearestFirst(registry.coordinates, from, found, nodeOf);
   };
 }
 

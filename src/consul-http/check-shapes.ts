@@ -1,7 +1,7 @@
 /** Health checks in the JSON format of Consul. */
 
 import type { Member } from '../model/member.ts';
-import type { CheckStatus } from '../model/service.ts';
+import type { CheckStatus, CheckSummary } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import { indexes } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';
@@ -9,95 +9,91 @@ import type { ShapeContext } from './shapes.ts';
 export type HealthCheck = ReturnType<typeof checkShape>;
 
 /**
- * The checks of a node: the one by which Consul shows whether it is alive, and one more if a client has put
- * this whole node into maintenance.
+ * The checks of a node: the one by which Consul shows whether it is alive, and those of {@link nodeRecordChecks}.
+ *
+ * @param isKept Whether a failed member still counts as well, so that clients keep its services as `resolve` does.
  */
-export function nodeChecks(member: Member, context: ShapeContext): readonly HealthCheck[] {
+export function nodeChecks(
+  member: Member,
+  context: ShapeContext,
+  isKept = member.status === 'failed' && context.isKept(member.name),
+): readonly HealthCheck[] {
   const isWell = member.status !== 'failed' && member.status !== 'left';
-  const index = context.index(`node/${member.name}`);
+  const trouble = `Agent not live or unreachable${isKept ? '; its services are kept for now' : ''}`;
   const serf = checkShape(
     {
       node: member.name,
       id: 'serfHealth',
       name: 'Serf Health Status',
-      status: isWell ? 'passing' : 'critical',
-      output: isWell ? 'Agent alive and reachable' : 'Agent not live or unreachable',
+      status: isWell || isKept ? 'passing' : 'critical',
+      output: isWell ? 'Agent alive and reachable' : trouble,
     },
-    index,
+    context.index(`node/${member.name}`),
   );
-  return [serf, ...nodeMaintenance(member.name, context)];
+  return [serf, ...nodeRecordChecks(member.name, context)];
 }
 
-/** The check that stands for the maintenance of this whole node. */
-export function nodeMaintenance(node: string, context: ShapeContext): readonly HealthCheck[] {
-  const { maintenance: notes } = context.own;
-  if (notes === undefined || node !== context.own.node) return [];
-  const check = {
-    node,
-    id: '_node_maintenance',
-    name: 'Node Maintenance Mode',
-    status: 'critical',
-    notes: notes || noReason('node'),
-    type: 'maintenance',
-  } as const;
-  return [checkShape(check, context.index(`node/${node}`))];
+/** The checks that were registered for a node itself, and one more while it is in maintenance. */
+export function nodeRecordChecks(node: string, context: ShapeContext): readonly HealthCheck[] {
+  const record = context.nodeRecord(node);
+  if (record === undefined) return [];
+  const checks = record.checks.map((check) => shown(check, record, context));
+  const { nodeMaintenanceReason: reason } = record;
+  if (reason !== undefined) {
+    const notes = reason || noReason('node');
+    checks.unshift({ node, id: '_node_maintenance', name: 'Node Maintenance Mode', notes, ...out });
+  }
+  return checks.map((check) => checkShape(check, context.index(`node/${node}`)));
 }
 
-/**
- * The checks of an instance, and one more if it is draining or in maintenance. Only the owner knows their
- * names for people, notes and outputs.
- */
+export const nodeMaintenance = nodeRecordChecks;
+
+/** The checks of an instance, and one more while it is draining or in maintenance. */
 export function serviceChecks(
   instance: ServiceInstance,
   context: ShapeContext,
 ): readonly HealthCheck[] {
-  const { node, id, checks } = instance;
-  const index = context.indexOf(instance);
-  const notes = context.own.notesOn(instance)?.checks;
-  const own = checks.map(({ name, status }) => {
-    const said = notes?.get(name);
-    const last = context.own.outputOf(instance, name);
-    const shown = {
-      node,
-      id: name,
-      name: said?.title ?? titleOf(name, instance),
-      status,
-      notes: said?.notes ?? '',
-      // An output of another status would contradict this one.
-      output: last?.status === status ? last.output : '',
-      type: last?.kind ?? '',
-      instance,
-    };
-    return checkShape(shown, index);
-  });
-  const reason = maintenanceReason(instance, context);
-  if (reason === undefined) return own;
-  const out = {
-    node,
-    id: `_service_maintenance:${id}`,
-    name: 'Service Maintenance Mode',
-    status: 'critical',
-    notes: reason,
-    type: 'maintenance',
-    instance,
-  } as const;
-  return [checkShape(out, index), ...own];
+  const { node, id } = instance;
+  const checks = instance.checks.map((check) => shown(check, instance, context));
+  const notes = maintenanceReason(instance, context);
+  if (notes !== undefined) {
+    const name = 'Service Maintenance Mode';
+    checks.unshift({ node, id: `_service_maintenance:${id}`, name, notes, ...out });
+  }
+  return checks.map((check) => checkShape({ ...check, instance }, context.indexOf(instance)));
 }
 
-/** The name of a check for people, on nodes that have not heard it: that which Consul gives by default. */
+const out = { status: 'critical', type: 'maintenance' } as const;
+
+/** Only the owner of a check knows its output. */
+function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeContext): Check {
+  const { name, status, id = name, title, notes = '', kind = '' } = check;
+  const last = own.outputOf(instance, name);
+  return {
+    node: instance.node,
+    id,
+    name: title ?? titleOf(name, instance),
+    status,
+    notes,
+    // An output of another status would contradict this one.
+    output: last?.status === status ? last.output : '',
+    type: kind,
+  };
+}
+
+/** The name for people that Consul gives a check by default. */
 function titleOf(check: string, { id, service }: ServiceInstance): string {
   const isUnnamed = check === `service:${id}` || check.startsWith(`service:${id}:`);
   return isUnnamed ? `Service '${service}' check` : check;
 }
 
-/** Why an instance is not to be used; `undefined` if it is, or if its whole node is not. */
-function maintenanceReason(instance: ServiceInstance, { own }: ShapeContext): string | undefined {
-  if (instance.mode === 'serving') return undefined;
-  if (instance.mode === 'draining') return 'It is draining.';
-  const said = own.notesOn(instance)?.maintenance;
-  const isByNode = instance.node === own.node && own.maintenance !== undefined;
-  if (said === undefined && isByNode) return undefined;
-  return said || noReason('service');
+/** Why an instance is not to be used; `undefined` if it is, or if only its whole node is not. */
+function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
+  const { mode, node, maintenanceReason: reason } = instance;
+  if (mode === 'serving') return undefined;
+  if (mode === 'draining') return 'It is draining.';
+  const isByNode = context.nodeRecord(node)?.nodeMaintenanceReason !== undefined;
+  return reason === undefined && isByNode ? undefined : reason || noReason('service');
 }
 
 /** Consul's own words. */

@@ -1,13 +1,11 @@
 /** The cluster as Consul's end points need it, and the indexes of its changes. */
 
-import { isDeepStrictEqual } from 'node:util';
-
 import { Subscription } from 'rxjs';
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Member } from '../model/member.ts';
 import type { LifecycleState } from '../model/status-change.ts';
-import { isServiceName } from '../model/service.ts';
+import { isServiceName, nameKey, nodeRecordService } from '../model/service.ts';
 import type { FolkmootNode } from '../node/api.ts';
 import { internalsOf } from '../node/internals.ts';
 import type { Registration, ServiceInstance } from '../registry/api.ts';
@@ -23,6 +21,7 @@ import { Indexes } from './indexes.ts';
 import { keysOfChange, keysOfHealth, keysOfOffer } from './keys-of-change.ts';
 import { OwnServices } from './own-services.ts';
 import { ReadyAnswers } from './ready-answers.ts';
+import { ServiceList } from './service-list.ts';
 import { metaOf } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';
 
@@ -48,8 +47,7 @@ export class ConsulCluster {
   readonly actions: AgentActions | undefined;
   readonly scriptChecks: boolean;
   readonly #subscription = new Subscription();
-  /** The tags that the list of services shows, by service. */
-  readonly #tags = new Map<string, readonly string[]>();
+  readonly #serviceList: ServiceList;
   /** What lists of nodes show of each member. */
   readonly #nodes = new Map<string, string>();
 
@@ -68,6 +66,8 @@ export class ConsulCluster {
     this.context = {
       datacenter,
       member: (name) => node.members.get(name),
+      nodeRecord: (name) => registry.nodeRecord(name),
+      isKept: (name) => registry.offeredBy(name).some(({ isStale }) => isStale),
       index: (key) => this.indexes.of(key),
       indexOf: (instance) => {
         const index = changedAt.get(instance) ?? this.indexes.of(`health/${instance.service}`);
@@ -79,7 +79,7 @@ export class ConsulCluster {
     this.entryTexts = new EntryTexts(this.context);
     this.ready = new ReadyAnswers(this.indexes, this.context.own);
     for (const member of node.members.values()) this.#note(member, member.status);
-    for (const [name, { tags }] of registry.services) this.#tags.set(name, tags);
+    this.#serviceList = new ServiceList(registry);
     this.#subscription.add(
       registry.changed$.subscribe((services) => this.#servicesChanged(services)),
     );
@@ -110,9 +110,12 @@ export class ConsulCluster {
     return this.node.members$.getSnapshot().filter(({ status }) => status !== 'left');
   }
 
+  /** One of these by its name, in any letter case. */
   member(name: string): Member | undefined {
-    const member = this.node.members.get(name);
-    return member?.status === 'left' ? undefined : member;
+    const exact = this.node.members.get(name);
+    if (exact !== undefined && exact.status !== 'left') return exact;
+    const key = nameKey(name);
+    return this.members.find((member) => nameKey(member.name) === key);
   }
 
   /** All instances of a service, whatever their state, ordered by node and id. */
@@ -159,9 +162,14 @@ export class ConsulCluster {
   }
 
   /** Wakes who has asked about a service of this node of which only this node knows something new. */
-  ownChanged({ id, service }: Registration, keysOf: typeof keysOfHealth): void {
+  ownChanged(
+    { id, service }: Pick<Registration, 'id' | 'service'>,
+    keysOf: typeof keysOfHealth,
+  ): void {
     this.context.own.forgetOutputs(id);
-    this.indexes.touch(keysOf({ service, node: this.node.name }));
+    const node = this.node.name;
+    const isOfNode = service === nodeRecordService;
+    this.indexes.touch(isOfNode ? this.#keysOfHealth(node) : keysOf({ service, node }));
   }
 
   /** Returns whether a member has come or gone, or has another address or other metadata. */
@@ -177,19 +185,14 @@ export class ConsulCluster {
     this.context.own.changed(services);
     const keys = new Set<string>();
     for (const [service, changes] of services) {
-      for (const key of changes.flatMap(keysOfChange)) keys.add(key);
-      if (this.#haveTagsChanged(service)) keys.add('services');
+      const ofChanges =
+        service === nodeRecordService
+          ? changes.flatMap(({ before, now = before }) => [...this.#keysOfHealth(now?.node ?? '')])
+          : changes.flatMap(keysOfChange);
+      for (const key of ofChanges) keys.add(key);
+      if (this.#serviceList.isChangedBy(service, changes)) keys.add('services');
     }
     if (keys.size > 0) this.indexes.touch(keys);
-  }
-
-  #haveTagsChanged(service: string): boolean {
-    const before = this.#tags.get(service);
-    const now = this.registry.tagsOf(service);
-    if (before === now) return false;
-    if (now === undefined) this.#tags.delete(service);
-    else this.#tags.set(service, now);
-    return !isDeepStrictEqual(before, now);
   }
 
   /** The keys of all answers that show how well this member is. */

@@ -5,6 +5,8 @@ export const consulHttpLimits = {
   bodyBytesMax: 65_536,
   /** Maximum number of requests that wait for a change at one time. */
   waitersMax: 20_000,
+  /** How long a request waits for a node that does not know its cluster yet. */
+  readyMsMax: 2_000,
   connectionsMax: 25_000,
   /** Maximum size of the URL and the headers of a request. */
   headerBytesMax: 16_384,
@@ -15,8 +17,8 @@ export const consulHttpLimits = {
   /** Maximum length of a filter expression in characters. */
   filterLengthMax: 4_096,
   /**
-   * Maximum number of steps that the regular expressions of one request may take: the sizes of their
-   * programs times the lengths of the texts. A step takes some 50 ns, and at most 1 µs.
+   * Maximum number of steps that the regular expressions of one request may take: those of compiling,
+   * and the sizes of their programs times the lengths of the texts. A step takes some 50 ns, and at most 1 µs.
    */
   filterStepsMax: 2_000_000,
   /** Maximum size of what a client has not read of a stream, such as that of the log. */

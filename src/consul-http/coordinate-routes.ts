@@ -19,8 +19,9 @@ export const coordinateRoutes: Routes<ReadRoute> = {
 export const agentCoordinateRoutes: Routes<AgentRoute> = {
   'coordinate/node': {
     method: 'GET',
+    needsCluster: true,
     run: async ({ query }, cluster, name) => {
-      const places = placesOf(await cluster.coordinates(), name);
+      const places = placesOf(await cluster.coordinates(), cluster.member(name)?.name ?? name);
       return places.length === 0 ? new Answer(404, '') : json(query, places);
     },
   },

@@ -28,7 +28,8 @@ interface NodeBasis {
   readonly node: string;
   readonly member: unknown;
   readonly index: number;
-  readonly maintenance: string | undefined;
+  /** Of the outputs of its own checks. */
+  readonly revision: number;
 }
 
 export class EntryTexts {
@@ -88,9 +89,10 @@ export class EntryTexts {
   }
 
   #basisOf(node: string): NodeBasis {
-    const { member, index, own } = this.#context;
-    const maintenance = node === own.node ? own.maintenance : undefined;
-    return { node, member: member(node), index: index(`node/${node}`), maintenance };
+    const { member, nodeRecord, index, own } = this.#context;
+    const record = node === own.node ? nodeRecord(node) : undefined;
+    const revision = record === undefined ? 0 : own.revisionOf(record.id);
+    return { node, member: member(node), index: index(`node/${node}`), revision };
   }
 }
 
@@ -104,8 +106,6 @@ function joined(entries: readonly EntryText[]): ReadyBody {
 
 function isSame(one: NodeBasis, other: NodeBasis): boolean {
   return (
-    one.member === other.member &&
-    one.index === other.index &&
-    one.maintenance === other.maintenance
+    one.member === other.member && one.index === other.index && one.revision === other.revision
   );
 }

@@ -14,7 +14,11 @@ export const fireRoutes: Routes<AgentRoute> = {
 export const eventRoutes: Routes<ReadRoute> = {
   'event/list': (_, query, { events }) => {
     const name = query.get('name') ?? '';
-    return { key: name === '' ? 'events' : `event/${name}`, read: () => events.list(name) };
+    return {
+      key: name === '' ? 'events' : `event/${name}`,
+      index: () => events.indexOf(name),
+      read: () => events.list(name),
+    };
   },
 };
 

@@ -16,7 +16,8 @@ import { metricsAnswer } from './metrics-answer.ts';
 import { coordinateRoutes } from './coordinate-routes.ts';
 import { eventRoutes } from './event-routes.ts';
 import { healthRoutes } from './health-routes.ts';
-import { lastingUrl } from './ready-answers.ts';
+import { whenReady } from './readiness.ts';
+import { sharedUrl } from './ready-answers.ts';
 import { routeAt } from './route.ts';
 import type { Readable, ReadRoute, Routes } from './route.ts';
 import { send } from './send.ts';
@@ -81,6 +82,7 @@ async function answerTo(
     if (command !== undefined) {
       const { route, rest } = command;
       if (method !== route.method) return wrongMethod(method, route.method);
+      if (route.needsCluster === true) await whenReady(cluster);
       const asked = { method, path, query, body: await bodyOf(request), signal };
       const running = route.run(asked, cluster, rest);
       const result = await (method === 'PUT'
@@ -91,12 +93,15 @@ async function answerTo(
     const found = routeAt(readRoutes, path);
     if (found === undefined) return unknown(path);
     if (method !== 'GET') return wrongMethod(method, 'GET');
+    await whenReady(cluster);
     const asked = { method, path, query, body: undefined, signal };
-    const url = lastingUrl(request.url ?? '', query);
+    const url = sharedUrl(request.url ?? '');
     return await read(() => found.route(found.rest, query, cluster), asked, cluster, url);
   } catch (error) {
-    if (error instanceof ConsulError) return text(error.status, error.message);
-    return text(500, error instanceof Error ? error.message : String(error));
+    const message = error instanceof Error ? error.message : String(error);
+    const status = error instanceof ConsulError ? error.status : 500;
+    const answer = text(status, cluster.actions?.reword?.(message) ?? message);
+    return status === 503 ? answer.with({ 'Retry-After': '1' }) : answer;
   }
 }
 
@@ -124,7 +129,7 @@ async function read(
   prepare: () => Readable,
   request: ApiRequest,
   cluster: ConsulCluster,
-  url: string | undefined,
+  url: string,
 ): Promise<Answer> {
   try {
     const dc = request.query.get('dc') || cluster.datacenter;
@@ -144,22 +149,29 @@ async function readWhenNew(
   readable: Readable,
   { query, signal }: ApiRequest,
   cluster: ConsulCluster,
-  url: string | undefined,
+  url: string,
 ): Promise<Answer> {
   const consistency = consistencyOf(query);
   const wait = waitOf(query);
-  if (wait !== undefined) await cluster.passes(readable.key, wait, signal);
+  const { key, index: ownIndex } = readable;
+  if (wait !== undefined && ownIndex === undefined) await cluster.passes(key, wait, signal);
+  else if (wait !== undefined && ownIndex?.() === query.get('index')) {
+    await cluster.passes(key, { ...wait, after: cluster.indexes.of(key) }, signal);
+  }
   await cluster.context.own.refresh();
-  return cluster.ready.get(url, readable.key, async (index) =>
-    json(query, await readable.read()).with({
-      'X-Consul-Index': String(index),
+  // Distances change without an index.
+  const asked = { url, key, mayKeep: !query.has('near') };
+  return cluster.ready.get(asked, async (index) => {
+    const shownIndex = ownIndex?.() ?? String(index);
+    return json(query, await readable.read()).with({
+      'X-Consul-Index': shownIndex,
       'X-Consul-Knownleader': 'true',
       'X-Consul-Lastcontact': '0',
       'X-Consul-Effective-Consistency': consistency,
       // All answers come from the memory of this node, which is never behind.
       ...(query.has('cached') && { 'X-Cache': 'HIT', Age: '0' }),
-    }),
-  );
+    });
+  });
 }
 
 function unknown([group = '', kind = '']: readonly string[]): Answer {

@@ -2,7 +2,7 @@
 
 import type { ServiceInstance } from '../registry/api.ts';
 import { arrangement } from './arrangement.ts';
-import { isIn } from './catalog-routes.ts';
+import { hasMeta, isIn } from './catalog-routes.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';
@@ -31,7 +31,7 @@ export const healthRoutes: Routes<ReadRoute> = {
     const isWanted = ({ Status }: HealthCheck): boolean => state === 'any' || Status === state;
     return {
       key: 'checks',
-      read: checksIn(query, cluster, () => allChecks(cluster).filter(isWanted)),
+      read: checksIn(query, cluster, () => allChecks(query, cluster).filter(isWanted)),
     };
   },
 };
@@ -67,16 +67,18 @@ function checksIn(
 function checksOf(name: string, cluster: ConsulCluster): readonly HealthCheck[] {
   const member = cluster.member(name);
   if (member === undefined) return [];
-  const instances = cluster.instancesOf(name);
+  const instances = cluster.instancesOf(member.name);
   return [
     ...nodeChecks(member, cluster.context),
     ...instances.flatMap((instance) => serviceChecks(instance, cluster.context)),
   ];
 }
 
-function allChecks(cluster: ConsulCluster): readonly HealthCheck[] {
+function allChecks(query: URLSearchParams, cluster: ConsulCluster): readonly HealthCheck[] {
+  const members = cluster.members.filter(({ tags }) => hasMeta(tags, query));
+  const instances = cluster.allInstances().filter(isIn(cluster, query));
   return [
-    ...cluster.members.flatMap((member) => nodeChecks(member, cluster.context)),
-    ...cluster.allInstances().flatMap((instance) => serviceChecks(instance, cluster.context)),
+    ...members.flatMap((member) => nodeChecks(member, cluster.context)),
+    ...instances.flatMap((instance) => serviceChecks(instance, cluster.context)),
   ];
 }

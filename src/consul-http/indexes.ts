@@ -1,6 +1,7 @@
 /**
  * The indexes of Consul's blocking queries: each key has a number that increases with its changes. Clients
- * send the index that they know, and get an answer once the key they ask about has a higher one.
+ * send the index that they know, and get an answer once the key they ask about has a higher one. Keys
+ * contain names, so their letter case does not matter.
  *
  * An index consists of the time of the change and, in its last digits, of a number for the agent. So it is higher
  * after a restart, too, and one that a client has from another agent is recognised: by comparing it with
@@ -9,6 +10,7 @@
 
 import { createHash } from 'node:crypto';
 
+import { nameKey } from '../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
 /** How many agents are told apart. Indexes stay below 2^53, up to which JavaScript has all whole numbers. */
@@ -41,13 +43,13 @@ export class Indexes {
 
   /** The index of a key, which never decreases. */
   of(key: string): number {
-    return this.#byKey.get(key) ?? this.#others;
+    return this.#byKey.get(nameKey(key)) ?? this.#others;
   }
 
   /** Gives these keys a common new index, and wakes the requests that wait for them. */
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
-    for (const key of keys) {
+    for (const key of Array.from(keys, nameKey)) {
       // The key is not moved to the end: V8 would keep each deleted copy, and search all of them next time.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
@@ -68,7 +70,8 @@ export class Indexes {
    * Resolves when the key has a higher index than `after`, when `waitMs` have passed, or when `signal` is
    * aborted. Resolves at once if `after` is not an index that this agent has given since it started.
    */
-  passes(key: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
+  passes(asked: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
+    const key = nameKey(asked);
     const isOwn = after <= this.#last && after % agentsMax === this.#agent;
     if (!isOwn || this.of(key) > after || signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {

@@ -30,10 +30,14 @@ export function keysOfOffer(offer: ServiceOfNode): readonly string[] {
   return [...keysOfHealth(offer), `service/${offer.service}`, `offers/${offer.node}`];
 }
 
-function offerOf({ address, port, tags, meta, weight }: ServiceInstance): object {
-  return { address, port, tags, meta, weight };
+function offerOf(instance: ServiceInstance): readonly unknown[] {
+  const { service, address, givenAddress, port, taggedAddresses, tags, meta } = instance;
+  const { weight, warningWeight, enableTagOverride } = instance;
+  const place = [address, givenAddress, port, taggedAddresses];
+  return [service, place, tags, meta, weight, warningWeight, enableTagOverride];
 }
 
-function healthOf({ mode, checks }: ServiceInstance): object {
-  return { mode, checks: checks.map(({ name, status }) => [name, status]) };
+function healthOf(instance: ServiceInstance): readonly unknown[] {
+  const { mode, maintenanceReason, checks, nodeStatus, isStale } = instance;
+  return [mode, maintenanceReason, checks, nodeStatus === 'failed' && isStale];
 }

@@ -18,6 +18,7 @@ import { ConsulHttpServer } from './consul-http-server.ts';
 import type { ServerSetting } from './consul-http-server.ts';
 import { handle } from './handler.ts';
 import { closeWith } from './pipelined.ts';
+import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
 
 export interface ConsulApiOptions extends Access {
@@ -55,6 +56,11 @@ export function consulHandler(
     }
     closeWith(request.socket, response);
     response.once('finish', () => requests.answered('http', String(response.statusCode)));
+    // A probe has no token, and learns nothing of the cluster.
+    if (isProbe(request)) {
+      void send(probeAnswer(cluster), request, response);
+      return;
+    }
     const kind = UiHandler.kindOf(request);
     // The files of the page are public: it asks for the token itself, and sends it with each request for data.
     const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);

@@ -4,13 +4,14 @@ import { formatAddress } from '../model/address.ts';
 import { isServiceName } from '../model/service.ts';
 import type { ConsulCluster } from './cluster.ts';
 
-/** The targets for all instances that can be used, filtered by `service` and `tag` in the query. */
+/** The targets for all instances that can be used and have a port, filtered by `service` and `tag` in the query. */
 export function targetsOf(query: URLSearchParams, { registry }: ConsulCluster): readonly object[] {
   const service = query.get('service');
   const tag = query.getAll('tag');
   const names = service === null ? [...registry.services.keys()] : [service].filter(isServiceName);
   return names
     .flatMap((name) => registry.resolve(name, { tag }))
+    .filter(({ port }) => port !== 0)
     .map((instance) => ({
       targets: [formatAddress({ ip: instance.address, port: instance.port })],
       labels: {

@@ -25,6 +25,13 @@ interface Kept extends Basis {
   readonly headers: readonly string[];
 }
 
+interface Asked {
+  /** As {@link sharedUrl} returns it. */
+  readonly url: string;
+  readonly key: string;
+  readonly mayKeep: boolean;
+}
+
 /** The answers that are kept at most, and their size. The oldest are dropped first. */
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
@@ -36,6 +43,8 @@ export class ReadyAnswers {
   readonly #indexes: Indexes;
   readonly #own: OwnServices;
   readonly #byUrl = new Map<string, Kept>();
+  /** One change may wake thousands of requests, which share one answer. */
+  readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
   #bytes = 0;
   /** How often a client has changed what this node knows of its services. */
   #changes = 0;
@@ -53,22 +62,24 @@ export class ReadyAnswers {
     return true;
   }
 
-  /**
-   * Returns the answer to a request, which `make` makes if there is none that is kept.
-   *
-   * @param url As {@link lastingUrl} returns it.
-   */
-  async get(
-    url: string | undefined,
-    key: string,
-    make: (index: number) => Promise<Answer>,
-  ): Promise<Answer> {
-    const known = url === undefined ? undefined : this.#byUrl.get(url);
-    if (known !== undefined && this.#isTrue(known)) return known.answer;
+  /** Returns the answer to a request. `make` makes it, unless it is kept or being made for another request. */
+  async get(asked: Asked, make: (index: number) => Promise<Answer>): Promise<Answer> {
+    const { url, key } = asked;
+    const known = [this.#byUrl.get(url), this.#making.get(url)].find(
+      (one) => one !== undefined && this.#isTrue(one),
+    );
+    if (known !== undefined) return known.answer;
     // These are read before the answer, so that a change in between makes the next answer another one.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
-    const answer = await make(basis.index);
-    return url === undefined || !lastingKeys.test(key) ? answer : this.#keep(url, basis, answer);
+    const making = { ...basis, answer: make(basis.index).then(withBytes) };
+    this.#making.set(url, making);
+    try {
+      const answer = await making.answer;
+      if (asked.mayKeep && lastingKeys.test(key)) this.#keep(url, basis, answer);
+      return answer;
+    } finally {
+      if (this.#making.get(url) === making) this.#making.delete(url);
+    }
   }
 
   /** Drops all answers, because a client has changed something of the services of this node. */
@@ -78,20 +89,17 @@ export class ReadyAnswers {
     this.#bytes = 0;
   }
 
-  #keep(url: string, basis: Basis, answer: Answer): Answer {
-    if (typeof answer.body !== 'string' && !(answer.body instanceof ReadyBody)) return answer;
+  #keep(url: string, basis: Basis, answer: Answer): void {
+    const { body } = answer;
+    if (!(body instanceof ReadyBody)) return;
     this.#drop(url);
-    const body =
-      typeof answer.body === 'string' ? new ReadyBody(Buffer.from(answer.body)) : answer.body;
-    const ready = new Answer(answer.status, body, answer.headers);
     const headers = headersOf(answer.headers).flat();
-    this.#byUrl.set(url, { ...basis, answer: ready, body, headers });
+    this.#byUrl.set(url, { ...basis, answer, body, headers });
     this.#bytes += body.bytes.length;
     for (const oldest of this.#byUrl.keys()) {
       if (this.#byUrl.size <= answersMax && this.#bytes <= bytesMax) break;
       this.#drop(oldest);
     }
-    return ready;
   }
 
   /** Both counters only increase, so that their sum is the same only if both are. */
@@ -109,14 +117,24 @@ export class ReadyAnswers {
   }
 }
 
-/**
- * The URL without the parameters of a blocking query, so that all who wait for a change get the same answer.
- * `undefined` if the answer must not be kept: its order depends on distances, or such a parameter could not be removed.
- */
-export function lastingUrl(url: string, query: URLSearchParams): string | undefined {
-  if (query.has('near')) return undefined;
-  if (!query.has('index') && !query.has('wait')) return url;
-  const rest = url.replaceAll(/(?<=[?&])(?:index|wait)=[^&]*&?/g, '').replace(/[?&]$/, '');
-  // An encoded name may have been overlooked.
-  return rest.includes('%') ? undefined : rest;
+/** The answer with its body as bytes, which all responses send without a copy. */
+function withBytes(answer: Answer): Answer {
+  const { status, body, headers } = answer;
+  if (typeof body !== 'string') return answer;
+  return new Answer(status, new ReadyBody(Buffer.from(body)), headers);
+}
+
+/** The URL without the parameters that say who asks and how long to wait, so that all clients get the same answer. */
+export function sharedUrl(url: string): string {
+  const start = url.indexOf('?');
+  if (start === -1) return url;
+  const parameters = url
+    .slice(start + 1)
+    .split('&')
+    .filter((parameter) => {
+      // A name may be percent-encoded.
+      const [name = ''] = new URLSearchParams(parameter).keys();
+      return !['index', 'wait', 'token'].includes(name);
+    });
+  return url.slice(0, start) + (parameters.length === 0 ? '' : `?${parameters.join('&')}`);
 }

@@ -6,6 +6,8 @@ import type { ApiRequest } from './consul-request.ts';
 /** An end point that answers at once: information about the agent itself, and commands to it. */
 export interface AgentRoute {
   readonly method: 'GET' | 'PUT';
+  /** Whether the answer would be wrong before the node knows its cluster. */
+  readonly needsCluster?: boolean;
   /**
    * `rest` is the path below the route. The result is an {@link Answer}, or is sent as JSON; `undefined` as an
    * empty body.
@@ -20,6 +22,8 @@ export interface AgentRoute {
 export interface Readable {
   /** The key of the index on which the answer depends: only its changes wake waiting requests. */
   readonly key: string;
+  /** Returns the index for clients, if it is not that of the key. They wait while it equals theirs. */
+  readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */
   read(): unknown;
 }

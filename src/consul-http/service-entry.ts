@@ -18,7 +18,7 @@ export function entryOf(instance: ServiceInstance, context: ShapeContext): Servi
     Node: member === undefined ? null : nodeShape(member, context),
     Service: nodeServiceShape(instance, context),
     Checks: [
-      ...(member === undefined ? [] : nodeChecks(member, context)),
+      ...(member === undefined ? [] : nodeChecks(member, context, instance.isStale)),
       ...serviceChecks(instance, context),
     ],
   };

@@ -10,12 +10,16 @@ import { unmapIp } from '../model/address.ts';
 import type { Member, MemberStatus, Tags } from '../model/member.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import { registryTag } from '../registry/index.ts';
-import type { OwnServices, ServiceAddress } from './own-services.ts';
+import type { OwnServices } from './own-services.ts';
 
 export interface ShapeContext {
   readonly datacenter: string;
   /** The member of an instance; `undefined` if it is no longer one. */
   readonly member: (name: string) => Member | undefined;
+  /** The checks and the maintenance of a node itself; `undefined` if it has neither. */
+  readonly nodeRecord: (name: string) => ServiceInstance | undefined;
+  /** Whether services of a failed member are kept, because it restarts or the registry is frozen. */
+  readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
   /** The index at which an instance was first seen as it is now. */
   readonly indexOf: (instance: ServiceInstance) => number;
@@ -112,54 +116,45 @@ export function indexes(index: number) {
   return { CreateIndex: index, ModifyIndex: index };
 }
 
-/** The address of a service as it was registered; empty if it is that of its node. */
-function ownAddress(instance: ServiceInstance, { member, own }: ShapeContext): string {
-  const said = own.notesOn(instance)?.service?.address;
-  if (said !== undefined) return said;
-  const node = member(instance.node);
-  return node !== undefined && unmapIp(node.ip) === unmapIp(instance.address)
-    ? ''
-    : instance.address;
+interface ServiceAddress {
+  readonly Address: string;
+  readonly Port: number;
 }
 
-/** The addresses of a service by tag: what a client said, and those that Consul derives from an IP address. */
+/** The addresses of a service by tag: those that were registered, and those that Consul derives from an IP address. */
 function taggedAddresses(
   instance: ServiceInstance,
-  context: ShapeContext,
 ): Readonly<Record<string, ServiceAddress>> | undefined {
-  const Address = ownAddress(instance, context);
-  const version = isIP(Address);
-  const place = { Address, Port: instance.port };
+  const { givenAddress: address = '', port } = instance;
+  const version = isIP(address);
+  const place = { address, port };
   const derived =
     version === 0 ? {} : { [`lan_ipv${version}`]: place, [`wan_ipv${version}`]: place };
-  const said = context.own.notesOn(instance)?.service?.taggedAddresses ?? {};
-  const all = Object.entries({ ...derived, ...said }).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const all = Object.entries({ ...derived, ...instance.taggedAddresses })
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([tag, one]) => [tag, { Address: one.address, Port: one.port }] as const);
   return all.length === 0 ? undefined : Object.fromEntries(all);
 }
 
-function weightsOf(instance: ServiceInstance, { own }: ShapeContext) {
-  const Passing = Math.max(1, Math.round(instance.weight));
-  return { Passing, Warning: own.notesOn(instance)?.service?.warningWeight ?? Passing };
-}
-
-function takesOverride(instance: ServiceInstance, { own }: ShapeContext): boolean {
-  return own.notesOn(instance)?.service?.enableTagOverride ?? false;
+function weightsOf({ weight, warningWeight }: ServiceInstance) {
+  const Passing = Math.max(1, Math.round(weight));
+  return { Passing, Warning: Math.ceil(warningWeight ?? Passing) };
 }
 
 /** An instance in the format of `agent/services`. */
-export function agentServiceShape(instance: ServiceInstance, context: ShapeContext) {
+export function agentServiceShape(instance: ServiceInstance, _?: ShapeContext) {
   const { id, service, tags, meta, port } = instance;
-  const TaggedAddresses = taggedAddresses(instance, context);
+  const TaggedAddresses = taggedAddresses(instance);
   return {
     ID: id,
     Service: service,
     Tags: tags,
     Meta: meta,
     Port: port,
-    Address: ownAddress(instance, context),
+    Address: instance.givenAddress ?? '',
     ...(TaggedAddresses !== undefined && { TaggedAddresses }),
-    Weights: weightsOf(instance, context),
-    EnableTagOverride: takesOverride(instance, context),
+    Weights: weightsOf(instance),
+    EnableTagOverride: instance.enableTagOverride ?? false,
   };
 }
 
@@ -168,7 +163,7 @@ const noProxy = { MeshGateway: {}, Expose: {} };
 /** An instance in the format of `catalog/service`. */
 export function catalogServiceShape(instance: ServiceInstance, context: ShapeContext) {
   const member = context.member(instance.node);
-  const ServiceTaggedAddresses = taggedAddresses(instance, context);
+  const ServiceTaggedAddresses = taggedAddresses(instance);
   return {
     ID: nodeId(member ?? { name: instance.node, tags: new Map() }),
     Node: instance.node,
@@ -180,12 +175,12 @@ export function catalogServiceShape(instance: ServiceInstance, context: ShapeCon
     ServiceID: instance.id,
     ServiceName: instance.service,
     ServiceTags: instance.tags,
-    ServiceAddress: ownAddress(instance, context),
+    ServiceAddress: instance.givenAddress ?? '',
     ...(ServiceTaggedAddresses !== undefined && { ServiceTaggedAddresses }),
-    ServiceWeights: weightsOf(instance, context),
+    ServiceWeights: weightsOf(instance),
     ServiceMeta: instance.meta,
     ServicePort: instance.port,
-    ServiceEnableTagOverride: takesOverride(instance, context),
+    ServiceEnableTagOverride: instance.enableTagOverride ?? false,
     ServiceProxy: noProxy,
     ServiceConnect: {},
     ...indexes(context.indexOf(instance)),
@@ -195,7 +190,7 @@ export function catalogServiceShape(instance: ServiceInstance, context: ShapeCon
 /** An instance in the format of `health/service` and `catalog/node`, where empty metadata is `null`. */
 export function nodeServiceShape(instance: ServiceInstance, context: ShapeContext) {
   const { Meta, Port, Weights, EnableTagOverride, Address, TaggedAddresses, ...names } =
-    agentServiceShape(instance, context);
+    agentServiceShape(instance);
   return {
     ...names,
     Address,

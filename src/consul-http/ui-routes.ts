@@ -46,7 +46,9 @@ export const uiRoutes: Routes<ReadRoute> = {
     key: `checks/${wanted(name, 'node name')}`,
     read: () => {
       const member = cluster.member(name);
-      return member === undefined ? null : nodeInfo(member, cluster.instancesOf(name), cluster);
+      return member === undefined
+        ? null
+        : nodeInfo(member, cluster.instancesOf(member.name), cluster);
     },
   }),
 };

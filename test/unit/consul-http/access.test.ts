@@ -35,6 +35,32 @@ describe('a request', () => {
     const others = ['elsewhere.example', 'a_b.example:8500', 'elsewhere.example:x', '7946.example'];
     for (const host of others) expect(statusOf(options, 'GET', { host })).toBe(403);
   });
+
+  it('may name any host if it has a valid token, and leaves no way open for others', () => {
+    const access = resolveAccess({ readToken: 'r', writeToken: 'w' });
+    const ask = (method: string, given: string) =>
+      refusalOf({ method, headers: { host: 'consul:8500', ...token(given) } }, access)?.status;
+    expect([ask('PUT', 'w'), ask('GET', 'r'), ask('PUT', 'r')]).toEqual([
+      undefined,
+      undefined,
+      403,
+    ]);
+    expect([ask('GET', 'other'), ask('GET', '')]).toEqual([403, 403]);
+    expect(statusOf({ writeToken: 'w' }, 'GET', { host: 'consul', ...token('') })).toBe(403);
+    expect(statusOf({}, 'GET', { host: 'consul', ...token('any') })).toBe(403);
+  });
+
+  it.each([
+    ['/v1/x?token=a%2Bb', {}, undefined],
+    ['/v1/x?passing&token=a%2Bb', token('other'), undefined],
+    ['/v1/x?token=other', token('a+b'), 403],
+    ['/v1/x?token=', token('a+b'), undefined],
+    ['/v1/x', { ...token(''), authorization: 'bearer  a+b' }, undefined],
+    ['/v1/x?mytoken=a%2Bb', {}, 401],
+  ])('to %s with %j has the first token that is not empty', (url, headers, status) => {
+    const access = resolveAccess({ writeToken: 'a+b' });
+    expect(refusalOf({ method: 'PUT', url, headers }, access)?.status).toBe(status);
+  });
 });
 
 it('an empty token protects nothing', () => {

@@ -23,7 +23,7 @@ async function crowded() {
     member: () => undefined,
     index: () => 1,
     indexOf: (instance: { node: string }) => made.push(instance.node),
-    own: { node: 'self', notesOn: () => undefined },
+    own: { node: 'self' },
   } as unknown as ShapeContext;
   const instances = () => registry.resolve('log', { healthy: false });
   return { node, made, instances, texts: new EntryTexts(context) };
