@@ -5,6 +5,7 @@ import type { Observable } from 'rxjs';
 import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-protocol.ts';
 import type { ProtocolTiming } from '../core/options.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
+import type { Cause } from '../model/fact.ts';
 import type { SeedSource } from '../seeds/source.ts';
 import type { SeedStats } from './api.ts';
 import { optionError } from './option-values.ts';
@@ -24,6 +25,8 @@ import type { Runtime } from '../workers/runtime.ts';
 export interface RegistryFeed {
   /** The name of a member whose record just changed, before `member$` and `suspicion$` emit the change. */
   readonly members$: Observable<string>;
+  /** The cause of the change that `members$` is emitting. */
+  cause?(this: void): Cause;
   readonly catalogue$: Observable<readonly OwnerDelta[]>;
   readonly expired$: Observable<Expiry>;
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;

@@ -56,7 +56,7 @@ export class Projection implements RuntimeListener {
     this.#delegates = delegates;
     this.journal = new Journal({ journalEntriesMax });
     this.view = new MemberView({ journal: this.journal });
-    this.services = new RegistryIntake(this.view.changed$);
+    this.services = new RegistryIntake(this.view.changed$, this.view.cause);
     this.arrived = new Promise((resolve) => {
       this.#arrive = resolve;
     });

@@ -5,6 +5,7 @@ import type { Observable } from 'rxjs';
 
 import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-protocol.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
+import type { Cause } from '../model/fact.ts';
 import type { RegistryFeed } from './internals.ts';
 
 export class RegistryIntake implements RegistryFeed {
@@ -14,13 +15,15 @@ export class RegistryIntake implements RegistryFeed {
   readonly #restored = new Subject<void>();
 
   readonly members$: Observable<string>;
+  readonly cause: () => Cause;
   readonly catalogue$ = this.#catalogue.asObservable();
   readonly expired$ = this.#expired.asObservable();
   readonly paused$ = this.#paused.asObservable();
   readonly restored$ = this.#restored.asObservable();
   runCheck: RegistryFeed['runCheck'];
 
-  constructor(members$: Observable<string>) {
+  constructor(members$: Observable<string>, cause: () => Cause) {
+    this.cause = cause;
     this.members$ = members$;
   }
 

@@ -12,7 +12,7 @@ import type { Journal } from '../journal/journal.ts';
 import { sameMember } from '../journal/same-member.ts';
 import { evolve } from '../model/evolve.ts';
 import type { Members } from '../model/evolve.ts';
-import type { Fact } from '../model/fact.ts';
+import type { Cause, Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
 import type { StatusChange } from '../model/status-change.ts';
 import { eventOf, isListed, isSuspicion } from './member-events.ts';
@@ -37,6 +37,8 @@ export interface MemberViewOptions {
 type Update =
   Fact | { readonly kind: 'checkpoint'; readonly members: readonly Member[]; readonly at: number };
 
+const checkpointCause: Cause = { kind: 'checkpoint' };
+
 export class MemberView {
   readonly #journal: Journal | undefined;
   readonly #known: Members = new Map();
@@ -54,6 +56,7 @@ export class MemberView {
   readonly #changed = new Subject<string>();
   readonly #pending: Update[] = [];
   #isUpdating = false;
+  #cause: Cause = checkpointCause;
 
   /** Serf's members by name, always current. Nodes that Serf does not list (any more) are not included. */
   readonly members: ReadonlyMap<string, Member> = new ReadOnlyMap(this.#listed);
@@ -90,6 +93,9 @@ export class MemberView {
    * called.
    */
   readonly changed$: Observable<string> = this.#changed.asObservable();
+
+  /** The cause of the change that `changed$` is emitting. */
+  readonly cause = (): Cause => this.#cause;
 
   constructor(options: MemberViewOptions = {}) {
     this.#journal = options.journal;
@@ -158,6 +164,7 @@ export class MemberView {
 
   #takeFact(incomplete: Fact): void {
     const fact = shownFact(this.#causes.complete(incomplete));
+    this.#cause = fact.cause;
     const before = this.#known.get(fact.name);
     evolve(this.#known, fact);
     this.#journal?.append(fact);
@@ -176,6 +183,7 @@ export class MemberView {
     // Most records are unchanged, and `factsBetween` skips those that are the known objects.
     const records = members.map((member) => this.#knownAs(member) ?? member);
     for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
+    this.#cause = checkpointCause;
     for (const member of records) {
       // The facts should have led to the same records; if not, the checkpoint is right.
       if (this.#knownAs(member) !== undefined) continue;

@@ -1,5 +1,10 @@
 /** Estimates the size of a regular expression after its counted repetitions are expanded. */
 
+import { compilingSteps } from './compiling-steps.ts';
+
+/** An expression that takes longer to compile counts as too large: some 25 ms. */
+const compilingStepsMax = 500_000;
+
 const counted = /\{(\d+)(?:,(\d*))?\}/y;
 const quantified = /[*+?]/;
 
@@ -9,6 +14,7 @@ const quantified = /[*+?]/;
  * multiply.
  */
 export function expressionSize(expression: string): number {
+  if (compilingSteps(expression) > compilingStepsMax) return Infinity;
   /** The open groups, the innermost last, each with its total size and the size of its last atom. */
   const open = [{ total: 0, atom: 0 }];
   let at = 0;

@@ -7,12 +7,25 @@ const everywhere = { ip: '0.0.0.0', port: 1 };
 
 describe('the address to advertise', () => {
   it('is a private one of the first interface that has one', () => {
-    const interfaces = machine(['lo', '127.0.0.1'], ['eth0', '203.0.113.4'], ['eth1', '10.0.0.4']);
+    const interfaces = machine(['lo', '127.0.0.1'], ['eth0', '8.8.4.4'], ['eth1', '10.0.0.4']);
     expect(privateAddress(everywhere, interfaces)).toEqual({ ip: '10.0.0.4', port: 0 });
   });
 
   it('may be one behind a carrier', () => {
     expect(privateAddress(everywhere, machine(['tun0', '100.64.0.9'])).ip).toBe('100.64.0.9');
+  });
+
+  it.each(['198.18.0.4', '198.19.255.4', '240.1.2.3', '192.0.0.9', '203.0.113.4', '2001:db8::4'])(
+    'may be %s, of a reserved range that pod networks use',
+    (ip) => {
+      expect(privateAddress(everywhere, machine(['eth0', ip])).ip).toBe(ip);
+      expect(isPublic(ip)).toBe(false);
+    },
+  );
+
+  it('is a private one rather than a reserved one', () => {
+    const interfaces = machine(['tun0', '198.18.0.1'], ['eth0', '10.0.0.4']);
+    expect(privateAddress(everywhere, interfaces).ip).toBe('10.0.0.4');
   });
 
   it('is a unique local one, or else IPv4, when bound to IPv6', () => {
@@ -24,9 +37,9 @@ describe('the address to advertise', () => {
   });
 
   it('is never a public one by guess', () => {
-    const interfaces = machine(['eth0', '203.0.113.4'], ['eth0', 'fe80::1'], ['lo', '127.0.0.1']);
+    const interfaces = machine(['eth0', '8.8.4.4'], ['eth0', 'fe80::1'], ['lo', '127.0.0.1']);
     expect(() => privateAddress(everywhere, interfaces)).toThrow(
-      "set the option advertise to '203.0.113.4:7946'",
+      "set the option advertise to '8.8.4.4:7946'",
     );
     expect(() => privateAddress(everywhere, machine(['lo', '127.0.0.1']))).toThrow(
       "bind to '127.0.0.1:7946' for members on this machine alone",

@@ -37,7 +37,7 @@ function wordsIn(texts: readonly string[], pattern: RegExp): ReadonlySet<string>
 
 it('SECURITY.md has counters by their names', () => {
   const counters = wordsIn(
-    sourcesOf('core', 'catalogue', 'workers', 'rpc', 'agent'),
+    sourcesOf('core', 'catalogue', 'workers', 'rpc', 'agent', 'seeds'),
     /readonly (\w+): number;/g,
   );
   for (const [counter = ''] of tableOf('counter')) expect(counters).toContain(counter);
