@@ -3,11 +3,12 @@
  * the main thread, and the monitor of its event loop.
  */
 
+import { checkRetryMs } from '../machines/check-machine.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { randomInteger } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
-import type { CheckSpec } from './check-spec.ts';
+import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { runEventLoopProbe } from './event-loop-probe.ts';
 import { BeatWatch } from './main-beat.ts';
 import { MainRuns } from './main-runs.ts';
@@ -16,6 +17,12 @@ import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 import { RunningCheck } from './running-check.ts';
 import type { TimerFunctions } from './running-check.ts';
 import { checksRunningMax, Semaphore } from './semaphore.ts';
+
+/** A check that has not passed yet is retried quickly so many times: for two minutes. */
+export const checkStartRunsMax = 480;
+
+/** Maximum number of such retries of all checks in a second, since they run in the thread that gossips. */
+export const checkRetriesPerSecondMax = 100;
 
 export interface CheckHostOptions {
   /** Asks the main thread to run a function check. The result arrives at {@link CheckHost.answered}. */
@@ -31,6 +38,7 @@ export interface CheckHostOptions {
 export interface CheckContext {
   readonly id: string;
   readonly resumed: CheckStatus | undefined;
+  readonly start: CheckStart | undefined;
   readonly changed: () => void;
   readonly judged: (check: string, outcome: CheckOutcome) => void;
   readonly expired: (check: string, criticalForMs: number) => void;
@@ -46,10 +54,13 @@ interface Runner {
 export class CheckHost {
   readonly #options: CheckHostOptions;
   readonly #slots = new Semaphore(checksRunningMax);
+  readonly #scriptSlots = new Semaphore(checksRunningMax);
   /** Function checks have separate slots, so that a blocked main thread does not delay other checks. */
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
+  /** The earliest time for the next quick retry of any check. */
+  #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: CheckHostOptions) {
     this.#options = options;
@@ -66,12 +77,17 @@ export class CheckHost {
   }
 
   /** Creates a check, which is not started yet. */
-  create(spec: CheckSpec, { id, resumed, changed, judged, expired }: CheckContext): RunningCheck {
+  create(spec: CheckSpec, context: CheckContext): RunningCheck {
+    const { id, resumed, start, changed, judged, expired } = context;
     const { now, clock, random } = this.#options;
     const { run, slots, stopped } = this.#runner(id, spec);
     return new RunningCheck({
       spec,
       resumed,
+      start,
+      // A script costs a process and may have effects, so it keeps to its interval.
+      startRuns: spec.probe.kind === 'script' ? 0 : checkStartRunsMax,
+      retryMs: () => this.#retryMs(spec),
       run,
       slots,
       seed: randomInteger(random, 2 ** 32),
@@ -84,14 +100,23 @@ export class CheckHost {
     });
   }
 
+  /** Books the next free time for a quick retry, unless the check's interval is over before. */
+  #retryMs({ intervalMs }: CheckSpec): number {
+    const now = this.#options.now();
+    const delayMs = Math.max(checkRetryMs, this.#retryAt - now);
+    if (delayMs < intervalMs) this.#retryAt = now + delayMs + 1_000 / checkRetriesPerSecondMax;
+    return delayMs;
+  }
+
   #runner(id: string, { name, probe, timeoutMs }: CheckSpec): Runner {
     const { runProbe } = this.#options;
     switch (probe.kind) {
       case 'http':
       case 'tcp':
       case 'grpc':
-      case 'script':
         return { run: (signal) => runProbe(probe, signal), slots: this.#slots };
+      case 'script':
+        return { run: (signal) => runProbe(probe, signal), slots: this.#scriptSlots };
       case 'function':
         return {
           run: (signal) => this.#mainRuns.run({ id, check: name, timeoutMs }, signal),
@@ -105,7 +130,8 @@ export class CheckHost {
         };
       }
       case 'ttl':
-        return { run: () => Promise.reject(new Error('a TTL check does not run')) };
+      case 'alias':
+        return { run: () => Promise.reject(new Error('this check is reported to')) };
       default:
         return probe satisfies never;
     }

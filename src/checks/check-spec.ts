@@ -5,6 +5,9 @@
 
 import type { CheckStatus, CheckSummary, ServiceRecord } from '../model/service.ts';
 
+/** The longest time that a check takes as an option: 100 years. */
+export const checkTimeMsMax = 100 * 365 * 24 * 3_600_000;
+
 /** Settings common to all kinds of checks. */
 export interface CheckTiming {
   /** The time from the start of one run to the start of the next. */
@@ -17,6 +20,8 @@ export interface CheckTiming {
   readonly rise: number;
   /** Failed runs in a row after which a check becomes critical. */
   readonly fall: number;
+  /** Failed runs in a row after which a passing check warns, until `fall` is reached; absent: never. */
+  readonly fallToWarning?: number;
   /** The status until the first run has ended. The result of that run counts immediately. */
   readonly initialStatus: CheckStatus;
   /** The service is deregistered once this check has been critical for so long; `undefined`: never. */
@@ -75,6 +80,8 @@ export type CheckProbe =
     }
   /** Becomes critical if the service does not report within `ttlMs`. */
   | { readonly kind: 'ttl'; readonly ttlMs: number }
+  /** Has the status of another service or node, which the main thread reports. Empty: the node itself; this node. */
+  | { readonly kind: 'alias'; readonly service: string; readonly node: string }
   /** Calls a function on the main thread, requested through `runCheck`. */
   | { readonly kind: 'function' }
   /** Checks the delay of the main thread's event loop. */
@@ -83,13 +90,49 @@ export type CheckProbe =
 export interface CheckSpec extends CheckTiming {
   /** Unique among the checks of one service instance. */
   readonly name: string;
+  /** Unique among the checks of the node; absent: the name. */
+  readonly id?: string;
+  readonly title?: string;
+  readonly notes?: string;
+  /** Bytes of its output that are kept; absent: as many as can be. */
+  readonly outputBytesMax?: number;
   readonly probe: CheckProbe;
 }
+
+/** What a check shows until its first result, in place of its initial status. */
+export interface CheckStart {
+  readonly name: string;
+  /** Absent: the present status and output of the check with that name. */
+  readonly status?: CheckStatus;
+  readonly output?: string;
+  /** The time for the first report of a TTL check; absent: its whole TTL. */
+  readonly ttlLeftMs?: number;
+}
+
+/** Whether an instance is to be used, and why not. */
+export type ModeState = Pick<ServiceRecord, 'mode' | 'maintenanceReason' | 'nodeMaintenanceReason'>;
 
 /** A service instance to register. */
 export interface RegistrationSpec {
   readonly record: Omit<ServiceRecord, 'checks'>;
   readonly checks: readonly CheckSpec[];
+  /** The size to which its encoded record must keep in any state. */
+  readonly recordBytesMax?: number;
   /** The last statuses of its checks, to continue from after a restart of the engine's thread. */
   readonly resumed?: readonly CheckSummary[];
+  /** Checks that start anew even if they have not changed, so that a TTL begins again. */
+  readonly starts?: readonly CheckStart[];
+}
+
+/** What all nodes know of a check. */
+export function summaryOf(spec: CheckSpec, status: CheckStatus): CheckSummary {
+  const { name, id = name, title = '', notes = '', probe } = spec;
+  return {
+    name,
+    status,
+    kind: probe.kind,
+    ...(id !== name && { id }),
+    ...(title !== '' && { title }),
+    ...(notes !== '' && { notes }),
+  };
 }

@@ -9,16 +9,16 @@ import { limits } from '../wire/limits.ts';
 const { checkOutputBytesMax } = limits;
 
 /**
- * Removes credentials from a text and truncates it to `checkOutputBytesMax` bytes, without splitting a
+ * Removes credentials from a text and truncates it to `bytesMax` bytes, without splitting a
  * character.
  */
-export function clipped(output: string): string {
+export function clipped(output: string, bytesMax: number = checkOutputBytesMax): string {
   const text = withoutCredentials(output);
   // A UTF-16 unit takes at most three bytes, so a short text fits without counting.
-  if (text.length * 3 <= checkOutputBytesMax) return text;
+  if (text.length * 3 <= bytesMax) return text;
   const bytes = Buffer.from(text);
-  if (bytes.length <= checkOutputBytesMax) return text;
-  let end = checkOutputBytesMax;
+  if (bytes.length <= bytesMax) return text;
+  let end = bytesMax;
   while (end > 0 && isContinuation(bytes[end])) end -= 1;
   return bytes.toString('utf8', 0, end);
 }

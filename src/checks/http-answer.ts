@@ -5,6 +5,8 @@
 
 import { Buffer } from 'node:buffer';
 
+import type { CheckStatus } from '../model/service.ts';
+
 /** Maximum number of bytes of a response body to read and search. The check does not wait for more. */
 export const checkBodyBytesMax = 64 * 1024;
 
@@ -19,6 +21,13 @@ export interface HttpAnswer {
   readonly location?: string | undefined;
   /** The start of the body: {@link checkBodyBytesMax}, plus what remains of the last chunk received. */
   readonly body: Buffer;
+}
+
+/** Converts a status code by Consul's rule, unless the check defines its own passing codes. */
+export function statusOf(code: number, passing: readonly number[]): CheckStatus {
+  if (passing.length > 0) return passing.includes(code) ? 'passing' : 'critical';
+  if (code >= 200 && code < 300) return 'passing';
+  return code === 429 ? 'warning' : 'critical';
 }
 
 /** The next part to parse. All parts except `data` consist of lines. */
@@ -51,6 +60,11 @@ export class AnswerReader {
     return this.#part === 'nothing' || this.#bodyBytes >= checkBodyBytesMax;
   }
 
+  /** Whether the status and all headers of the final response are there. */
+  get hasHead(): boolean {
+    return this.#part !== 'status' && this.#part !== 'headers';
+  }
+
   /** Parses more of the response. Throws if it is not HTTP. */
   push(piece: Buffer): void {
     let at = 0;
@@ -59,10 +73,9 @@ export class AnswerReader {
     }
   }
 
-  /** Returns the response once it is complete or the connection is closed. Throws if it is truncated. */
+  /** Returns the response with as much of its body as has come. Throws if its head is truncated. */
   answer(): HttpAnswer {
-    const isWhole = this.isComplete || (this.#part === 'data' && !Number.isFinite(this.#left));
-    if (!isWhole) {
+    if (!this.hasHead) {
       const hasStatus = this.#part !== 'status';
       const what = hasStatus ? `status ${this.#status}, but the rest is missing` : 'no answer';
       throw new Error(`the connection was closed: ${what}`);

@@ -7,13 +7,17 @@ import type { Socket } from 'node:net';
 import { connect as tlsConnect } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 
+import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
-import { AnswerReader, checkBodyBytesMax } from './http-answer.ts';
+import { AnswerReader, checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import { tlsOptions, unbracketed } from './tls-options.ts';
 import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
+
+/** How long a check waits for the rest of a body that it needs only for its output. */
+export const checkBodyWaitMs = 100;
 
 /**
  * Sends the request. Resolves with the response, after closing the connection. Rejects once `signal` is
@@ -72,13 +76,15 @@ function overHttp1(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
     };
     socket.on('data', (piece: Buffer) => {
       try {
+        const hadHead = reader.hasHead;
         reader.push(piece);
         if (reader.isComplete) settle();
+        else if (reader.hasHead && !hadHead) cutShort(socket, probe, () => reader.answer(), settle);
       } catch (error) {
         reject(error);
       }
     });
-    socket.once('error', reject);
+    socket.once('error', (error) => (reader.hasHead ? settle() : reject(error)));
     socket.once('close', settle);
     const lines = Object.entries(headersOf(url, probe)).map(([name, value]) => `${name}: ${value}`);
     const head = [`${probe.method} ${pathOf(url)} HTTP/1.1`, ...lines, '', ''].join('\r\n');
@@ -102,24 +108,46 @@ function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
     let location: string | undefined;
     const pieces: Buffer[] = [];
     let bytes = 0;
+    const answer = (): HttpAnswer => ({
+      status,
+      reason: '',
+      location,
+      body: Buffer.concat(pieces),
+    });
     const settle = (): void => {
       if (status === 0) reject(new Error('the connection was closed: no answer'));
-      else resolve({ status, reason: '', location, body: Buffer.concat(pieces) });
+      else resolve(answer());
     };
     stream.once('response', (received) => {
       status = received[':status'] ?? 0;
       ({ location } = received);
+      cutShort(socket, probe, answer, settle);
     });
     stream.on('data', (piece: Buffer) => {
       pieces.push(piece);
       bytes += piece.length;
       if (bytes >= checkBodyBytesMax) settle();
     });
-    stream.once('error', reject);
+    stream.once('error', (error) => (status === 0 ? reject(error) : settle()));
     stream.once('end', settle);
     stream.once('close', settle);
     stream.end(probe.body);
   });
+}
+
+/** Stops waiting for a body that does not end, unless `match` may still be found in the rest of it. */
+function cutShort(
+  socket: Socket,
+  { match, statuses }: HttpProbe,
+  soFar: () => HttpAnswer,
+  settle: () => void,
+): void {
+  const timer = setInterval(() => {
+    const { status, body } = soFar();
+    const isMatched = match === undefined || compileMatch(match).test(body.toString());
+    if (isMatched || statusOf(status, statuses) === 'critical') settle();
+  }, checkBodyWaitMs).unref();
+  socket.once('close', () => clearInterval(timer));
 }
 
 /** The request's headers, with lower-case names. */

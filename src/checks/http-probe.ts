@@ -1,11 +1,10 @@
 /** Runs HTTP checks: one request on its own connection, judged by the status and the start of the body. */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import type { CheckStatus } from '../model/service.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { clipped } from './clipped.ts';
-import { checkBodyBytesMax } from './http-answer.ts';
+import { checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import { followed } from './http-redirect.ts';
 import { critical } from './outcome.ts';
@@ -30,11 +29,4 @@ function judged(probe: HttpProbe, what: string, answer: HttpAnswer): CheckOutcom
     return { status: 'critical', output: clipped(`${line}, but no match in: ${body}`) };
   }
   return { status, output: clipped(body === '' ? line : `${line}: ${body}`) };
-}
-
-/** Converts a status code by Consul's rule, unless the check defines its own passing codes. */
-function statusOf(code: number, passing: readonly number[]): CheckStatus {
-  if (passing.length > 0) return passing.includes(code) ? 'passing' : 'critical';
-  if (code >= 200 && code < 300) return 'passing';
-  return code === 429 ? 'warning' : 'critical';
 }

@@ -1,7 +1,8 @@
 /** Holds one service instance of this node, with its running checks. */
 
-import type { CheckOutput, ServiceMode, ServiceRecord } from '../model/service.ts';
-import type { RegistrationSpec } from './check-spec.ts';
+import { nodeRecordService } from '../model/service.ts';
+import type { CheckOutput, ServiceRecord } from '../model/service.ts';
+import type { ModeState, RegistrationSpec } from './check-spec.ts';
 import type { RunningCheck } from './running-check.ts';
 
 export class Registered {
@@ -10,13 +11,20 @@ export class Registered {
    * Never rejects.
    */
   announced: Promise<unknown> = Promise.resolve();
-  readonly #record: RegistrationSpec['record'];
+  state: ModeState;
+  readonly recordBytesMax: number | undefined;
+  readonly #record: Omit<RegistrationSpec['record'], keyof ModeState>;
   readonly #checks: ReadonlyMap<string, RunningCheck>;
-  #mode: ServiceMode;
 
-  constructor(record: RegistrationSpec['record'], checks: readonly RunningCheck[]) {
-    this.#record = record;
-    this.#mode = record.mode;
+  constructor({ record, recordBytesMax }: RegistrationSpec, checks: readonly RunningCheck[]) {
+    const { mode, maintenanceReason, nodeMaintenanceReason, ...rest } = record;
+    this.state = {
+      mode,
+      ...(maintenanceReason !== undefined && { maintenanceReason }),
+      ...(nodeMaintenanceReason !== undefined && { nodeMaintenanceReason }),
+    };
+    this.recordBytesMax = recordBytesMax;
+    this.#record = rest;
     this.#checks = new Map(checks.map((check) => [check.spec.name, check]));
   }
 
@@ -24,18 +32,15 @@ export class Registered {
     return this.#record.id;
   }
 
-  get mode(): ServiceMode {
-    return this.#mode;
-  }
-
-  set mode(mode: ServiceMode) {
-    this.#mode = mode;
+  /** Whether this is the record of the node itself, and no service. */
+  get isOfNode(): boolean {
+    return this.#record.service === nodeRecordService;
   }
 
   /** The current record, to be put into the catalogue. */
   get record(): ServiceRecord {
     const checks = [...this.#checks.values()].map(({ summary }) => summary);
-    return { ...this.#record, mode: this.#mode, checks };
+    return { ...this.#record, ...this.state, checks };
   }
 
   get outputs(): readonly CheckOutput[] {

@@ -1,24 +1,19 @@
 /** The messages between the main thread and the registrar in the engine's thread: plain data. */
 
 import type { ErrorRecord } from '../model/error.ts';
-import type { CheckOutput, CheckStatus, ServiceMode } from '../model/service.ts';
-import type { RegistrationSpec } from './check-spec.ts';
+import type { CheckOutput, CheckStatus } from '../model/service.ts';
+import type { ModeState, RegistrationSpec } from './check-spec.ts';
 
 export type RegistrarRequest =
   /**
    * Registers an instance, or replaces the registration with the same id. Checks with an unchanged spec
-   * continue.
+   * continue, and changed ones keep their status until their first result.
    */
   | { readonly kind: 'register'; readonly registration: RegistrationSpec }
   /** With `awaitSpread`, the reply comes after the update has been broadcast as often as planned. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
-  | {
-      readonly kind: 'set-mode';
-      readonly id: string;
-      readonly mode: ServiceMode;
-      readonly awaitSpread: boolean;
-    }
-  /** The status that a service reports for its TTL check. */
+  | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)
+  /** The status that a service reports for its TTL check, or the status of an alias's target. */
   | {
       readonly kind: 'report';
       readonly id: string;

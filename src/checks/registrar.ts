@@ -20,11 +20,15 @@ import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { Bytes } from '../model/message.ts';
 import type { Random } from '../model/random.ts';
+import { serviceStatus } from '../model/service.ts';
+import type { CheckStatus } from '../model/service.ts';
 import { encodeCheckOutputs } from '../wire/check-outputs.ts';
 import { encodeServiceRecord } from '../wire/service-record.ts';
 import { CheckHost } from './check-host.ts';
+import type { CheckContext } from './check-host.ts';
 import type { CheckSpec, RegistrationSpec } from './check-spec.ts';
 import { hostClock } from './host-clock.ts';
+import { InOrder } from './in-order.ts';
 import { runProbe } from './probe.ts';
 import type { RunProbe } from './probe.ts';
 import { Registered } from './registered.ts';
@@ -69,8 +73,9 @@ export class Registrar {
   readonly #registered = new Map<string, Registered>();
   /** Registrations that are being replaced, until the catalogue has accepted the new ones. */
   readonly #replaced = new Set<Registered>();
-  /** The last queued request of each instance id. */
-  readonly #tails = new Map<string, Promise<unknown>>();
+  readonly #order = new InOrder();
+  /** The worst status of the node's own checks, as the records of its services have it. */
+  #nodeHealth: CheckStatus = 'passing';
   /** Stopped checks whose last run has not ended yet, such as scripts that are being killed. */
   readonly #ending = new Set<Promise<void>>();
   #isClosed = false;
@@ -146,6 +151,7 @@ export class Registrar {
     if (!result.ok) {
       this.#end(now, before);
       this.#restore(id, before);
+      if (now.isOfNode) this.#followNodeHealth();
       return result;
     }
     if (before !== undefined) this.#end(before, now);
@@ -153,25 +159,33 @@ export class Registrar {
     return done;
   }
 
-  /** Creates a registration, which takes over the unchanged checks of the previous one. */
-  #prepare({ record, checks, resumed }: RegistrationSpec, before: Registered | undefined) {
+  /**
+   * Creates a registration, which takes over the unchanged checks of the previous one. A changed check keeps
+   * its status until its first result, so that an update takes no healthy service out.
+   */
+  #prepare(registration: RegistrationSpec, before: Registered | undefined): Registered {
+    const { record, checks, resumed, starts } = registration;
     const running = checks.map((spec): RunningCheck => {
-      const same = before?.check(spec.name);
-      if (same !== undefined && isDeepStrictEqual(same.spec, spec)) return same;
-      const resumedStatus = resumed?.find(({ name }) => name === spec.name)?.status;
-      return this.#create(record, spec, resumedStatus);
+      const isIts = ({ name }: { readonly name: string }): boolean => name === spec.name;
+      const earlier = before?.check(spec.name);
+      const start = starts?.find(isIts);
+      if (earlier && start === undefined && isDeepStrictEqual(earlier.spec, spec)) return earlier;
+      return this.#create(record, spec, {
+        resumed: start?.status === undefined ? resumed?.find(isIts)?.status : undefined,
+        start: start?.status === undefined ? earlier?.output : start,
+      });
     });
-    return new Registered(record, running);
+    return new Registered(registration, running);
   }
 
   #create(
     { service, id }: RegistrationSpec['record'],
     spec: CheckSpec,
-    resumed: RunningCheck['summary']['status'] | undefined,
-  ) {
+    from: Pick<CheckContext, 'resumed' | 'start'>,
+  ): RunningCheck {
     return this.#host.create(spec, {
       id,
-      resumed,
+      ...from,
       changed: () => {
         const registered = this.#registered.get(id);
         if (registered !== undefined) this.#publish(registered);
@@ -208,28 +222,30 @@ export class Registrar {
     const registered = this.#registered.get(id);
     this.#registered.delete(id);
     if (registered !== undefined) this.#end(registered);
+    if (registered?.isOfNode === true) this.#followNodeHealth();
     // Deregister unknown ids as well: the engine may know them from before the restart of its thread.
     const result = await this.#options.put([{ id, body: null }], awaitSpread);
     return result.ok ? done : result;
   }
 
-  async #setMode({ id, mode, awaitSpread }: RequestOf<'set-mode'>): Promise<RegistrarReply> {
+  async #setMode(request: RequestOf<'set-mode'>): Promise<RegistrarReply> {
+    const { kind: _kind, id, awaitSpread, ...state } = request;
     const registered = this.#registered.get(id);
     if (registered === undefined) return unknown(id);
-    const before = registered.mode;
-    registered.mode = mode;
+    const before = registered.state;
+    registered.state = state;
     const result = await this.#announce(registered, awaitSpread);
     if (result.ok) return done;
-    registered.mode = before;
+    registered.state = before;
     return result;
   }
 
-  /** Takes the report of a TTL check. Replies once the resulting change is in the catalogue. */
+  /** Takes the report of a TTL check or an alias. Replies once the resulting change is in the catalogue. */
   async #report({ id, check, status, output }: RequestOf<'report'>): Promise<RegistrarReply> {
     const registered = this.#registered.get(id);
     if (registered === undefined) return unknown(id);
     const running = registered.check(check);
-    if (running?.spec.probe.kind !== 'ttl') {
+    if (running?.spec.probe.kind !== 'ttl' && running?.spec.probe.kind !== 'alias') {
       const text = `${id} has no TTL check named ${check}: report to one that it was registered with`;
       return failure('ERR_OPTION', text, { option: 'check', value: check });
     }
@@ -254,10 +270,14 @@ export class Registrar {
   }
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
-    const { id } = registered;
+    const { id, isOfNode, record, recordBytesMax } = registered;
+    // The services come first, so that they have changed when a report to the node's check is answered.
+    if (isOfNode) this.#followNodeHealth();
+    const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;
     try {
-      body = encodeServiceRecord(registered.record);
+      const shown = nodeHealth === 'passing' ? record : { ...record, nodeHealth };
+      body = encodeServiceRecord(shown, recordBytesMax);
     } catch (error) {
       const text = `${id} cannot be encoded: ${String(error)}; check its name, address and sizes`;
       return Promise.resolve(failure('ERR_OPTION', text, { option: 'service', value: id }));
@@ -267,20 +287,22 @@ export class Registrar {
     return answer;
   }
 
+  /** Publishes all services again if the checks of the node have another status. */
+  #followNodeHealth(): void {
+    const all = [...this.#registered.values()];
+    const health = serviceStatus(all.flatMap((one) => (one.isOfNode ? one.record.checks : [])));
+    if (health === this.#nodeHealth) return;
+    this.#nodeHealth = health;
+    for (const registered of all) if (!registered.isOfNode) this.#publish(registered);
+  }
+
   #end(registered: Registered, other?: Registered): void {
     const ending = registered.stop(other).finally(() => this.#ending.delete(ending));
     this.#ending.add(ending);
   }
 
   #inOrder(id: string, step: () => Promise<RegistrarReply>): Promise<RegistrarReply> {
-    const run = async (): Promise<RegistrarReply> => (this.#isClosed ? closed : step());
-    const before = this.#tails.get(id);
-    const tail = before === undefined ? run() : before.then(run);
-    this.#tails.set(id, tail);
-    void tail.finally(() => {
-      if (this.#tails.get(id) === tail) this.#tails.delete(id);
-    });
-    return tail;
+    return this.#order.run(id, async () => (this.#isClosed ? closed : step()));
   }
 }
 

@@ -6,8 +6,10 @@ import type { ActorRefFrom, SnapshotFrom } from 'xstate';
 import { checkMachine, statusOfCheck } from '../machines/check-machine.ts';
 import type { CheckMachineInput, CheckOutcome, CheckRunInput } from '../machines/check-machine.ts';
 import type { CheckOutput, CheckStatus, CheckSummary } from '../model/service.ts';
-import type { CheckSpec } from './check-spec.ts';
+import { checkTimeMsMax, summaryOf } from './check-spec.ts';
+import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { clipped } from './clipped.ts';
+import { checkSlotMsMax } from './semaphore.ts';
 import type { Semaphore } from './semaphore.ts';
 
 /** Timer functions as XState expects them. */
@@ -19,6 +21,11 @@ export interface TimerFunctions {
 export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
+  readonly start: CheckStart | undefined;
+  /** The number of its first results after which it is retried quickly, as long as it has not passed. */
+  readonly startRuns: number;
+  /** The time until such a retry. */
+  readonly retryMs: () => number;
   /** Runs the check once; not used by a TTL check. A rejection counts as critical. */
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
   /** The slots that it shares with other checks; `undefined` if it needs none. */
@@ -47,6 +54,7 @@ export class RunningCheck {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
       run: fromPromise<CheckOutcome, CheckRunInput>(({ input, signal }) => own(input).#run(signal)),
     },
+    delays: { retry: ({ context: { subject } }) => own({ subject }).#options.retryMs() },
   });
 
   readonly spec: CheckSpec;
@@ -82,14 +90,17 @@ export class RunningCheck {
   }
 
   get summary(): CheckSummary {
-    return { name: this.spec.name, status: this.#status };
+    return summaryOf(this.spec, this.#status);
   }
 
   get output(): CheckOutput {
+    const { name, probe, outputBytesMax } = this.spec;
+    const { last = this.#options.start } = this.#actor.getSnapshot().context;
     return {
-      ...this.summary,
-      kind: this.spec.probe.kind,
-      output: clipped(this.#actor.getSnapshot().context.last?.output ?? ''),
+      name,
+      status: this.#status,
+      kind: probe.kind,
+      output: clipped(last?.output ?? '', outputBytesMax),
       ranAt: this.#ranAt,
       tookMs: this.#tookMs,
     };
@@ -104,7 +115,7 @@ export class RunningCheck {
     this.#actor.start();
   }
 
-  /** Takes a result that the service reports itself. Has no effect without a TTL. */
+  /** Takes a result that the service reports itself. Has no effect on a check that runs. */
   report(outcome: CheckOutcome): void {
     this.#actor.send({ type: 'report', ...outcome, output: clipped(outcome.output) });
   }
@@ -151,8 +162,11 @@ export class RunningCheck {
   #run(signal: AbortSignal): Promise<CheckOutcome> {
     this.#isUnderWay = true;
     this.#ranAt = this.#options.now();
+    const { clock } = this.#options;
+    const lease = this.#release && clock.setTimeout(this.#release, checkSlotMsMax);
     const running = this.#options.run(signal).finally(() => {
       this.#isUnderWay = false;
+      if (lease !== undefined) clock.clearTimeout(lease);
       this.#release?.();
       this.#release = undefined;
     });
@@ -181,19 +195,35 @@ export class RunningCheck {
   }
 }
 
-function inputOf({ spec, resumed, seed }: RunningCheckOptions): CheckMachineInput {
+function inputOf({
+  spec,
+  resumed,
+  start,
+  startRuns,
+  seed,
+}: RunningCheckOptions): CheckMachineInput {
   return {
     intervalMs: spec.intervalMs,
     timeoutMs: spec.timeoutMs,
     jitter: spec.jitter,
     rise: spec.rise,
     fall: spec.fall,
-    initialStatus: spec.initialStatus,
+    fallToWarning: spec.fallToWarning,
+    startRuns,
+    initialStatus: start?.status ?? spec.initialStatus,
     deregisterCriticalAfterMs: spec.deregisterCriticalAfterMs,
-    ttlMs: spec.probe.kind === 'ttl' ? spec.probe.ttlMs : undefined,
+    ttlMs: ttlOf(spec),
+    ttlLeftMs: start?.ttlLeftMs,
+    delayMsMax: checkTimeMsMax,
     resumed,
     seed,
   };
+}
+
+/** An alias is reported to like a TTL check, but its reports do not expire. */
+function ttlOf({ probe }: CheckSpec): number | undefined {
+  if (probe.kind === 'alias') return Infinity;
+  return probe.kind === 'ttl' ? probe.ttlMs : undefined;
 }
 
 function own({ subject }: CheckRunInput): RunningCheck {

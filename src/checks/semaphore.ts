@@ -1,7 +1,10 @@
-/** Limits how many checks run at once; the others wait in order of arrival. */
+/** Limits how many checks start at once; the others wait in order of arrival. */
 
-/** Maximum number of checks that run at once, over the network or as processes. */
+/** Maximum number of runs that start at once: over the network, as processes and as functions each. */
 export const checksRunningMax = 32;
+
+/** A run that takes longer goes on without its slot, so that checks that hang delay no others. */
+export const checkSlotMsMax = 20;
 
 /** Maximum number of checks that wait for a slot; further ones become critical immediately. */
 export const checksWaitingMax = 16_384;

@@ -11,8 +11,11 @@ import { seededRandom } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 
-/** The longest that any timer of a check waits. */
+/** The longest that a timer of a check waits, unless its input has `delayMsMax`. */
 export const checkDelayMsMax = timerMsMax;
+
+/** The time from one result of a starting check to its next run. */
+export const checkRetryMs = 250;
 
 /** The result of one run of a check. */
 export interface CheckOutcome {
@@ -21,7 +24,7 @@ export interface CheckOutcome {
   readonly output: string;
 }
 
-/** The options of a check. Times are in milliseconds, at most {@link checkDelayMsMax}. */
+/** The options of a check. Times are in milliseconds. */
 export interface CheckMachineInput {
   /**
    * Time from the start of one run to the start of the next; a run that takes longer delays the
@@ -36,6 +39,13 @@ export interface CheckMachineInput {
   readonly rise: number;
   /** Consecutive critical results after which a check becomes critical. */
   readonly fall: number;
+  /** Consecutive critical results after which a passing check warns, until `fall` is reached. Default: never. */
+  readonly fallToWarning?: number | undefined;
+  /**
+   * So many of its first results are followed by a run after {@link checkRetryMs}, as long as the check has
+   * had no verdict but critical. Default 0.
+   */
+  readonly startRuns?: number | undefined;
   /** The status before the first result, which then counts at once. */
   readonly initialStatus: CheckStatus;
   /** After this long in `critical`, the machine ends in its state `expired`; `undefined`: never. */
@@ -45,6 +55,10 @@ export interface CheckMachineInput {
    * critical result is recorded. `undefined` for a check that runs.
    */
   readonly ttlMs: number | undefined;
+  /** The time for the first report, if a part of the TTL has passed already. Default `ttlMs`. */
+  readonly ttlLeftMs?: number | undefined;
+  /** The longest delay that the clock of the actor system takes. Default {@link checkDelayMsMax}. */
+  readonly delayMsMax?: number | undefined;
   /** The status to start with, as if there had been results before. */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */
@@ -64,6 +78,8 @@ export interface CheckMachineContext extends CheckMachineInput {
   /** Consecutive good results, up to the last one; 0 if that was critical. */
   readonly goodInRow: number;
   readonly badInRow: number;
+  /** Whether its verdict has ever been passing or warning. */
+  readonly hasPassed: boolean;
   /** The last result, even if it has not changed the verdict. */
   readonly last: CheckOutcome | undefined;
 }
@@ -99,9 +115,10 @@ const configured = setup({
   },
   delays: {
     interval: ({ context }) => jittered(context),
-    timeout: ({ context }) => within(context.timeoutMs),
-    ttl: ({ context }) => within(context.ttlMs ?? checkDelayMsMax),
-    patience: ({ context }) => within(context.deregisterCriticalAfterMs ?? checkDelayMsMax),
+    retry: checkRetryMs,
+    timeout: ({ context }) => within(context, context.timeoutMs),
+    ttl: ({ context }) => within(context, context.ttlLeftMs ?? context.ttlMs),
+    patience: ({ context }) => within(context, context.deregisterCriticalAfterMs),
   },
   guards: {
     isReportedTo: ({ context }) => context.ttlMs !== undefined,
@@ -114,6 +131,13 @@ const configured = setup({
     /** The result is critical, but there were too few in a row to change the verdict. */
     isBorne: ({ context, event }) =>
       event.type === 'judged' && event.status === 'critical' && context.badInRow + 1 < context.fall,
+    /** The result is borne, but there were enough in a row to warn. */
+    isShaky: ({ context, event }) =>
+      event.type === 'judged' &&
+      event.status === 'critical' &&
+      context.badInRow + 1 < context.fall &&
+      context.badInRow + 1 >= (context.fallToWarning ?? context.fall),
+    isStarting: ({ context }) => !context.hasPassed && context.results <= (context.startRuns ?? 0),
     /** The result is still critical, or good but there were too few in a row to recover. */
     isHeldDown: ({ context, event }) =>
       event.type === 'judged' &&
@@ -124,6 +148,9 @@ const configured = setup({
       event.type === 'judged' ? counted(context, event) : context,
     ),
     tell: emit(({ event }) => verdictOf(event)),
+    warn: emit(({ event }) => verdictOf({ ...event, status: 'warning' })),
+    notePassed: assign({ hasPassed: true }),
+    renewTtl: assign({ ttlLeftMs: undefined }),
   },
 });
 
@@ -137,14 +164,17 @@ const activity = configured.createStateConfig({
         report: {
           target: 'listening',
           reenter: true,
-          actions: raise(({ event }) => judged(event)),
+          actions: ['renewTtl', raise(({ event }) => judged(event))],
         },
       },
       after: {
         ttl: {
           target: 'listening',
           reenter: true,
-          actions: raise(({ context }) => critical(`no report within ${context.ttlMs} ms`)),
+          actions: [
+            'renewTtl',
+            raise(({ context }) => critical(`no report within ${context.ttlMs} ms`)),
+          ],
         },
       },
     },
@@ -155,7 +185,19 @@ const activity = configured.createStateConfig({
       states: {
         pace: {
           initial: 'waiting',
-          states: { waiting: { after: { interval: 'due' } }, due: { type: 'final' } },
+          states: {
+            waiting: {
+              after: { interval: 'due' },
+              initial: 'unjudged',
+              states: {
+                unjudged: { on: { judged: 'choosing' } },
+                choosing: { always: [{ guard: 'isStarting', target: 'retrying' }, 'resting'] },
+                retrying: { after: { retry: '#due' } },
+                resting: {},
+              },
+            },
+            due: { id: 'due', type: 'final' },
+          },
         },
         run: {
           initial: 'queued',
@@ -223,8 +265,10 @@ const verdict = configured.createStateConfig({
       },
     },
     passing: {
+      entry: 'notePassed',
       on: {
         judged: [
+          { guard: 'isShaky', target: 'warning', actions: ['count', 'warn'] },
           { guard: 'isBorne', actions: 'count' },
           { guard: 'isCritical', target: 'critical', actions: ['count', 'tell'] },
           { guard: 'isWarning', target: 'warning', actions: ['count', 'tell'] },
@@ -233,6 +277,7 @@ const verdict = configured.createStateConfig({
       },
     },
     warning: {
+      entry: 'notePassed',
       on: {
         judged: [
           { guard: 'isBorne', actions: 'count' },
@@ -268,6 +313,7 @@ export const checkMachine = configured.createMachine({
     results: 0,
     goodInRow: 0,
     badInRow: 0,
+    hasPassed: false,
     last: undefined,
   }),
   states: {
@@ -287,13 +333,15 @@ export function statusOfCheck(snapshot: SnapshotFrom<typeof checkMachine>): Chec
   return shown === 'initial' || shown === 'choosing' ? context.initialStatus : shown;
 }
 
-function jittered({ intervalMs, jitter, seed, results }: CheckMachineContext): number {
+function jittered(context: CheckMachineContext): number {
+  const { intervalMs, jitter, seed, results } = context;
   const shift = 2 * seededRandom(seed + results)() - 1;
-  return within(intervalMs * (1 + jitter * shift));
+  return within(context, intervalMs * (1 + jitter * shift));
 }
 
-function within(ms: number): number {
-  return Math.max(0, Math.min(ms, checkDelayMsMax));
+/** A delay that the clock takes; the longest one for `undefined`. */
+function within({ delayMsMax = checkDelayMsMax }: CheckMachineInput, ms = Infinity): number {
+  return Math.max(0, Math.min(ms, delayMsMax));
 }
 
 function counted(

@@ -8,9 +8,20 @@ import type { CheckStatus } from '../model/service.ts';
 export interface CheckOptions {
   /** Unique among the checks of the service. Default: the kind, numbered if there are several. */
   readonly name?: string;
+  /**
+   * Unique among the checks of the node: Consul's `CheckID`. Default: the given name if it is free, else
+   * `service:` and the id of the service, followed by the name if that has several checks.
+   */
+  readonly id?: string;
+  /** A name for people, which all nodes see. */
+  readonly title?: string;
+  /** A description for people, which all nodes see. */
+  readonly notes?: string;
+  /** The number of bytes of its output that are kept. Default and maximum 4,096. */
+  readonly outputBytesMax?: number;
   /** The time between two runs. Default 10,000; for `eventLoop` 1,000. At least 100. */
   readonly intervalMs?: number;
-  /** The longest that a run may take. Default 5,000 or the interval, if that is shorter; at most the interval. */
+  /** The longest that a run may take. Default 5,000 or the interval, if that is shorter. */
   readonly timeoutMs?: number;
   /**
    * The share of the interval by which runs are shifted at random, so that checks do not run all at once.
@@ -24,6 +35,8 @@ export interface CheckOptions {
   readonly rise?: number;
   /** The number of bad results in a row after which a check is critical. Default 3; for `ttl` 1. */
   readonly fall?: number;
+  /** The number of bad results in a row after which a passing check warns, until `fall` is reached. Default: never. */
+  readonly fallToWarning?: number;
   /** The status until the first result, which takes effect regardless of `rise` and `fall`. Default `critical`. */
   readonly initialStatus?: CheckStatus;
   /**
@@ -81,6 +94,11 @@ export type CheckInput = CheckOptions &
      */
     | { readonly ttlMs: number }
     /**
+     * Has the status of another service, by its id, or without `service` of a node itself. `node` is this
+     * node by default. Has no interval, timeout or jitter.
+     */
+    | { readonly alias: { readonly service?: string; readonly node?: string } }
+    /**
      * A function that runs on the main thread. The check is critical if it throws or rejects. `signal` is
      * aborted at the timeout.
      */
@@ -100,7 +118,7 @@ export const checkDefaults: CheckTiming = Object.freeze({
   deregisterCriticalAfterMs: undefined,
 });
 
-/** The defaults of `ttl` checks: a report takes effect at once, and so does a missing one. */
+/** The defaults of `ttl` checks and aliases: a report takes effect at once, and so does a missing one. */
 export const ttlDefaults = Object.freeze({ rise: 1, fall: 1 });
 
 export const eventLoopDefaults = Object.freeze({

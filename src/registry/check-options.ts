@@ -1,16 +1,17 @@
 /** Parses health checks as users write them, and fills in their defaults. */
 
-import { timerMsMax } from '../model/timer.ts';
+import { checkTimeMsMax } from '../checks/check-spec.ts';
 import type { CheckProbe, CheckSpec, CheckTiming } from '../checks/check-spec.ts';
 import type { CheckResult } from '../model/check-result.ts';
 import type { CheckStatus } from '../model/service.ts';
+import { timerMsMax } from '../model/timer.ts';
 import { optionError, parseChoice, parseInteger, refuseUnknown } from '../node/option-values.ts';
 import { limits } from '../wire/limits.ts';
 import { checkDefaults, eventLoopDefaults, ttlDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
 import { probeOf } from './probe-options.ts';
 import type { OwnAddress } from './probe-options.ts';
-import { limitError, parseText } from './service-values.ts';
+import { isText, limitError, parseText } from './service-values.ts';
 
 /** A check function, which stays on the main thread. */
 export type CheckFunction = (signal: AbortSignal) => CheckResult | Promise<CheckResult>;
@@ -22,6 +23,7 @@ export interface ResolvedChecks {
 }
 
 const intervalMsMin = 100;
+const nameRule = { bytesMin: 1, bytesMax: limits.checkNameBytesMax };
 /** Maximum of `rise` and `fall`. */
 export const checkRunsMax = 1_000;
 
@@ -29,11 +31,16 @@ export const checkStatuses: readonly CheckStatus[] = ['passing', 'warning', 'cri
 
 const commonOptions = [
   'name',
+  'id',
+  'title',
+  'notes',
+  'outputBytesMax',
   'intervalMs',
   'timeoutMs',
   'jitter',
   'rise',
   'fall',
+  'fallToWarning',
   'initialStatus',
   'deregisterCriticalAfterMs',
 ] as const;
@@ -45,6 +52,7 @@ const kinds = [
   ['grpc', 'tls'],
   ['script', 'cwd', 'env'],
   ['ttlMs'],
+  ['alias'],
   ['run'],
   ['eventLoop'],
 ] as const;
@@ -69,7 +77,7 @@ export function resolveChecks(
     const option = `checks[${index}]`;
     const { probe, timing, given, run } = resolveCheck(option, check, own);
     const name = nameOf(option, given.name, probe.kind, specs);
-    specs.set(name, { name, ...timing, probe });
+    specs.set(name, { name, ...descriptionOf(option, given), ...timing, probe });
     if (run !== undefined) functions.set(name, run);
   }
   return { specs: [...specs.values()], functions };
@@ -97,10 +105,11 @@ function resolveCheck(option: string, input: unknown, own: OwnAddress): Resolved
   // The kind has been checked; the values of the fields are checked where they are read.
   const given = input as CheckInput;
   const probe = probeOf(option, given, own);
+  const isReportedTo = probe.kind === 'ttl' || probe.kind === 'alias';
   return {
     given,
     probe,
-    timing: probe.kind === 'ttl' ? ttlTiming(option, given, probe.ttlMs) : timingOf(option, given),
+    timing: isReportedTo ? reportTiming(option, given, probe) : timingOf(option, given),
     run: 'run' in given ? given.run : undefined,
   };
 }
@@ -109,20 +118,25 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   const { timeoutMs: timeoutDefault, jitter: jitterDefault } = checkDefaults;
   const defaults = 'eventLoop' in given ? eventLoopDefaults : checkDefaults;
   const { intervalMs = defaults.intervalMs, jitter = jitterDefault } = given;
-  parseInteger(`${option}.intervalMs`, intervalMs, { min: intervalMsMin, max: timerMsMax });
+  parseInteger(`${option}.intervalMs`, intervalMs, { min: intervalMsMin, max: checkTimeMsMax });
   const { timeoutMs = Math.min(timeoutDefault, intervalMs) } = given;
-  parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max: intervalMs });
+  // The main thread waits for a function with a single timer.
+  const max = 'run' in given ? timerMsMax : checkTimeMsMax;
+  parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max });
   if (!(typeof jitter === 'number' && jitter >= 0 && jitter <= 1)) {
     throw optionError(`${option}.jitter`, jitter, 'Give a share of the interval, from 0 to 1.');
   }
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
-/** The timing of a TTL check, which runs nothing: its interval is the time within which a report must arrive. */
-function ttlTiming(option: string, given: CheckInput, ttlMs: number): CheckTiming {
+/** The timing of a check that runs nothing: its interval is the time within which a report must arrive. */
+function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
+  const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
+  const remedy =
+    probe.kind === 'ttl' ? 'A TTL check has only its ttlMs.' : 'An alias does not run.';
   for (const name of ['intervalMs', 'timeoutMs', 'jitter'] as const) {
     if (given[name] === undefined) continue;
-    throw optionError(`${option}.${name}`, given[name], 'A TTL check has only its ttlMs.');
+    throw optionError(`${option}.${name}`, given[name], remedy);
   }
   const rules = verdictRules(option, given, { ...checkDefaults, ...ttlDefaults });
   return { intervalMs: ttlMs, timeoutMs: ttlMs, jitter: 0, ...rules };
@@ -132,19 +146,40 @@ function verdictRules(
   option: string,
   given: CheckInput,
   defaults: CheckTiming,
-): Pick<CheckTiming, 'rise' | 'fall' | 'initialStatus' | 'deregisterCriticalAfterMs'> {
-  const { rise = defaults.rise, fall = defaults.fall } = given;
+): Omit<CheckTiming, 'intervalMs' | 'timeoutMs' | 'jitter'> {
+  const { rise = defaults.rise, fall = defaults.fall, fallToWarning } = given;
   const { initialStatus = defaults.initialStatus, deregisterCriticalAfterMs } = given;
   const runs = { min: 1, max: checkRunsMax };
   if (deregisterCriticalAfterMs !== undefined) {
-    const rule = { min: 1, max: timerMsMax };
+    const rule = { min: 1, max: checkTimeMsMax };
     parseInteger(`${option}.deregisterCriticalAfterMs`, deregisterCriticalAfterMs, rule);
   }
   return {
     rise: parseInteger(`${option}.rise`, rise, runs),
     fall: parseInteger(`${option}.fall`, fall, runs),
+    ...(fallToWarning !== undefined && {
+      fallToWarning: parseInteger(`${option}.fallToWarning`, fallToWarning, { min: 1, max: fall }),
+    }),
     initialStatus: parseChoice(`${option}.initialStatus`, initialStatus, checkStatuses),
     deregisterCriticalAfterMs,
+  };
+}
+
+function descriptionOf(
+  option: string,
+  { id, title, notes, outputBytesMax }: CheckInput,
+): Pick<CheckSpec, 'id' | 'title' | 'notes' | 'outputBytesMax'> {
+  for (const [name, value] of Object.entries({ title, notes })) {
+    if (!isText(value ?? '')) throw optionError(`${option}.${name}`, value, 'Give a string.');
+  }
+  const bytes = { min: 1, max: limits.checkOutputBytesMax };
+  return {
+    ...(id !== undefined && { id: parseText(`${option}.id`, id, nameRule) }),
+    ...(title && { title }),
+    ...(notes && { notes }),
+    ...(outputBytesMax !== undefined && {
+      outputBytesMax: parseInteger(`${option}.outputBytesMax`, outputBytesMax, bytes),
+    }),
   };
 }
 
@@ -156,10 +191,7 @@ function nameOf(
   taken: ReadonlyMap<string, unknown>,
 ): string {
   if (given !== undefined) {
-    const name = parseText(`${option}.name`, given, {
-      bytesMin: 1,
-      bytesMax: limits.checkNameBytesMax,
-    });
+    const name = parseText(`${option}.name`, given, nameRule);
     if (!taken.has(name)) return name;
     throw optionError(`${option}.name`, name, 'Another check of this service has that name.');
   }

@@ -1,8 +1,10 @@
 /** One service of this node: keeps its desired state, and sends it to the registrar, one call after another. */
 
-import type { CheckSpec, RegistrationSpec } from '../checks/check-spec.ts';
+import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
+import type { CheckOutcome } from '../machines/check-machine.ts';
 import { checkStatusOf } from '../model/check-result.ts';
 import { FolkmootError } from '../model/error.ts';
+import { nodeRecordService } from '../model/service.ts';
 import type { CheckStatus, ServiceMode } from '../model/service.ts';
 import { abortable, admitSignal } from '../node/abort.ts';
 import type { NodeLogger } from '../node/logger.ts';
@@ -21,10 +23,16 @@ import type {
   ServiceInstance,
 } from './api.ts';
 import { timerMsMax } from '../model/timer.ts';
+import { checkIdOf } from './check-ids.ts';
+import type { CheckIds } from './check-ids.ts';
 import type { CheckInput } from './check-input.ts';
 import type { CheckFunction } from './check-options.ts';
 import { checkStatuses } from './check-options.ts';
+import { CheckReports } from './check-reports.ts';
+import type { NamedService } from './own-registrations.ts';
 import type { AskRegistrar } from './registrar-client.ts';
+import { startsOf } from './saved-service.ts';
+import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from './service-options.ts';
 import type { ResolvedService } from './service-options.ts';
 
@@ -41,12 +49,20 @@ export interface RegistrationSetting {
   resolve(input: ServiceInput): ResolvedService;
   /** The instance with this id, as all nodes see it. */
   instance(id: string): ServiceInstance | undefined;
-  /** Whether the whole node is in maintenance. */
-  isInMaintenance(): boolean;
+  readonly checkIds: CheckIds;
+  readonly recordBytesMax: number | undefined;
+  /** The default of a service's `restartGraceMs`. */
+  readonly restartGraceMs: number | undefined;
+  /** Milliseconds since the Unix epoch. */
+  now(): number;
+  /** Why the whole node is in maintenance; `undefined` if it is not. */
+  nodeMaintenance(): string | undefined;
+  /** Awaited after a change of what is saved. `isRenewal`: only a TTL has begun anew. */
+  changed(isRenewal: boolean): Promise<void>;
   /** Called before a service with a check of the event loop is registered. */
   watchMain(): Promise<void>;
   /** Called when the checks of the registration have changed. */
-  checksChanged(): void;
+  checksChanged(registration: LocalRegistration): void;
   /** Called when the service is no longer registered. */
   ended(registration: LocalRegistration): void;
   /** Resolves after so many ms; keeps the process alive. */
@@ -55,6 +71,24 @@ export interface RegistrationSetting {
 
 /** A check as it was given, with the name that it has. */
 export type NamedCheck = CheckInput & { readonly name: string };
+
+/** How the checks of a registration go on when it begins or is edited. */
+export interface CheckChanges {
+  readonly starts?: readonly CheckStart[];
+  /** The names of checks to list as `added` when it is saved. */
+  readonly added?: readonly string[];
+}
+
+/** What a new registration continues. */
+export interface Earlier extends CheckChanges {
+  readonly state?: Omit<SavedService, 'input'> | undefined;
+}
+
+export interface Edit extends CheckChanges {
+  /** Called when it is the edit's turn. */
+  input(this: void, before: NamedService): ServiceInput;
+  readonly mode?: ServiceMode | undefined;
+}
 
 export class LocalRegistration implements Registration {
   readonly service: string;
@@ -65,7 +99,10 @@ export class LocalRegistration implements Registration {
   /** The update that is being registered. Its check functions may be called before this is done. */
   #next: ResolvedService | undefined;
   #isDraining = false;
-  #isInMaintenance = false;
+  /** The reason of its own maintenance, while that is on. */
+  #maintenance: string | undefined;
+  readonly #reports = new CheckReports();
+  #added: readonly string[] = [];
   /** `#wasKnown`: whether any registrar has ever known the service; `#isKnown`: whether the current one does. */
   #wasKnown = false;
   #isKnown = false;
@@ -77,7 +114,7 @@ export class LocalRegistration implements Registration {
   constructor(input: ServiceInput, setting: RegistrationSetting) {
     this.#setting = setting;
     this.#input = input;
-    this.#resolved = setting.resolve(input);
+    this.#resolved = this.#resolve(input, []);
     this.#takeMode(this.#resolved.record.mode);
     this.service = this.#resolved.record.service;
     this.id = this.#resolved.record.id;
@@ -85,6 +122,38 @@ export class LocalRegistration implements Registration {
 
   get instance(): ServiceInstance | undefined {
     return this.#hasEnded ? undefined : this.#setting.instance(this.id);
+  }
+
+  get specs(): readonly CheckSpec[] {
+    return this.#resolved.specs;
+  }
+
+  /** Its checks as they were given, with the names and ids that they have. */
+  get checks(): readonly NamedCheck[] {
+    return (this.#input.checks ?? []).map((check, index) => {
+      const spec = this.specs[index] as CheckSpec; // One for each check, in the same order.
+      return { ...check, name: spec.name, id: checkIdOf(spec) };
+    });
+  }
+
+  /** What it is registered with now. */
+  get input(): NamedService {
+    return { ...this.#input, id: this.#input.id ?? this.service, checks: this.checks };
+  }
+
+  /** `undefined` until it is registered. */
+  get saved(): SavedService | undefined {
+    if (!this.#wasKnown) return undefined;
+    const { mode, ...input } = this.input;
+    const isOfNode = this.service === nodeRecordService;
+    const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#maintenance;
+    return {
+      // A drain at a stop does not outlast it.
+      input: mode === 'draining' && this.#isDraining ? { ...input, mode } : input,
+      added: this.#added,
+      ...(maintenance !== undefined && { maintenance }),
+      ...this.#reports.saved(this.instance?.checks ?? []),
+    };
   }
 
   get hasEventLoopCheck(): boolean {
@@ -97,54 +166,58 @@ export class LocalRegistration implements Registration {
   }
 
   /** The first call: registers the service, or ends the registration if that fails. */
-  async begin(): Promise<void> {
+  async begin({ state, starts = [], added = [] }: Earlier): Promise<void> {
+    this.#maintenance = state?.maintenance ?? this.#maintenance;
+    const resumed = state === undefined ? [] : startsOf(state, this.specs, this.#setting.now());
+    const changes = {
+      // Of two starts for one check the first counts.
+      starts: [...starts.map((one) => ({ ...renewed(resumed, one), ...one })), ...resumed],
+      added: [...(state?.added ?? []), ...added],
+    };
+    // Held at once, so that a service that is registered in the same tick gets other ids.
+    this.#setting.checkIds.hold(this.id, this.specs);
     try {
-      await this.#inOrder(() => this.#register(this.#resolved));
+      await this.#inOrder(() => this.#register(this.#input, this.#resolved, changes));
     } catch (error) {
       this.end();
       throw error;
     }
+    await this.#setting.changed(false);
   }
 
   async update(change: ServiceChange): Promise<void> {
     refuseUnknown('', change, changeableOptions);
-    await this.changeBy(() => change);
+    await this.edit({ input: () => ({ ...this.#input, ...given(change) }), mode: change.mode });
   }
 
-  /** As `update`, with a change that depends on the present checks. */
-  async changeBy(change: (checks: readonly NamedCheck[]) => ServiceChange): Promise<void> {
+  /** Replaces what the service is registered with, depending on what that is when the earlier calls are done. */
+  async edit({ input: edited, mode, ...changes }: Edit): Promise<void> {
     await this.#inOrder(async () => {
       this.#demandLive('update');
-      const { specs } = this.#resolved;
-      const checks = (this.#input.checks ?? []).map((check, index) => ({
-        ...check,
-        // There is a specification for each check, in the same order.
-        name: (specs[index] as CheckSpec).name,
-      }));
-      const changed = given(change(checks));
-      const input = { ...this.#input, ...changed };
-      const resolved = this.#setting.resolve(input);
-      const modes = [this.#isDraining, this.#isInMaintenance] as const;
-      if (changed.mode !== undefined) this.#takeMode(changed.mode);
+      const input = edited(this.input);
+      const resolved = this.#resolve(input, this.specs);
+      const modes = [this.#isDraining, this.#maintenance] as const;
+      if (mode !== undefined) this.#takeMode(mode);
       try {
-        await this.#register(resolved);
-        this.#input = input;
+        await this.#register(input, resolved, changes);
       } catch (error) {
-        [this.#isDraining, this.#isInMaintenance] = modes;
+        [this.#isDraining, this.#maintenance] = modes;
         throw error;
       }
     });
+    await this.#setting.changed(false);
   }
 
   async maintenance(isOn: boolean, reason = ''): Promise<void> {
-    parseBoolean('isOn', isOn);
+    parseMaintenance(isOn, reason);
     const { service, id } = this;
     this.#setting.log.info({ service, id, isOn, reason }, 'maintenance of a service');
     await this.#inOrder(async () => {
       this.#demandLive('change the mode of');
-      this.#isInMaintenance = isOn;
+      this.#maintenance = isOn ? reason : undefined;
       await this.#sendMode(false);
     });
+    await this.#setting.changed(false);
   }
 
   /** Called when the maintenance of the whole node has been turned on or off. */
@@ -174,7 +247,7 @@ export class LocalRegistration implements Registration {
   async report(check: string, said: CheckStatus, output = ''): Promise<void> {
     const status = parseChoice('status', checkStatusOf(said) ?? said, checkStatuses);
     if (typeof output !== 'string') throw optionError('output', output, 'Give a text.');
-    await this.#inOrder(async () => {
+    const isRenewal = await this.#inOrder(async () => {
       this.#demandLive('report on');
       const spec = this.#resolved.specs.find(({ name }) => name === check);
       if (spec?.probe.kind !== 'ttl') {
@@ -182,24 +255,36 @@ export class LocalRegistration implements Registration {
         const known = names.map(({ name }) => `'${name}'`).join(', ') || 'none';
         throw optionError('check', check, `Give the name of a TTL check; it has ${known}.`);
       }
-      const { id } = this;
-      await this.#setting.ask(
-        'report on a service',
-        () => ({ kind: 'report', id, check, status, output }),
-        () => this.#makeKnown(),
+      const verdict = (): unknown =>
+        this.instance?.checks.find(({ name }) => name === check)?.status;
+      const before = verdict();
+      await this.#sendReport(check, { status, output });
+      return this.#reports.reported(check, output, this.#setting.now()) && verdict() === before;
+    });
+    await this.#setting.changed(isRenewal);
+  }
+
+  /** Reports the status of its target to an alias check. */
+  async tell(check: string, outcome: CheckOutcome): Promise<void> {
+    await this.#inOrder(async () => {
+      const isAlias = this.specs.some(
+        ({ name, probe }) => name === check && probe.kind === 'alias',
       );
+      if (isAlias && !this.#hasEnded) await this.#sendReport(check, outcome);
     });
   }
 
   async deregister(): Promise<void> {
-    return this.remove(false);
+    const hasEnded = this.#hasEnded;
+    await this.remove(false);
+    if (!hasEnded) await this.#setting.changed(false);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     return this.deregister();
   }
 
-  /** As `deregister`. `awaitSpread`: whether to wait until this has been broadcast as often as planned. */
+  /** As `deregister`, but nothing is saved. `awaitSpread`: whether to wait until this has been broadcast as often as planned. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
@@ -241,25 +326,44 @@ export class LocalRegistration implements Registration {
     });
   }
 
-  async #register(resolved: ResolvedService): Promise<void> {
+  #resolve(input: ServiceInput, before: readonly CheckSpec[]): ResolvedService {
+    const resolved = this.#setting.resolve(input);
+    return this.#setting.checkIds.identified(resolved, input.checks ?? [], before);
+  }
+
+  async #register(
+    input: ServiceInput,
+    resolved: ResolvedService,
+    { starts = [], added = [] }: CheckChanges,
+  ): Promise<void> {
+    const { checkIds } = this.#setting;
+    const { specs } = resolved;
     this.#next = resolved;
+    checkIds.hold(this.id, [...this.specs, ...specs]);
     try {
-      await this.#sendToRegistrar(resolved);
+      await this.#sendToRegistrar(resolved, starts);
+      this.#input = input;
       this.#resolved = resolved;
+      this.#reports.registered(specs, starts, this.#setting.now());
+      const names = new Set([...this.#added, ...added]);
+      this.#added = specs.map(({ name }) => name).filter((name) => names.has(name));
     } finally {
       this.#next = undefined;
-      this.#setting.checksChanged();
+      if (!this.#hasEnded) {
+        checkIds.hold(this.id, this.specs);
+        this.#setting.checksChanged(this);
+      }
     }
   }
 
   async #makeKnown(): Promise<void> {
-    if (!this.#isKnown) await this.#sendToRegistrar(this.#resolved);
+    if (!this.#isKnown) await this.#sendToRegistrar(this.#resolved, []);
   }
 
-  async #sendToRegistrar(resolved: ResolvedService): Promise<void> {
+  async #sendToRegistrar(resolved: ResolvedService, starts: readonly CheckStart[]): Promise<void> {
     await this.#setting.ask(
       'register a service',
-      () => ({ kind: 'register', registration: this.#spec(resolved) }),
+      () => ({ kind: 'register', registration: this.#spec(resolved, starts) }),
       async () => {
         if (watchesMain(resolved)) await this.#setting.watchMain();
       },
@@ -280,30 +384,51 @@ export class LocalRegistration implements Registration {
     this.#demandLive('register');
   }
 
-  #spec({ record, specs }: ResolvedService): RegistrationSpec {
-    const spec = { record: { ...record, mode: this.#mode }, checks: specs };
+  #spec({ record, specs }: ResolvedService, starts: readonly CheckStart[]): RegistrationSpec {
+    const { recordBytesMax, restartGraceMs } = this.#setting;
+    const spec = {
+      record: { ...(restartGraceMs && { restartGraceMs }), ...record, ...this.#state },
+      checks: specs,
+      ...(recordBytesMax !== undefined && { recordBytesMax }),
+      ...(starts.length > 0 && { starts }),
+    };
     const resumed = this.#wasKnown && !this.#isKnown ? this.instance?.checks : undefined;
     return resumed === undefined ? spec : { ...spec, resumed };
+  }
+
+  async #sendReport(check: string, outcome: CheckOutcome): Promise<void> {
+    const { id } = this;
+    await this.#setting.ask(
+      'report on a service',
+      () => ({ kind: 'report', id, check, ...outcome }),
+      () => this.#makeKnown(),
+    );
   }
 
   async #sendMode(awaitSpread: boolean): Promise<void> {
     const { id } = this;
     await this.#setting.ask(
       'change the mode of a service',
-      () => ({ kind: 'set-mode', id, mode: this.#mode, awaitSpread }),
+      () => ({ kind: 'set-mode', id, ...this.#state, awaitSpread }),
       () => this.#makeKnown(),
     );
   }
 
-  get #mode(): ServiceMode {
-    if (this.#isDraining) return 'draining';
-    const isInMaintenance = this.#isInMaintenance || this.#setting.isInMaintenance();
-    return isInMaintenance ? 'maintenance' : 'serving';
+  get #state(): ModeState {
+    const maintenanceReason = this.#maintenance;
+    const nodeMaintenanceReason = this.#setting.nodeMaintenance();
+    const isOut = (maintenanceReason ?? nodeMaintenanceReason) !== undefined;
+    const mode = isOut ? 'maintenance' : 'serving';
+    return {
+      mode: this.#isDraining ? 'draining' : mode,
+      ...(maintenanceReason !== undefined && { maintenanceReason }),
+      ...(nodeMaintenanceReason !== undefined && { nodeMaintenanceReason }),
+    };
   }
 
   #takeMode(mode: ServiceMode): void {
     this.#isDraining = mode === 'draining';
-    this.#isInMaintenance = mode === 'maintenance';
+    this.#maintenance = mode === 'maintenance' ? (this.#maintenance ?? '') : undefined;
   }
 
   #demandLive(what: string): void {
@@ -331,6 +456,18 @@ export class LocalRegistration implements Registration {
       this.#calls -= 1;
     }
   }
+}
+
+/** @throws FolkmootError `ERR_OPTION`. */
+export function parseMaintenance(isOn: unknown, reason: unknown): void {
+  parseBoolean('isOn', isOn);
+  if (typeof reason !== 'string') throw optionError('reason', reason, 'Give a string.');
+}
+
+/** The resumed state of the check that `start` is about, with its whole TTL. */
+function renewed(resumed: readonly CheckStart[], { name }: CheckStart): CheckStart {
+  const { ttlLeftMs: _left, ...rest } = resumed.find((one) => one.name === name) ?? { name };
+  return rest;
 }
 
 function watchesMain({ specs }: ResolvedService): boolean {

@@ -2,6 +2,7 @@
 
 import { timerMsMax } from '../model/timer.ts';
 import { compileMatch } from '../checks/body-match.ts';
+import { checkTimeMsMax } from '../checks/check-spec.ts';
 import type { CheckProbe } from '../checks/check-spec.ts';
 
 import { shownUrl } from '../checks/shown-url.ts';
@@ -9,7 +10,7 @@ import { parseHostPort } from '../node/host-port.ts';
 import { optionError, parseBoolean, parseInteger, refuseUnknown } from '../node/option-values.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
-import { isText, parseTexts } from './service-values.ts';
+import { isObject, isText, parseTexts } from './service-values.ts';
 import { parseTls } from './tls-input.ts';
 
 /** The address of the service itself, for checks that use it. */
@@ -30,9 +31,10 @@ export function probeOf(option: string, input: CheckInput, own: OwnAddress): Che
   if ('grpc' in input) return grpcProbe(option, input, own);
   if ('script' in input) return scriptProbe(option, input);
   if ('ttlMs' in input) {
-    const rule = { min: 1, max: timerMsMax };
+    const rule = { min: 1, max: checkTimeMsMax };
     return { kind: 'ttl', ttlMs: parseInteger(`${option}.ttlMs`, input.ttlMs, rule) };
   }
+  if ('alias' in input) return aliasProbe(`${option}.alias`, input.alias);
   if ('run' in input) {
     if (typeof input.run === 'function') return { kind: 'function' };
     throw optionError(`${option}.run`, input.run, 'Give a function.');
@@ -45,7 +47,9 @@ function httpProbe(option: string, input: Kind<'http'>, own: OwnAddress): CheckP
   const { http2, redirects } = input;
   const scheme = tls === undefined ? 'http' : 'https';
   const isPath = isText(http) && http.startsWith('/');
-  const url = isPath ? `${scheme}://${hostPort(own)}${http}` : http;
+  const url = isPath
+    ? `${scheme}://${hostPort(withPort(`${option}.http`, http, own))}${http}`
+    : http;
   if (!isHttpUrl(url)) {
     throw optionError(
       `${option}.http`,
@@ -114,6 +118,16 @@ function scriptProbe(option: string, { script, cwd, env }: Kind<'script'>): Chec
   };
 }
 
+function aliasProbe(option: string, alias: unknown): CheckProbe {
+  const remedy = 'Give { service } with the id of a service, { node }, or both.';
+  if (!isObject(alias)) throw optionError(option, alias, remedy);
+  refuseUnknown(option, alias, ['service', 'node']);
+  const { service = '', node = '' } = alias;
+  if (isText(service) && isText(node) && service + node !== '')
+    return { kind: 'alias', service, node };
+  throw optionError(option, alias, remedy);
+}
+
 function eventLoopProbe(option: string, { eventLoop }: Kind<'eventLoop'>): CheckProbe {
   const thresholds: unknown = eventLoop === true ? {} : eventLoop;
   if (typeof thresholds !== 'object' || thresholds === null) {
@@ -132,10 +146,15 @@ function parseTarget(
   input: unknown,
   own: OwnAddress,
 ): { readonly host: string; readonly port: number } {
-  if (input === true) return { host: own.address, port: own.port };
+  if (input === true) return { host: own.address, port: withPort(option, input, own).port };
   const { host = '', port } = (isText(input) ? parseHostPort(input) : undefined) ?? {};
   if (host !== '' && port !== undefined && port > 0) return { host, port };
   throw optionError(option, input, "Give 'host:port', or true for the service's own address.");
+}
+
+function withPort(option: string, input: unknown, own: OwnAddress): OwnAddress {
+  if (own.port > 0) return own;
+  throw optionError(option, input, 'The service has no port. Give one, or the whole address here.');
 }
 
 function isHttpUrl(url: unknown): url is string {

@@ -7,8 +7,8 @@ import { MainBeat } from '../checks/main-beat.ts';
 import type { Expiry } from '../checks/registrar-protocol.ts';
 import { isLoopback } from '../model/address.ts';
 import { FolkmootError } from '../model/error.ts';
+import { nodeRecordService } from '../model/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import { parseBoolean } from '../node/option-values.ts';
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import type {
   DrainOptions,
@@ -17,9 +17,10 @@ import type {
   ServiceInput,
   ServiceInstance,
 } from './api.ts';
+import { CheckIds } from './check-ids.ts';
 import type { CheckFunction } from './check-options.ts';
-import { LocalRegistration } from './local-registration.ts';
-import type { NamedCheck, RegistrationSetting } from './local-registration.ts';
+import { LocalRegistration, parseMaintenance } from './local-registration.ts';
+import type { Earlier, NamedCheck, RegistrationSetting } from './local-registration.ts';
 import type { AskRegistrar } from './registrar-client.ts';
 import { limitError } from './service-values.ts';
 import type { ResolvedService } from './service-options.ts';
@@ -28,6 +29,7 @@ export interface RegistrationsOptions {
   readonly ask: AskRegistrar;
   readonly log: NodeLogger;
   readonly servicesMax: number;
+  readonly recordBytesMax?: number;
   /** The advertised address of the node, without its port. */
   readonly nodeAddress: string;
   instance(this: void, id: string): ServiceInstance | undefined;
@@ -36,44 +38,87 @@ export interface RegistrationsOptions {
   pause(this: void, ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
+/** `isRenewal`: nothing has changed but that the TTL of a check has begun anew. */
+export type ChangeListener = (isRenewal: boolean) => Promise<void>;
+
 export class Registrations {
   readonly #options: RegistrationsOptions;
   readonly #byId = new Map<string, LocalRegistration>();
+  /** The record of the node itself, while it has one. */
+  #node: LocalRegistration | undefined;
+  readonly #checkIds = new CheckIds();
+  readonly #aliased = new Set<LocalRegistration>();
+  readonly #aliasedChanged = new Subject<void>();
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It runs while a check of the event loop is registered. */
   #beat: MainBeat | undefined;
   /** The heartbeat that the current registrar watches. */
   #beatKnown: MainBeat | undefined;
-  #isInMaintenance = false;
+  #maintenanceReason: string | undefined;
   #isClosed = false;
 
+  onChange: ChangeListener | undefined;
+  /** The default of `restartGraceMs` for the services that are registered from now on. */
+  restartGraceMs: number | undefined;
   readonly view: ReadonlyMap<string, Registration> = new ReadOnlyMap(this.#byId);
   readonly expired$: Observable<Expired> = this.#expired.asObservable();
+  /** The registrations that have alias checks. */
+  readonly aliased: ReadonlySet<LocalRegistration> = this.#aliased;
+  /** Emits when the checks of one of those have changed. */
+  readonly aliased$: Observable<void> = this.#aliasedChanged.asObservable();
 
   constructor(options: RegistrationsOptions) {
     this.#options = options;
+  }
+
+  get node(): LocalRegistration | undefined {
+    return this.#node;
+  }
+
+  /** The record of the node, if it has one, and all services. */
+  get all(): readonly LocalRegistration[] {
+    return [...(this.#node === undefined ? [] : [this.#node]), ...this.#byId.values()];
+  }
+
+  /** Why the whole node is in maintenance; `undefined` if it is not. */
+  get maintenanceReason(): string | undefined {
+    return this.#maintenanceReason;
+  }
+
+  /** The service with this id, or the record of the node. */
+  get(id: string): LocalRegistration | undefined {
+    return id === this.#node?.id ? this.#node : this.#byId.get(id);
+  }
+
+  /** The registration that has the check with this id. */
+  withCheck(checkId: string): LocalRegistration | undefined {
+    const id = this.#checkIds.ownerOf(checkId);
+    return id === undefined ? undefined : this.get(id);
   }
 
   /** Registers a service. `resolve` checks it, now and at each update, and throws if it is not valid. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
+    earlier: Earlier = {},
   ): Promise<Registration> {
     if (this.#isClosed) throw closedError();
     const registration = new LocalRegistration(input, { ...this.#setting(), resolve });
     const { id, service } = registration;
-    const known = this.#byId.get(id);
+    const known = this.get(id);
     if (known !== undefined) {
       const message = `This node has a service ${known.service} of the id '${id}' already. Give this ${service} another id, or update that one.`;
       throw new FolkmootError('ERR_STATE', message, { state: 'registered', id });
     }
     const { servicesMax: max } = this.#options;
-    if (this.#byId.size >= max) {
+    const isOfNode = service === nodeRecordService;
+    if (!isOfNode && this.#byId.size >= max) {
       const remedy = 'Deregister some, or raise the limit.';
       throw limitError('servicesPerNodeMax', { value: this.#byId.size + 1, max }, remedy);
     }
-    this.#byId.set(id, registration);
-    await registration.begin();
+    if (isOfNode) this.#node = registration;
+    else this.#byId.set(id, registration);
+    await registration.begin(earlier);
     this.#warnOfLoopback(registration);
     return registration;
   }
@@ -88,21 +133,25 @@ export class Registrations {
     change: (checks: readonly NamedCheck[]) => ServiceChange,
   ): Promise<void> {
     const registration = this.#byId.get(id);
-    if (registration !== undefined) return registration.changeBy(change);
+    if (registration !== undefined)
+      return registration.edit({ input: (before) => ({ ...before, ...change(before.checks) }) });
     throw new FolkmootError('ERR_STATE', `This node has no service of the id '${id}'.`, {
       state: 'deregistered',
     });
   }
 
   checkFunction(id: string, check: string): CheckFunction | undefined {
-    return this.#byId.get(id)?.checkFunction(check);
+    return this.get(id)?.checkFunction(check);
   }
 
   /** Called when the registrar has deregistered a service by itself. */
   expire({ id, check }: Expiry): void {
-    const registration = this.#byId.get(id);
+    const registration = this.get(id);
     if (registration === undefined) return;
     registration.end();
+    this.#changed(false).catch((error: unknown) => {
+      this.#options.log.warn({ id, err: error }, 'the end of a service could not be saved');
+    });
     this.#expired.next({ service: registration.service, id, check });
   }
 
@@ -113,21 +162,22 @@ export class Registrations {
     const fail = (id: string) => (error: unknown) => {
       log.warn({ id, err: error }, 'a service could not be registered again');
     };
-    for (const registration of this.#byId.values()) {
+    for (const registration of this.all) {
       registration.restore().catch(fail(registration.id));
     }
     for (const id of ownIds()) {
-      if (this.#byId.has(id)) continue;
+      if (this.get(id) !== undefined) continue;
       const request = () => ({ kind: 'deregister', id, awaitSpread: false }) as const;
       ask('deregister a service', request).catch(fail(id));
     }
   }
 
   async maintenance(isOn: boolean, reason = ''): Promise<void> {
-    parseBoolean('isOn', isOn);
+    parseMaintenance(isOn, reason);
     this.#options.log.info({ isOn, reason }, 'maintenance of the whole node');
-    this.#isInMaintenance = isOn;
-    await Promise.all([...this.#byId.values()].map((registration) => registration.modeChanged()));
+    this.#maintenanceReason = isOn ? reason : undefined;
+    await Promise.all(this.all.map((registration) => registration.modeChanged()));
+    await this.#changed(false);
   }
 
   async drain(options?: DrainOptions): Promise<void> {
@@ -137,7 +187,7 @@ export class Registrations {
   /** Deregisters all services. Resolves when this has been broadcast, or can no longer be. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#byId.values()].map((registration) => registration.remove(true)));
+    await Promise.all(this.all.map((registration) => registration.remove(true)));
     this.end();
   }
 
@@ -145,6 +195,8 @@ export class Registrations {
   end(): void {
     this.#isClosed = true;
     this.#stopBeat();
+    this.#aliased.clear();
+    this.#aliasedChanged.complete();
     this.#expired.complete();
   }
 
@@ -161,20 +213,36 @@ export class Registrations {
     log.warn({ service, id, address, nodeAddress }, text);
   }
 
+  async #changed(isRenewal: boolean): Promise<void> {
+    if (!this.#isClosed) await this.onChange?.(isRenewal);
+  }
+
   #setting(): Omit<RegistrationSetting, 'resolve'> {
-    const { ask, log, instance, pause } = this.#options;
+    const { ask, log, instance, pause, recordBytesMax } = this.#options;
     return {
       ask,
       log,
       instance,
       pause,
-      isInMaintenance: () => this.#isInMaintenance,
+      recordBytesMax,
+      restartGraceMs: this.restartGraceMs,
+      checkIds: this.#checkIds,
+      now: () => Date.now(),
+      nodeMaintenance: () => this.#maintenanceReason,
+      changed: (isRenewal) => this.#changed(isRenewal),
       watchMain: () => this.#watchMain(),
-      checksChanged: () => {
+      checksChanged: (registration) => {
         this.#stopBeatIfUnused();
+        this.#aliased.delete(registration);
+        if (!registration.specs.some(({ probe }) => probe.kind === 'alias')) return;
+        this.#aliased.add(registration);
+        this.#aliasedChanged.next();
       },
       ended: (registration) => {
-        this.#byId.delete(registration.id);
+        if (registration === this.#node) this.#node = undefined;
+        else this.#byId.delete(registration.id);
+        this.#checkIds.hold(registration.id, []);
+        this.#aliased.delete(registration);
         this.#stopBeatIfUnused();
       },
     };
@@ -192,7 +260,8 @@ export class Registrations {
   }
 
   #stopBeatIfUnused(): void {
-    const isUsed = [...this.#byId.values()].some(({ hasEventLoopCheck }) => hasEventLoopCheck);
+    if (this.#beat === undefined) return;
+    const isUsed = this.all.some(({ hasEventLoopCheck }) => hasEventLoopCheck);
     if (!isUsed) this.#stopBeat();
   }
 

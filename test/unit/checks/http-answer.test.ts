@@ -59,14 +59,21 @@ describe('an answer that curl reads', () => {
   });
 });
 
+describe('an answer whose body is cut off', () => {
+  it.each([
+    'HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nok',
+    'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n',
+  ])('has its status and as much as has come: %j', (answer) => {
+    expect(read(answer)).toEqual(read('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok'));
+  });
+});
+
 describe('what is not an answer', () => {
   it.each([
     ['SSH-2.0-OpenSSH_9.6\r\n', 'no answer of HTTP: SSH-2.0-OpenSSH_9.6'],
     ['HTTP/1.1 OK\r\n\r\n', 'no answer of HTTP'],
     ['', 'closed: no answer'],
     ['HTTP/1.1 200 OK\r\nServer: x\r\n', 'closed: status 200, but the rest is missing'],
-    ['HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nok', 'status 200, but the rest is missing'],
-    ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n', 'the rest is missing'],
     ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nok\r\n', 'a chunk without its size'],
     [`HTTP/1.1 200 OK\r\nX: ${'x'.repeat(checkHeadBytesMax)}`, `more than ${checkHeadBytesMax}`],
   ])('says what is the matter: %j', (answer, reason) => {

@@ -51,7 +51,7 @@ describe('a registration', () => {
 
   it('that cannot be encoded is refused with a word on it', async () => {
     const stage = new Stage();
-    expect(await stage.register([tcp], { service: 'Not A Label' })).toBe('ERR_OPTION');
+    expect(await stage.register([tcp], { service: 'two\nlines' })).toBe('ERR_OPTION');
     expect(stage.puts).toEqual([]);
   });
 
@@ -75,7 +75,7 @@ describe('a registration', () => {
 });
 
 describe('an update', () => {
-  it('lets checks of an equal spec go on with their state, and begins the others', async () => {
+  it('lets checks of an equal spec go on with their state, and begins the others from their last status', async () => {
     const stage = new Stage();
     const other = { ...tcp, name: 'other' };
     await stage.register([tcp, other]);
@@ -88,7 +88,7 @@ describe('an update', () => {
       { port: 81 },
     );
     expect(stage.texts.slice(-2)).toEqual([
-      'api-1: serving tcp=passing other=critical',
+      'api-1: serving tcp=passing other=passing',
       'api-1: serving tcp=passing other=passing',
     ]);
     // The one that went on runs when it would have, the other began at 5 s.

@@ -1,0 +1,81 @@
+/** Keeps each alias check at the status of the service or node that it stands for. */
+
+import { merge } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import type { CheckProbe } from '../checks/check-spec.ts';
+import type { CheckOutcome } from '../machines/check-machine.ts';
+import { serviceStatus } from '../model/service.ts';
+import type { CheckSummary } from '../model/service.ts';
+import type { ServiceInstance } from './api.ts';
+import type { LocalRegistration } from './local-registration.ts';
+
+type Alias = Extract<CheckProbe, { kind: 'alias' }>;
+
+/** What aliases look at. */
+export interface AliasTargets {
+  /** The name of this node. */
+  readonly self: string;
+  /** Whether a node is a member that has neither failed nor left. */
+  isAlive(this: void, node: string): boolean;
+  instance(this: void, node: string, id: string): ServiceInstance | undefined;
+  nodeRecord(this: void, node: string): ServiceInstance | undefined;
+  /** Emits after any of these has changed. */
+  readonly changed$: Observable<unknown>;
+}
+
+/**
+ * Reports to the aliases whenever their status changes, until the streams complete. `aliased` are the
+ * registrations that have any, and `aliased$` emits when their checks have changed.
+ */
+export function followAliases(
+  aliased: ReadonlySet<LocalRegistration>,
+  aliased$: Observable<unknown>,
+  targets: AliasTargets,
+): void {
+  /** By the probe, which is a new object after each update of its service. */
+  const told = new WeakMap<Alias, string>();
+  merge(aliased$, targets.changed$).subscribe(() => {
+    for (const registration of aliased) {
+      for (const { name, probe } of registration.specs) {
+        if (probe.kind !== 'alias') continue;
+        const itself = registration.instance?.checks.find((check) => check.name === name);
+        const outcome = aliasOutcome(probe, targets, itself);
+        const text = `${outcome.status} ${outcome.output}`;
+        if (told.get(probe) === text) continue;
+        told.set(probe, text);
+        // If the report is lost, the next change repeats it.
+        registration.tell(name, outcome).catch(() => told.delete(probe));
+      }
+    }
+  });
+}
+
+/** As in Consul: the worst of the checks of the target and of its node. An alias does not count itself. */
+function aliasOutcome(
+  alias: Alias,
+  { self, isAlive, instance, nodeRecord }: AliasTargets,
+  itself: CheckSummary | undefined,
+): CheckOutcome {
+  const node = alias.node || self;
+  if (node !== self && !isAlive(node)) return critical(`the node ${node} is not alive`);
+  const service = alias.service === '' ? undefined : instance(node, alias.service);
+  if (alias.service !== '' && service === undefined) {
+    return critical(`the node ${node} has no service with the id ${alias.service}`);
+  }
+  const records = [nodeRecord(node), service].filter((record) => record !== undefined);
+  const out = records.find(({ mode }) => mode !== 'serving');
+  if (out !== undefined) {
+    const state = out.mode === 'draining' ? 'draining' : 'in maintenance';
+    return critical(`${out === service ? out.id : `the node ${node}`} is ${state}`);
+  }
+  const checks = records.flatMap((record) => record.checks).filter((check) => check !== itself);
+  const status = serviceStatus(checks);
+  const worst = checks.find((check) => check.status === status);
+  if (status === 'passing' || worst === undefined) return { status, output: 'all checks pass' };
+  return { status, output: `the check ${worst.id ?? worst.name} is ${status}` };
+}
+
+function critical(output: string): CheckOutcome {
+  return { status: 'critical', output };
+}

@@ -1,0 +1,66 @@
+/** Gives each check of a node an id that no other check of that node has. */
+
+import type { CheckSpec } from '../checks/check-spec.ts';
+import { optionError } from '../node/option-values.ts';
+import type { CheckInput } from './check-input.ts';
+import type { ResolvedService } from './service-options.ts';
+
+export function checkIdOf({ name, id = name }: Pick<CheckSpec, 'name' | 'id'>): string {
+  return id;
+}
+
+export class CheckIds {
+  /** The id of each check's service. */
+  readonly #owners = new Map<string, string>();
+  readonly #byService = new Map<string, readonly string[]>();
+
+  /** The id of the service that has the check with this id. */
+  ownerOf(checkId: string): string | undefined {
+    return this.#owners.get(checkId);
+  }
+
+  /** Reserves the ids of these checks for a service, and releases its others. */
+  hold(serviceId: string, specs: readonly CheckSpec[]): void {
+    for (const id of this.#byService.get(serviceId) ?? []) this.#owners.delete(id);
+    const ids = specs.map(checkIdOf);
+    for (const id of ids) this.#owners.set(id, serviceId);
+    if (ids.length === 0) this.#byService.delete(serviceId);
+    else this.#byService.set(serviceId, ids);
+  }
+
+  /**
+   * Returns the service with an id for each check: the given one, else the one that it had `before`, else its
+   * given name, else one in Consul's form, which has the id of the service in it.
+   *
+   * @throws FolkmootError `ERR_OPTION` if another check has a given id.
+   */
+  identified(
+    resolved: ResolvedService,
+    inputs: readonly CheckInput[],
+    before: readonly CheckSpec[],
+  ): ResolvedService {
+    const { id: serviceId } = resolved.record;
+    const taken = new Set<string>();
+    const isFree = (id: string | undefined): id is string =>
+      id !== undefined && !taken.has(id) && (this.#owners.get(id) ?? serviceId) === serviceId;
+    for (const [index, { id }] of inputs.entries()) {
+      if (id === undefined) continue;
+      const remedy = 'Another check of this node has that id.';
+      if (!isFree(id)) throw optionError(`checks[${index}].id`, id, remedy);
+      taken.add(id);
+    }
+    const specs = resolved.specs.map((spec, index) => {
+      const given = inputs[index];
+      if (given?.id !== undefined) return { ...spec, id: given.id };
+      const earlier = before.find(({ name }) => name === spec.name)?.id;
+      const single = inputs.length === 1 ? `service:${serviceId}` : undefined;
+      let id = [earlier, given?.name, single].find(isFree) ?? `service:${serviceId}:${spec.name}`;
+      for (let number = 2; !isFree(id); number += 1) {
+        id = `service:${serviceId}:${spec.name}:${number}`;
+      }
+      taken.add(id);
+      return { ...spec, id };
+    });
+    return { ...resolved, specs };
+  }
+}

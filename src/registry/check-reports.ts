@@ -1,0 +1,54 @@
+/** Remembers when the TTL of each check of one service last began, and what was reported then. */
+
+import { isDeepStrictEqual } from 'node:util';
+
+import type { CheckSpec, CheckStart } from '../checks/check-spec.ts';
+import { clipped } from '../checks/clipped.ts';
+import type { CheckSummary } from '../model/service.ts';
+import type { SavedService } from './saved-service.ts';
+
+interface Report {
+  readonly spec: CheckSpec;
+  readonly output: string;
+  readonly at: number;
+}
+
+export class CheckReports {
+  #byCheck = new Map<string, Report>();
+
+  /** Called when these checks were registered. As in the registrar, a changed or started one begins anew. */
+  registered(specs: readonly CheckSpec[], starts: readonly CheckStart[], now: number): void {
+    const before = this.#byCheck;
+    this.#byCheck = new Map();
+    for (const spec of specs) {
+      const { name, probe } = spec;
+      if (probe.kind !== 'ttl') continue;
+      const known = before.get(name);
+      const start = starts.find((one) => one.name === name);
+      const goesOn = start === undefined && isDeepStrictEqual(known?.spec, spec);
+      const output = start?.output ?? known?.output ?? '';
+      const at = now - probe.ttlMs + (start?.ttlLeftMs ?? probe.ttlMs);
+      this.#byCheck.set(name, { spec, output, at: goesOn ? (known?.at ?? at) : at });
+    }
+  }
+
+  /** Returns whether the output is the same as before. */
+  reported(check: string, said: string, now: number): boolean {
+    const known = this.#byCheck.get(check);
+    const output = clipped(said);
+    if (known !== undefined) this.#byCheck.set(check, { ...known, output, at: now });
+    return known?.output === output;
+  }
+
+  /** The state of checks with these verdicts. */
+  saved(verdicts: readonly CheckSummary[]): Pick<SavedService, 'reports' | 'statuses'> {
+    const all = verdicts.map(({ name: check, status }) => ({ check, status }));
+    return {
+      reports: all.flatMap((one) => {
+        const known = this.#byCheck.get(one.check);
+        return known ? [{ ...one, output: known.output, at: Math.floor(known.at) }] : [];
+      }),
+      statuses: all.filter(({ check }) => !this.#byCheck.has(check)),
+    };
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * The services and checks of this node as an agent handles them: put by their ids whether they exist or not,
+ * saved, and resumed by a later process.
+ */
+
+import { EMPTY, merge } from 'rxjs';
+
+import type { CheckStart } from '../checks/check-spec.ts';
+import { InOrder } from '../checks/in-order.ts';
+import { FolkmootError } from '../model/error.ts';
+import { nodeRecordId, nodeRecordService } from '../model/service.ts';
+import type { FolkmootNode } from '../node/api.ts';
+import type { Registration, ServiceInput } from './api.ts';
+import { followAliases } from './check-aliases.ts';
+import { checkIdOf } from './check-ids.ts';
+import type { LocalRegistration, NamedCheck } from './local-registration.ts';
+import type { ChangeListener } from './registrations.ts';
+import type { RegistryParts, ServiceParser } from './registry-parts.ts';
+import type { SavedService } from './saved-service.ts';
+
+/** A service whose checks all have names. */
+export type NamedService = Omit<ServiceInput, 'checks'> & {
+  readonly id: string;
+  readonly checks: readonly NamedCheck[];
+};
+
+/** A check of this node, and the service or the node's record that has it. */
+export interface OwnCheck {
+  readonly registration: LocalRegistration;
+  readonly name: string;
+}
+
+type Parts = Pick<RegistryParts, 'registrations' | 'view' | 'tools'> &
+  ServiceParser & { readonly host?: { readonly node?: Pick<FolkmootNode, 'members' | 'member$'> } };
+
+export class OwnRegistrations {
+  readonly #parts: Parts;
+  /** By the id of the service, so that each step sees whether the one before has registered it. */
+  readonly #order = new InOrder();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    const { registrations, view, tools, host } = parts;
+    const { index } = view;
+    followAliases(registrations.aliased, registrations.aliased$, {
+      self: tools.node,
+      isAlive: (node) => {
+        // A registry on a server knows a node only by its services.
+        if (host?.node === undefined) return index.offeredBy(node).length > 0;
+        const { status = 'left' } = host.node.members.get(node) ?? {};
+        return status !== 'left' && status !== 'failed';
+      },
+      instance: (node, id) => index.instance(node, id),
+      nodeRecord: (node) => index.instancesOf(nodeRecordService).find((one) => one.node === node),
+      changed$: merge(view.changed$, host?.node?.member$ ?? EMPTY),
+    });
+  }
+
+  /** Awaited by each call that changes what {@link saved} returns, before that call resolves. */
+  set onChange(listener: ChangeListener | undefined) {
+    this.#parts.registrations.onChange = listener;
+  }
+
+  /** The default of `restartGraceMs` for all that is registered from now on. */
+  set restartGraceMs(graceMs: number | undefined) {
+    this.#parts.registrations.restartGraceMs = graceMs;
+  }
+
+  /** The reason why the whole node is in maintenance; `undefined` if it is not. */
+  get maintenanceReason(): string | undefined {
+    return this.#parts.registrations.maintenanceReason;
+  }
+
+  /** The node's own record, if it has one, and all services. */
+  get all(): readonly LocalRegistration[] {
+    return this.#parts.registrations.all;
+  }
+
+  /** The service with this id, or the node's own record. */
+  get(id: string): LocalRegistration | undefined {
+    return this.#parts.registrations.get(id);
+  }
+
+  /** Empty once the registry is closed. */
+  saved(): readonly SavedService[] {
+    return this.all.flatMap((registration) => registration.saved ?? []);
+  }
+
+  /**
+   * Registers a saved service, or the node's own record, in the state that it had.
+   *
+   * @throws FolkmootError as `register`.
+   */
+  async resume({ input, ...state }: SavedService): Promise<Registration> {
+    const { registrations, resolveService, resolveNodeRecord } = this.#parts;
+    if (input.service !== nodeRecordService) {
+      return registrations.register(input, resolveService, { state });
+    }
+    const { maintenance, ...rest } = state;
+    if (maintenance !== undefined) await registrations.maintenance(true, maintenance);
+    return registrations.register(input, resolveNodeRecord, { state: rest });
+  }
+
+  /** The check with this id; else the only check with this name, by which releases before 0.3.0 knew it. */
+  check(id: string): OwnCheck | undefined {
+    const byId = this.#checkById(id);
+    if (byId !== undefined) return byId;
+    const [registration, other] = this.all.filter(({ specs }) =>
+      specs.some(({ name }) => name === id),
+    );
+    return registration && other === undefined ? { registration, name: id } : undefined;
+  }
+
+  /**
+   * Registers a service, or replaces the one with its id, which keeps its maintenance and, with `keepChecks`,
+   * its other checks. Checks that exist keep their verdict, and their TTL begins anew.
+   *
+   * @throws FolkmootError as `register`. Nothing changes if the service is not valid.
+   */
+  async put(service: NamedService, { keepChecks }: { keepChecks: boolean }): Promise<void> {
+    const { registrations, resolveService } = this.#parts;
+    const { id } = resolveService(service).record;
+    await this.#order.run(id, async () => {
+      const merged = (before: readonly NamedCheck[]): NamedService => ({
+        ...service,
+        checks: withChecks(keepChecks ? before : [], service.checks),
+      });
+      const known = registrations.get(id);
+      if (known !== undefined) resolveService(merged(known.checks));
+      const starts = await this.#takeOver(service.checks, known);
+      const added = service.checks.map(({ name }) => name);
+      if (known?.service === service.service) {
+        await known.edit({
+          // Consul has no zones, so its clients cannot repeat one.
+          input: ({ zone, checks }) => ({ ...(zone !== undefined && { zone }), ...merged(checks) }),
+          starts,
+          added,
+        });
+        return;
+      }
+      const input = merged(known?.checks ?? []);
+      const state = known?.saved;
+      await known?.remove(false);
+      await registrations.register(input, resolveService, { state, starts, added });
+    });
+  }
+
+  /**
+   * Adds a check to a service, or with the id `''` to the node, in place of any check with the same id.
+   *
+   * @throws FolkmootError as `register`; `ERR_STATE` if there is no such service.
+   */
+  async putCheck(serviceId: string, check: NamedCheck): Promise<void> {
+    const { registrations, resolveService, resolveNodeRecord } = this.#parts;
+    const isOfNode = serviceId === '';
+    await this.#order.run(serviceId, async () => {
+      const known = isOfNode ? registrations.node : registrations.get(serviceId);
+      if (known === undefined && !isOfNode) {
+        const message = `This node has no service of the id '${serviceId}'.`;
+        throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
+      }
+      const input = (before: NamedService): NamedService => ({
+        ...before,
+        checks: withChecks(before.checks, [check]),
+      });
+      const wanted = input(known?.input ?? nodeInput);
+      (isOfNode ? resolveNodeRecord : resolveService)(wanted);
+      const change = { starts: await this.#takeOver([check], known), added: [check.name] };
+      if (known === undefined) await registrations.register(wanted, resolveNodeRecord, change);
+      else await known.edit({ input, ...change });
+    });
+  }
+
+  /** Idempotent. */
+  async removeCheck(id: string): Promise<void> {
+    const found = this.check(id);
+    if (found !== undefined) await this.#remove(found);
+  }
+
+  /** As `maintenance` of the registry; other nodes see it also if this one has no services. */
+  async maintenance(isOn: boolean, reason: string): Promise<void> {
+    const { registrations, resolveNodeRecord } = this.#parts;
+    await this.#order.run('', async () => {
+      await registrations.maintenance(isOn, reason);
+      if (!isOn) await this.#dropEmptyNodeRecord();
+      else if (registrations.node === undefined) {
+        await registrations.register(nodeInput, resolveNodeRecord);
+      }
+    });
+  }
+
+  #checkById(id: string): OwnCheck | undefined {
+    const registration = this.#parts.registrations.withCheck(id);
+    const spec = registration?.specs.find((one) => checkIdOf(one) === id);
+    return registration && spec && { registration, name: spec.name };
+  }
+
+  /** Removes these checks from whatever other service has their ids. Returns how they go on in `target`. */
+  async #takeOver(
+    checks: readonly NamedCheck[],
+    target: LocalRegistration | undefined,
+  ): Promise<readonly CheckStart[]> {
+    const starts: CheckStart[] = [];
+    for (const check of checks) {
+      const found = this.#checkById(checkIdOf(check));
+      if (found === undefined) continue;
+      const { name } = check;
+      if (found.registration === target && found.name === name) {
+        if ('ttlMs' in check) starts.push({ name });
+        continue;
+      }
+      const { reports = [], statuses = [] } = found.registration.saved ?? {};
+      const isIts = (one: { readonly check: string }): boolean => one.check === found.name;
+      const { status } = reports.find(isIts) ?? statuses.find(isIts) ?? {};
+      if (status) starts.push({ name, status, output: reports.find(isIts)?.output ?? '' });
+      if (found.registration !== target) await this.#remove(found);
+    }
+    return starts;
+  }
+
+  async #remove({ registration, name }: OwnCheck): Promise<void> {
+    await registration.edit({
+      input: (before) => ({ ...before, checks: before.checks.filter((one) => one.name !== name) }),
+    });
+    if (registration.service !== nodeRecordService) return;
+    await this.#order.run('', () => this.#dropEmptyNodeRecord());
+  }
+
+  async #dropEmptyNodeRecord(): Promise<void> {
+    const { node, maintenanceReason } = this.#parts.registrations;
+    if (node?.specs.length === 0 && maintenanceReason === undefined) await node.deregister();
+  }
+}
+
+const nodeInput: NamedService = { service: nodeRecordService, id: nodeRecordId, checks: [] };
+
+/** The checks `before`, each replaced in its place by the one of `checks` with its id or name, then the new ones. */
+function withChecks(
+  before: readonly NamedCheck[],
+  checks: readonly NamedCheck[],
+): readonly NamedCheck[] {
+  const replaced = before.map(
+    (old) =>
+      checks.find((one) => one.name === old.name || checkIdOf(one) === checkIdOf(old)) ?? old,
+  );
+  return [...new Set([...replaced, ...checks])];
+}
