@@ -3,41 +3,70 @@
  * it too, and leave out what they do not know.
  */
 
-import type { CheckOutput, ServiceMode, ServiceRecord } from '../model/service.ts';
+import type {
+  CheckOutput,
+  CheckSummary,
+  ServiceMode,
+  ServiceRecord,
+  TaggedAddress,
+} from '../model/service.ts';
 import { isServiceAddress, weightMax } from '../model/service.ts';
+import { withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
+import { timerMsMax } from '../model/timer.ts';
 import type { Entry } from './backend.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
+interface StoredCheck {
+  readonly summary: CheckSummary;
+  readonly output: CheckOutput;
+}
+
 /** What is stored of an entry. Its version is that of the server. */
-export interface StoredEntry extends Omit<ServiceRecord, 'meta' | 'checks'> {
+export interface StoredEntry extends Omit<
+  ServiceRecord,
+  'port' | 'meta' | 'checks' | 'taggedAddresses' | 'nodeHealth'
+> {
   readonly node: string;
   readonly epoch: number;
+  /** `null` if it has none: releases before 0.3.0 would connect to port 0, but pass over this. */
+  readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
-  readonly checks: readonly CheckOutput[];
+  readonly checks: readonly (CheckSummary & CheckOutput)[];
+  readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
 }
 
 export function toStored({ node, epoch, record, outputs }: Entry): StoredEntry {
-  const { service, id, address, port, tags, meta, weight, zone, mode } = record;
-  const checks = record.checks.map(({ name, status }) => {
+  const {
+    service,
+    id,
+    address,
+    port,
+    meta,
+    taggedAddresses,
+    nodeHealth: _asCheck,
+    ...rest
+  } = record;
+  const checks = writtenChecks(record).map((check) => {
     const none = { kind: '', output: '', ranAt: undefined, tookMs: 0 };
-    return { ...none, ...outputs.find((output) => output.name === name), name, status };
+    return { ...none, ...outputs.find(({ name }) => name === check.name), ...check };
   });
-  const place = { service, node, id, epoch, address, port };
-  return { ...place, tags, meta: Object.fromEntries(meta), weight, zone, mode, checks };
+  const place = { service, node, id, epoch, address, port: port === 0 ? null : port };
+  const tagged = taggedAddresses && { taggedAddresses: Object.fromEntries(taggedAddresses) };
+  return { ...place, ...rest, meta: Object.fromEntries(meta), checks, ...tagged };
 }
 
 /** Returns the entry if the value has the name of a service, an address and a port. */
 export function fromStored(value: unknown, version: number): Entry | undefined {
   const stored = objectOf(value);
-  const { service, address, port } = stored;
-  if (!isNamed(service) || !isUsableAddress(address) || !isPort(port)) return undefined;
-  const { node, id, epoch, weight, zone, mode } = stored;
+  const { service, address, node, id, epoch, weight, zone, mode } = stored;
   const isOurs = isNamed(node) && isNamed(id) && isWhole(epoch, Number.MAX_SAFE_INTEGER);
-  const outputs = checksOf(stored['checks']);
+  const port = isOurs && stored['port'] === null ? 0 : stored['port'];
+  if (!isNamed(service) || !isUsableAddress(address) || !isPort(port)) return undefined;
+  const checks = checksOf(stored['checks']);
   return {
     node: isNamed(node) ? node : address,
-    record: {
+    record: withNodeHealth({
       service,
       id: isNamed(id) ? id : `${service} ${port}`,
       address,
@@ -47,13 +76,39 @@ export function fromStored(value: unknown, version: number): Entry | undefined {
       weight: isWhole(weight, weightMax) ? weight : 1,
       zone: isText(zone) ? zone : '',
       mode: isMode(mode) ? mode : 'serving',
-      checks: outputs.map(({ name, status }) => ({ name, status })),
-    },
+      checks: checks.map(({ summary }) => summary),
+      ...laterFields(stored),
+    }),
     epoch: isOurs ? epoch : 0,
     version,
     isAlive: true,
-    outputs,
+    outputs: checks.map(({ output }) => output),
   };
+}
+
+/** The fields that came with 0.3.0, as far as a stored value has them. */
+export function laterFields(stored: Json): Partial<ServiceRecord> {
+  const { warningWeight, restartGraceMs, enableTagOverride } = stored;
+  const { maintenanceReason, nodeMaintenanceReason } = stored;
+  const taggedAddresses = new Map<string, TaggedAddress>();
+  for (const [name, tagged] of Object.entries(objectOf(stored['taggedAddresses']))) {
+    const { address, port = 0 } = objectOf(tagged);
+    if (isText(address) && isPort(port)) taggedAddresses.set(name, { address, port });
+  }
+  return {
+    ...(taggedAddresses.size > 0 && { taggedAddresses }),
+    ...(isWhole(warningWeight, weightMax) && { warningWeight }),
+    ...(isWhole(restartGraceMs, timerMsMax) && restartGraceMs > 0 && { restartGraceMs }),
+    ...(enableTagOverride === true && { enableTagOverride }),
+    ...(isText(maintenanceReason) && { maintenanceReason }),
+    ...(isText(nodeMaintenanceReason) && { nodeMaintenanceReason }),
+  };
+}
+
+/** What a stored check says about itself, beside its name and status. */
+export function checkDetails({ kind, id, title, notes }: Json): Partial<CheckSummary> {
+  const said = Object.entries({ kind, id, title, notes }).filter(([, value]) => isNamed(value));
+  return Object.fromEntries(said);
 }
 
 /** Parses JSON that others may have written. */
@@ -87,17 +142,22 @@ export function metaOf(value: unknown): ReadonlyMap<string, string> {
 }
 
 /** Names are unique among the checks of an instance. */
-function checksOf(value: unknown): readonly CheckOutput[] {
-  const checks = new Map<string, CheckOutput>();
-  for (const { name, status, kind, output, ranAt, tookMs } of listOf(value).map(objectOf)) {
+function checksOf(value: unknown): readonly StoredCheck[] {
+  const checks = new Map<string, StoredCheck>();
+  for (const stored of listOf(value).map(objectOf)) {
+    const { name, status: said, kind, output, ranAt, tookMs } = stored;
     if (!isNamed(name)) continue;
+    const status = said === 'passing' || said === 'warning' ? said : 'critical';
     checks.set(name, {
-      name,
-      status: status === 'passing' || status === 'warning' ? status : 'critical',
-      kind: isText(kind) ? kind : '',
-      output: isText(output) ? output : '',
-      ranAt: typeof ranAt === 'number' ? ranAt : undefined,
-      tookMs: typeof tookMs === 'number' ? tookMs : 0,
+      summary: { name, status, ...checkDetails(stored) },
+      output: {
+        name,
+        status,
+        kind: isText(kind) ? kind : '',
+        output: isText(output) ? output : '',
+        ranAt: typeof ranAt === 'number' ? ranAt : undefined,
+        tookMs: typeof tookMs === 'number' ? tookMs : 0,
+      },
     });
   }
   return [...checks.values()];

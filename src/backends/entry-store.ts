@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
+import { nameKey } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
 import type { KnownService } from '../registry/catalogue-store.ts';
 import type { Entries, Entry } from './backend.ts';
@@ -18,6 +19,7 @@ export interface Stored {
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
+  /** By {@link nameKey}: Consul answers for a service in every letter case. */
   readonly #byService = new Map<string, Set<string>>();
   /**
    * Which entries of registries of ours are kept for a while, and marked as held: those whose lease has run out
@@ -49,7 +51,7 @@ export class EntryStore {
   replace(entries: Entries, service?: string): ReadonlySet<string> {
     const changed = new Set<string>();
     const before =
-      service === undefined ? this.#byKey.keys() : (this.#byService.get(service) ?? []);
+      service === undefined ? this.#byKey.keys() : (this.#byService.get(nameKey(service)) ?? []);
     for (const key of before) if (!entries.has(key)) this.#drop(key, changed);
     for (const [key, entry] of entries) this.#put(key, entry, changed);
     return changed;
@@ -58,8 +60,9 @@ export class EntryStore {
   /** Drops the entries of all other services. Returns the nodes of which something changed. */
   keepServices(names: ReadonlySet<string>): ReadonlySet<string> {
     const changed = new Set<string>();
+    const kept = new Set(Array.from(names, nameKey));
     for (const [service, keys] of this.#byService) {
-      if (!names.has(service)) for (const key of keys) this.#drop(key, changed);
+      if (!kept.has(service)) for (const key of keys) this.#drop(key, changed);
     }
     return changed;
   }
@@ -96,7 +99,7 @@ export class EntryStore {
     this.#unlist(before);
     this.#byKey.set(key, { key, entry, known, isHeld: false });
     list(this.#byNode, entry.node, key);
-    list(this.#byService, entry.record.service, key);
+    list(this.#byService, nameKey(entry.record.service), key);
     if (before !== undefined && before.known === known && isSame(before, entry)) return;
     changed.add(entry.node);
     if (before !== undefined) changed.add(before.entry.node);
@@ -125,7 +128,7 @@ export class EntryStore {
   #unlist(stored: Stored | undefined): void {
     if (stored === undefined) return;
     unlist(this.#byNode, stored.entry.node, stored.key);
-    unlist(this.#byService, stored.entry.record.service, stored.key);
+    unlist(this.#byService, nameKey(stored.entry.record.service), stored.key);
   }
 
   #listed(keys: Iterable<string> = []): readonly Stored[] {

@@ -1,9 +1,13 @@
 /** Which instances stand in layouts of others, whose readers know no checks, modes or weights. */
 
 import type { ServiceRecord } from '../model/service.ts';
-import { serviceStatus } from '../model/service.ts';
+import { recordStatus, weightOf } from '../model/service.ts';
 
 /** Whether an instance takes requests, and can be reached. */
-export function isOffered({ mode, weight, checks, port }: ServiceRecord): boolean {
-  return mode === 'serving' && weight > 0 && port > 0 && serviceStatus(checks) !== 'critical';
+export function isOffered(record: ServiceRecord): boolean {
+  const { mode, port } = record;
+  const status = recordStatus(record);
+  return (
+    mode === 'serving' && port > 0 && status !== 'critical' && weightOf({ ...record, status }) > 0
+  );
 }

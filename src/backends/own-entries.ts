@@ -6,6 +6,7 @@
 import type { CommandResult } from '../core/output.ts';
 import { reasonOf } from '../model/check-result.ts';
 import { FolkmootError } from '../model/error.ts';
+import { nodeRecordService } from '../model/service.ts';
 import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { decodeServiceRecord } from '../wire/service-record.ts';
@@ -213,6 +214,8 @@ export class OwnEntries {
       if (own.entry !== undefined) await backend.remove(own.entry, signal);
       return;
     }
+    // A server knows no nodes: what their checks say is in the record of each service.
+    if (record.service === nodeRecordService) return;
     const entry = { node, record, epoch, version, isAlive: true, outputs: await outputs(id) };
     own.isSeen = false;
     own.entry = entry;
@@ -224,6 +227,8 @@ export class OwnEntries {
   /** Deletes what a former process has left at the address that this service has now, so that it is not there twice. */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
+    // Without a port, several living processes can offer a service at one address.
+    if (port === 0) return;
     await this.#removeLeft(({ record: other, node }) => {
       const isReplaced = node === this.#options.node && other.id === id;
       const isHere = other.service === service && other.address === address && other.port === port;

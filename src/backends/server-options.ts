@@ -103,6 +103,11 @@ function parseAddress(address: unknown): string {
   throw optionError('address', address, remedy);
 }
 
+/** The names of services as they stand in keys and paths: encoded by Folkmoot, and maybe not by others. */
+export function pathNamesOf(services: readonly string[]): readonly string[] {
+  return [...new Set(services.flatMap((name) => [encodeURIComponent(name), name]))];
+}
+
 function parseServices(services: unknown): readonly string[] {
   const isList = Array.isArray(services) && services.length > 0;
   if (isList && services.every((name) => typeof name === 'string' && name !== '')) {

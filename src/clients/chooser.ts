@@ -7,7 +7,9 @@ import { askedForOptions, demandRegistry } from './client-options.ts';
 import type { ResolvedClientOptions, ServiceReader } from './client-options.ts';
 import { addressOf, Ejections } from './ejections.ts';
 import type { Trial } from './outlier-detector.ts';
-import type { ServiceHost } from './service-host.ts';
+import { readyOrLate } from './registry-ready.ts';
+import { meaningOf, readingsOf } from './service-host.ts';
+import type { ServiceHost, ServiceName } from './service-host.ts';
 import { Standing, isSelective } from './standing.ts';
 import { countInZone } from './zone-preference.ts';
 
@@ -96,31 +98,25 @@ export class Chooser {
   }
 
   /**
-   * Waits for an instance, for `waitMs` at most.
+   * Waits for the registry to be ready, and then for an instance, for `waitMs` at most.
    *
    * @throws FolkmootError `ERR_NO_INSTANCE` when none came, `ERR_OVERLOAD` when too many requests wait; the
    *   signal's reason.
    */
   async wait(target: ServiceHost, signal: AbortSignal): Promise<void> {
-    const { waitMs } = this.#options;
-    if (waitMs === 0) throw this.noInstance(target, []);
+    const { waitMs, connectTimeoutMs } = this.#options;
+    const isReady = this.#registry.isReady !== false;
+    if (waitMs === 0 && isReady) throw this.noInstance(target, []);
     if (this.#waiting >= waitingMax) {
       const message = `${waitingMax} requests wait for instances already. Wait less long (waitMs), or ask less often.`;
       throw new FolkmootError('ERR_OVERLOAD', message, { limit: 'waitingMax', max: waitingMax });
     }
-    const timeout = new AbortController();
-    const timer = setTimeout(() => {
-      timeout.abort(this.noInstance(target, []));
-    }, waitMs);
     this.#waiting += 1;
     try {
-      await this.#registry.waitFor(target.service, {
-        ...this.#selection(target),
-        signal: AbortSignal.any([signal, timeout.signal]),
-      });
+      if (!isReady) await readyOrLate(this.#registry, connectTimeoutMs, signal);
+      await this.#waitForInstance(target, signal);
     } finally {
       this.#waiting -= 1;
-      clearTimeout(timer);
     }
   }
 
@@ -144,10 +140,9 @@ export class Chooser {
   }
 
   /** The error of a request for which there was no instance, or none that could be reached. */
-  noInstance(
-    { host, service, tag }: ServiceHost,
-    attempts: readonly FailedAttempt[],
-  ): FolkmootError {
+  noInstance(target: ServiceHost, attempts: readonly FailedAttempt[]): FolkmootError {
+    const { host } = target;
+    const { service, tag } = meaningOf(target, this.#registry);
     const known = this.#registry.resolve(service, { healthy: false }).length;
     const failures = attempts.map(({ instance: { node, id, ...where }, error }) => ({
       node,
@@ -157,11 +152,33 @@ export class Chooser {
     }));
     const details = { service, known, ...(tag !== undefined && { tag }), failures };
     const cause = attempts.at(-1)?.error;
+    const remedy =
+      this.#registry.isReady === false
+        ? 'The registry does not have the services of its cluster yet: await registry.ready() first'
+        : 'See whether it is registered and its checks pass';
     const message =
       attempts.length === 0
-        ? `No instance of ${host} can be used now; ${known} known. See whether it is registered and its checks pass, or wait for it (waitMs).`
+        ? `No instance of ${host} can be used now; ${known} known. ${remedy}, or wait for it (waitMs).`
         : `No instance of ${host} could be reached: ${failures.map(({ address, reason }) => `${address} ${reason}`).join(', ')}. See whether they run and can be reached from here.`;
     return new FolkmootError('ERR_NO_INSTANCE', message, details, { cause });
+  }
+
+  async #waitForInstance(target: ServiceHost, signal: AbortSignal): Promise<void> {
+    const over = new AbortController();
+    const timer = setTimeout(() => {
+      over.abort(this.noInstance(target, []));
+    }, this.#options.waitMs);
+    const options = { signal: AbortSignal.any([signal, over.signal]) };
+    try {
+      await Promise.race(
+        readingsOf(target).map((name) =>
+          this.#registry.waitFor(name.service, { ...this.#selection(name), ...options }),
+        ),
+      );
+    } finally {
+      clearTimeout(timer);
+      over.abort();
+    }
   }
 
   /** Called for each attempt, because the instances may have changed since the last one. */
@@ -170,8 +187,9 @@ export class Chooser {
     key: string | undefined,
     standing: Standing | undefined,
   ): readonly ServiceInstance[] {
-    const instances = this.#registry.resolve(target.service, {
-      ...this.#selection(target),
+    const name = meaningOf(target, this.#registry);
+    const instances = this.#registry.resolve(name.service, {
+      ...this.#selection(name),
       ...(key === undefined ? this.#options.order : { strategy: 'rendezvous', key }),
     });
     standing?.observe(instances);
@@ -195,7 +213,8 @@ export class Chooser {
     return best;
   }
 
-  #standingOf({ host, service, tag }: ServiceHost): Standing | undefined {
+  #standingOf(target: ServiceHost): Standing | undefined {
+    const { host } = target;
     if (!isSelective(this.#options)) return undefined;
     const known = this.#standings.get(host);
     if (known !== undefined) return known;
@@ -203,13 +222,14 @@ export class Chooser {
     if (this.#standings.size >= standingsMax && oldest !== undefined) {
       this.#standings.delete(oldest);
     }
-    const countAll = (zone: string): number => countInZone(this.#registry, { service, tag }, zone);
+    const countAll = (zone: string): number =>
+      countInZone(this.#registry, meaningOf(target, this.#registry), zone);
     const standing = new Standing(this.#options, countAll, this.#now, this.#random);
     this.#standings.set(host, standing);
     return standing;
   }
 
-  #selection({ tag }: ServiceHost): ResolveOptions {
+  #selection({ tag }: ServiceName): ResolveOptions {
     return tag === undefined ? this.#options.selection : { ...this.#options.selection, tag };
   }
 }

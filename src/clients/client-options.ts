@@ -14,7 +14,8 @@ import { resolveZonePreference } from './zone-preference.ts';
 import type { ResolvedZonePreference, ZonePreferenceOptions } from './zone-preference.ts';
 
 /** What a client needs of a registry. */
-export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'>;
+export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
+  Partial<Pick<Registry, 'isReady' | 'ready'>>;
 
 /** Which instances are used, in which order, and what happens when one cannot be reached. */
 export interface ClientOptions extends Pick<
@@ -30,7 +31,10 @@ export interface ClientOptions extends Pick<
    * Default 10,000; 0 turns this off.
    */
   readonly ejectMs?: number;
-  /** How long to wait for an instance if there is none, in milliseconds. Default 0: not at all. */
+  /**
+   * How long to wait for an instance if there is none, in milliseconds. Default 0: not at all. For a registry
+   * that is not ready yet, a request waits up to `connectTimeoutMs` before that.
+   */
   readonly waitMs?: number;
   /** How long connecting to an instance may take, in milliseconds. Default 3,000. */
   readonly connectTimeoutMs?: number;
@@ -74,7 +78,7 @@ export interface ResolvedClientOptions {
   /** `undefined`: it is off. */
   readonly retryBudget: ResolvedRetryBudget | undefined;
   /** Which instances are used. */
-  readonly selection: Pick<ResolveOptions, 'healthy' | 'minHealthy' | 'zone'>;
+  readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
   /** The order of the instances, for requests without a rendezvous key. */
   readonly order: Pick<ResolveOptions, 'near' | 'strategy'>;
 }
@@ -116,6 +120,7 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
     retryBudget: resolveRetryBudget(options.retryBudget),
     outlierDetection: resolveOutlierDetection(options.outlierDetection),
     selection: {
+      hasPort: true,
       ...(healthy !== undefined && { healthy }),
       ...(minHealthy !== undefined && { minHealthy }),
       ...(zone !== undefined && { zone }),

@@ -1,15 +1,22 @@
 /** Host names that stand for services: `<service>.service.folkmoot` and `<tag>.<service>.service.folkmoot`. */
 
-/** The parts of a host name that stands for a service. */
-export interface ServiceHost {
-  /** The host name in lower case, without a port. */
-  readonly host: string;
+import { isServiceName } from '../model/service.ts';
+import type { Registry } from '../registry/api.ts';
+
+/** A service, and maybe a tag, as a name says them. */
+export interface ServiceName {
   readonly service: string;
   /**
    * The tag that instances must have; `undefined`: any instance. It may contain dots, as in
-   * `v1.2.log.service.folkmoot`, and is in lower case, as the host name is.
+   * `v1.2.log.service.folkmoot`.
    */
   readonly tag: string | undefined;
+}
+
+/** A host name that stands for a service, with its last label as the service: see {@link meaningOf}. */
+export interface ServiceHost extends ServiceName {
+  /** The host name in lower case, without a port. */
+  readonly host: string;
 }
 
 export const defaultSuffix = 'service.folkmoot';
@@ -23,4 +30,22 @@ export function parseServiceHost(host: string, suffix: string): ServiceHost | un
   const service = labels.slice(dot + 1);
   if (service === '' || dot === 0) return undefined;
   return { host: name, service, tag: dot === -1 ? undefined : labels.slice(0, dot) };
+}
+
+/** All ways to divide a name into a tag and a service, which may both have dots. The longest service is first. */
+export function readingsOf(name: ServiceName): readonly ServiceName[] {
+  const labels = name.tag?.split('.') ?? [];
+  const dotted = labels.map((_, at) => ({
+    service: [...labels.slice(at), name.service].join('.'),
+    tag: at === 0 ? undefined : labels.slice(0, at).join('.'),
+  }));
+  return [...dotted.filter(({ service }) => isServiceName(service)), name];
+}
+
+/** The reading with the longest service that is registered; without one, the last label is the service. */
+export function meaningOf(name: ServiceName, registry: Pick<Registry, 'resolve'>): ServiceName {
+  if (name.tag === undefined) return name;
+  const isMeant = (reading: ServiceName): boolean =>
+    reading === name || registry.resolve(reading.service, { healthy: false }).length > 0;
+  return readingsOf(name).find(isMeant) ?? name;
 }

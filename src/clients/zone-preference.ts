@@ -8,7 +8,7 @@ import { optionError } from '../model/option-error.ts';
 import type { Random } from '../model/random.ts';
 import type { Registry, ServiceInstance } from '../registry/api.ts';
 import { atLeast } from './at-least.ts';
-import type { ServiceHost } from './service-host.ts';
+import type { ServiceName } from './service-host.ts';
 
 /** How long the share of healthy instances is used before it is counted again. */
 const countedMs = 1_000;
@@ -47,10 +47,10 @@ export function resolveZonePreference(
 /** Counts the instances of a service in a zone, in any state. */
 export function countInZone(
   registry: Pick<Registry, 'resolve'>,
-  { service, tag }: Pick<ServiceHost, 'service' | 'tag'>,
+  { service, tag }: ServiceName,
   zone: string,
 ): number {
-  const options = { healthy: false, zone, ...(tag !== undefined && { tag }) };
+  const options = { healthy: false, hasPort: true, zone, ...(tag !== undefined && { tag }) };
   return registry.resolve(service, options).length;
 }
 

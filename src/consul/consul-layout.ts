@@ -1,13 +1,22 @@
 /**
  * How a service stands in Consul, and back. What Consul has a field for is there; the rest is in metadata whose
- * keys begin with `folkmoot-`. The layout is documented in docs/BACKENDS.md.
+ * keys begin with `folkmoot-`, and in the notes of checks. The layout is documented in docs/BACKENDS.md.
  */
 
 import { isDeepStrictEqual } from 'node:util';
 
 import type { Entry } from '../backends/backend.ts';
-import type { CheckOutput, CheckStatus, CheckSummary, ServiceMode } from '../model/service.ts';
-import { serviceStatus } from '../model/service.ts';
+import { checkDetails, laterFields } from '../backends/entry-json.ts';
+import type {
+  CheckOutput,
+  CheckStatus,
+  CheckSummary,
+  ServiceMode,
+  ServiceRecord,
+} from '../model/service.ts';
+import { withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
+import { readMeta, writeMeta } from './consul-meta.ts';
+import { readNotes, writeNotes } from './consul-notes.ts';
 
 /** An instance as `/v1/health/service/:name` has it; fields that are not used are left out. */
 export interface ConsulInstance {
@@ -20,9 +29,16 @@ export interface ConsulInstance {
     readonly Port: number;
     readonly Meta: Readonly<Record<string, string>> | null;
     readonly Weights?: { readonly Passing: number; readonly Warning: number };
+    readonly TaggedAddresses?: Readonly<Record<string, ConsulAddress>> | null;
+    readonly EnableTagOverride?: boolean;
     readonly ModifyIndex: number;
   };
   readonly Checks: readonly ConsulCheck[] | null;
+}
+
+interface ConsulAddress {
+  readonly Address: string;
+  readonly Port: number;
 }
 
 export interface ConsulCheck {
@@ -51,10 +67,6 @@ export interface ConsulRegistration {
   readonly results: ReadonlyMap<string, { readonly Status: CheckStatus; readonly Output: string }>;
 }
 
-/** Consul's own rules for metadata. */
-const metaKey = /^(?!consul-|folkmoot-)[A-Za-z0-9_-]{1,128}$/;
-const metaValueBytesMax = 512;
-
 /** How long a verdict is valid: the process alone has to renew its sign of life. */
 const verdictTtl = '87600h';
 
@@ -78,7 +90,11 @@ function maintenanceCheckId(service: string): string {
 
 export function toConsul(entry: Entry, ttlMs: number): ConsulRegistration {
   const { record, outputs } = entry;
-  const { service, address, port, tags, weight, mode, checks } = record;
+  const { service, address, port, tags, weight, mode, taggedAddresses = [] } = record;
+  const checks = writtenChecks(record);
+  const tagged = [...taggedAddresses].map(
+    ([name, { address: Address, port: Port }]) => [name, { Address, Port }] as const,
+  );
   const id = serviceId(entry);
   const share = Math.max(1, weight);
   const checkId = (name: string): string => `${id}/check/${name}`;
@@ -93,7 +109,9 @@ export function toConsul(entry: Entry, ttlMs: number): ConsulRegistration {
     Port: port,
     Tags: tags,
     Meta: metaOf(entry),
-    Weights: { Passing: share, Warning: share },
+    Weights: { Passing: share, Warning: record.warningWeight ?? share },
+    ...(tagged.length > 0 && { TaggedAddresses: Object.fromEntries(tagged) }),
+    ...(record.enableTagOverride === true && { EnableTagOverride: true }),
     Checks: [
       {
         CheckID: aliveCheckId(id),
@@ -102,13 +120,14 @@ export function toConsul(entry: Entry, ttlMs: number): ConsulRegistration {
         Status: 'passing',
         DeregisterCriticalServiceAfter: deregisterAfter,
       },
-      ...checks.map(({ name, status }) => ({
+      ...checks.map(({ name, status, notes = '', ...details }) => ({
         CheckID: checkId(name),
         Name: name,
+        Notes: writeNotes(notes, details),
         TTL: verdictTtl,
         Status: status,
       })),
-      ...(mode === 'serving' ? [] : [maintenanceCheck(id, mode)]),
+      ...(mode === 'serving' ? [] : [maintenanceCheck(id, record)]),
     ],
   };
   return { id, body, results: new Map(results) };
@@ -124,29 +143,27 @@ export function isSameButForResults(a: ConsulRegistration, b: ConsulRegistration
 }
 
 /** As Consul's own maintenance mode, which all its readers heed. */
-function maintenanceCheck(id: string, mode: ServiceMode): CheckDefinition {
+function maintenanceCheck(id: string, record: ServiceRecord): CheckDefinition {
+  const { mode, maintenanceReason, nodeMaintenanceReason } = record;
+  const hasReason = mode === 'maintenance' && Boolean(maintenanceReason || nodeMaintenanceReason);
   return {
     CheckID: maintenanceCheckId(id),
     Name: 'Service Maintenance Mode',
-    Notes: mode,
+    Notes: writeNotes(mode, hasReason ? { maintenanceReason, nodeMaintenanceReason } : {}),
     TTL: verdictTtl,
     Status: 'critical',
   };
 }
 
 function metaOf({ node, epoch, record }: Entry): Readonly<Record<string, string>> {
-  const { meta, zone, weight } = record;
-  const isPlain = ([key, value]: readonly [string, string]): boolean =>
-    metaKey.test(key) && Buffer.byteLength(value) <= metaValueBytesMax;
-  const others = [...meta].filter((pair) => !isPlain(pair));
-  return {
-    ...Object.fromEntries([...meta].filter(isPlain)),
-    'folkmoot-node': node,
-    'folkmoot-epoch': `${epoch}`,
-    ...(zone !== '' && { 'folkmoot-zone': zone }),
-    ...(weight === 0 && { 'folkmoot-weight': '0' }),
-    ...(others.length > 0 && { 'folkmoot-meta': JSON.stringify(Object.fromEntries(others)) }),
-  };
+  const { meta, zone, weight, restartGraceMs } = record;
+  return writeMeta(meta, {
+    node,
+    epoch: `${epoch}`,
+    ...(zone !== '' && { zone }),
+    ...(weight === 0 && { weight: '0' }),
+    ...(restartGraceMs !== undefined && { 'restart-grace': `${restartGraceMs}` }),
+  });
 }
 
 /** The key of an instance, unique in a datacenter. */
@@ -163,58 +180,60 @@ export function fromConsul(instance: ConsulInstance): Entry {
   const isOurs = owner !== undefined && epoch > 0 && Service.ID.startsWith(`${owner}/`);
   const signs = new Set(['serfHealth', aliveCheckId(Service.ID)]);
   const verdicts = all.filter(({ CheckID }) => !signs.has(CheckID) && !isMaintenance(CheckID));
-  const checks = named(verdicts);
+  const checks = named(verdicts, isOurs);
   const { Passing = 1, Warning = 1 } = Service.Weights ?? {};
-  const share = serviceStatus(checks) === 'warning' ? Warning : Passing;
   return {
     node: isOurs ? owner : Node.Node,
-    record: {
+    record: withNodeHealth({
       service: Service.Service,
       id: isOurs ? Service.ID.slice(owner.length + 1) : Service.ID,
       address: Service.Address === '' ? Node.Address : Service.Address,
       port: Service.Port,
       tags: Service.Tags ?? [],
       meta,
-      weight: own.get('weight') === '0' ? 0 : share,
+      weight: own.get('weight') === '0' ? 0 : Passing,
       zone: own.get('zone') ?? '',
       mode: modeOf(all),
-      checks: checks.map(({ name, status }) => ({ name, status })),
-    },
+      checks: checks.map(({ summary }) => summary),
+      ...laterFields({
+        warningWeight: Warning === Passing ? undefined : Warning,
+        taggedAddresses: givenAddresses(Service),
+        enableTagOverride: Service.EnableTagOverride,
+        restartGraceMs: Number(own.get('restart-grace')),
+        ...reasonsOf(all, isOurs),
+      }),
+    }),
     epoch: isOurs ? epoch : 0,
     version: Math.max(Service.ModifyIndex, ...all.map(({ ModifyIndex }) => ModifyIndex)),
     isAlive: !all.some(
       ({ CheckID, Status }) => signs.has(CheckID) && statusOf(Status) === 'critical',
     ),
-    outputs: checks,
+    outputs: checks.map(({ output }) => output),
   };
 }
 
-/** Divides metadata into that of users and that of the layout. */
-function readMeta(all: Readonly<Record<string, string>>): {
-  readonly meta: ReadonlyMap<string, string>;
-  readonly own: ReadonlyMap<string, string>;
-} {
-  const meta = new Map<string, string>();
-  const own = new Map<string, string>();
-  for (const [key, value] of Object.entries(all)) {
-    if (key.startsWith('folkmoot-')) own.set(key.slice('folkmoot-'.length), value);
-    else meta.set(key, value);
-  }
-  for (const [key, value] of Object.entries(parsed(own.get('meta')))) {
-    if (typeof value === 'string') meta.set(key, value);
-  }
-  return { meta, own };
+/** The tagged addresses without those that Consul derives from the address of the service. */
+function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Service']): object {
+  const isDerived = ([name, tagged]: readonly [string, ConsulAddress]): boolean =>
+    /^[lw]an_ipv[46]$/.test(name) && tagged.Address === Address && tagged.Port === Port;
+  return Object.fromEntries(
+    Object.entries(TaggedAddresses ?? {})
+      .filter((pair) => !isDerived(pair))
+      .map(([name, tagged]) => [name, { address: tagged.Address, port: tagged.Port }]),
+  );
 }
 
-/** Others may write anything there. */
-function parsed(json: string | undefined): object {
-  if (json === undefined) return {};
-  try {
-    const value: unknown = JSON.parse(json);
-    return typeof value === 'object' && value !== null ? value : {};
-  } catch {
-    return {};
-  }
+/** The reasons for maintenance. In Folkmoot's own check they follow the mode; in Consul's they are the notes. */
+function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
+  const reasons = checks
+    .filter(({ CheckID }) => isMaintenance(CheckID))
+    .map(({ CheckID, Notes }): object => {
+      if (CheckID === '_node_maintenance') return { nodeMaintenanceReason: Notes };
+      const { text, details } = readNotes(Notes);
+      if (Object.keys(details).length > 0 || text === 'draining') return details;
+      return { maintenanceReason: isOurs && text === 'maintenance' ? '' : text };
+    });
+  return Object.assign({}, ...reasons) as object;
 }
 
 function isMaintenance(id: string): boolean {
@@ -228,19 +247,21 @@ function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
 }
 
 /** The checks by names that are unique: several of an instance may share one in Consul. */
-function named(checks: readonly ConsulCheck[]): readonly (CheckSummary & CheckOutput)[] {
+function named(
+  checks: readonly ConsulCheck[],
+  isOurs: boolean,
+): readonly { readonly summary: CheckSummary; readonly output: CheckOutput }[] {
   const names = new Set<string>();
-  return checks.map(({ CheckID, Name, Status, Output, Type }) => {
+  return checks.map(({ CheckID, Name, Status, Notes, Output, Type }) => {
     const name = Name === '' || names.has(Name) ? CheckID : Name;
     names.add(name);
-    return {
-      name,
-      status: statusOf(Status),
-      kind: Type ?? '',
-      output: Output,
-      ranAt: undefined,
-      tookMs: 0,
-    };
+    const status = statusOf(Status);
+    const { text: notes, details } = readNotes(Notes);
+    const isWritten = isOurs && CheckID.endsWith(`/check/${Name}`);
+    const said = isWritten ? details : { kind: Type, id: CheckID === name ? '' : CheckID };
+    const summary = { name, status, ...checkDetails({ ...said, notes }) };
+    const kind = summary.kind ?? Type ?? '';
+    return { summary, output: { name, status, kind, output: Output, ranAt: undefined, tookMs: 0 } };
   });
 }
 

@@ -1,5 +1,6 @@
 /** etcd as the server of a registry. All entries of a registry have one lease, and vanish with it. */
 
+import { pathNamesOf } from '../backends/server-options.ts';
 import type { Backend, Entry, Sink } from '../backends/backend.ts';
 import { unbracketed } from '../checks/tls-options.ts';
 import { isLoopback } from '../model/address.ts';
@@ -228,7 +229,9 @@ interface Range {
 function rangesOf({ prefixes, services }: EtcdBackendOptions): readonly Range[] {
   const below = Object.values(prefixes) as readonly string[];
   if (services === undefined) return below.map(rangeOf);
-  return below.flatMap((prefix) => services.map((name) => rangeOf(`${prefix}${name}/`)));
+  return below.flatMap((prefix) =>
+    pathNamesOf(services).map((name) => rangeOf(`${prefix}${name}/`)),
+  );
 }
 
 /** All keys with a prefix that ends with a slash: up to the same one with the character after it. */

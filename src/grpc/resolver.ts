@@ -2,6 +2,7 @@
 
 import { experimental, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
+import { combineLatest } from 'rxjs';
 import type { Subscription } from 'rxjs';
 
 import { atLeast } from '../clients/at-least.ts';
@@ -10,7 +11,9 @@ import type { ServiceReader } from '../clients/client-options.ts';
 import { addressOf } from '../clients/ejections.ts';
 import { resolveOutlierDetection } from '../clients/outlier-options.ts';
 import type { OutlierDetectionOptions } from '../clients/outlier-options.ts';
-import { defaultSuffix } from '../clients/service-host.ts';
+import { readyOrLate } from '../clients/registry-ready.ts';
+import { defaultSuffix, meaningOf, readingsOf } from '../clients/service-host.ts';
+import type { ServiceName } from '../clients/service-host.ts';
 import { SilenceWatch } from '../clients/silence-watch.ts';
 import { resolveSlowStart } from '../clients/slow-start.ts';
 import type { SlowStartOptions } from '../clients/slow-start.ts';
@@ -32,6 +35,9 @@ type ServiceConfigResult = Parameters<Listener>[2];
 
 /** Maximum number of endpoints for one channel; each costs a connection. */
 const endpointsMax = 1_024;
+
+/** How long calls wait for a registry that is not ready and has no instance yet. */
+const readyMsMax = 3_000;
 
 export interface ResolverOptions {
   /**
@@ -171,15 +177,18 @@ class ServiceResolver implements experimental.Resolver {
 
   #follow(): void {
     const { registry, options, target } = this.#parts;
-    const { service, tag } = parsePath(target.path);
+    const name = parsePath(target.path);
     try {
-      this.#subscription = registry
-        .watch(service, { ...watchOptions(options), ...(tag !== undefined && { tag }) })
-        .subscribe(({ instances }) => {
-          const isChanged = !isSame(this.#latest, instances);
-          this.#latest = instances;
-          if (isChanged) this.#reportLater();
-        });
+      const watches = readingsOf(name).map(({ service, tag }) =>
+        registry.watch(service, { ...watchOptions(options), ...(tag !== undefined && { tag }) }),
+      );
+      this.#subscription = combineLatest(watches).subscribe((changes) => {
+        const meant = meaningOf(name, registry).service;
+        const instances = changes.find(({ service }) => service === meant)?.instances ?? [];
+        const isChanged = !isSame(this.#latest, instances);
+        this.#latest = instances;
+        if (isChanged) this.#reportLater();
+      });
     } catch (error) {
       // The name is not valid for a service.
       this.#failLater(error instanceof Error ? error.message : String(error));
@@ -191,9 +200,12 @@ class ServiceResolver implements experimental.Resolver {
    * `updateResolution` has returned.
    */
   #reportLater(): void {
+    const { registry } = this.#parts;
+    const isUnknown = this.#latest?.length === 0 && registry.isReady === false;
+    const due = isUnknown ? readyOrLate(registry, readyMsMax) : undefined;
     this.#later(() => {
       this.#report(this.#latest ?? []);
-    });
+    }, due);
   }
 
   #failLater(details: string): void {
@@ -202,10 +214,11 @@ class ServiceResolver implements experimental.Resolver {
     });
   }
 
-  #later(report: () => void): void {
+  #later(report: () => void, due = Promise.resolve()): void {
     this.#reports += 1;
     const number = this.#reports;
-    queueMicrotask(() => {
+    // `due` never rejects.
+    void due.then(() => {
       if (number === this.#reports) report();
     });
   }
@@ -216,7 +229,7 @@ class ServiceResolver implements experimental.Resolver {
     const endpoints = instances.slice(0, endpointsMax).map(({ address, port }) => ({
       addresses: [{ host: address, port }],
     }));
-    const name = parsePath(target.path);
+    const name = meaningOf(parsePath(target.path), registry);
     const countAll = (zone: string): number => countInZone(registry, name, zone);
     const standing = isSelective(options) ? { options, countAll } : undefined;
     const known = knownToBalancer(instances, { silences, standing });
@@ -231,6 +244,7 @@ class ServiceResolver implements experimental.Resolver {
 
 function watchOptions({ healthy, zone, settleMs }: ResolverOptions): WatchOptions {
   return {
+    hasPort: true,
     ...(healthy !== undefined && { healthy }),
     ...(zone !== undefined && { zone }),
     ...(settleMs !== undefined && { settleMs }),
@@ -245,7 +259,7 @@ function unavailable(details: string): Parameters<Listener>[0] {
 }
 
 /** Parses the path of a target: `log` or `<tag>.log`. */
-function parsePath(path: string): { readonly service: string; readonly tag: string | undefined } {
+function parsePath(path: string): ServiceName {
   const dot = path.lastIndexOf('.');
   return { service: path.slice(dot + 1), tag: dot === -1 ? undefined : path.slice(0, dot) };
 }

@@ -115,6 +115,14 @@ export function nameKey(name: string): string {
   return name.toLowerCase();
 }
 
+/** A name as it is written among the keys of a map; the name itself if it is not there in any letter case. */
+export function spellingIn(named: ReadonlyMap<string, unknown>, name: string): string {
+  if (named.has(name)) return name;
+  const key = nameKey(name);
+  for (const other of named.keys()) if (nameKey(other) === key) return other;
+  return name;
+}
+
 /** Maximum number of characters in the name of a service. */
 export const serviceNameLengthMax = 255;
 const serviceName = new RegExp(String.raw`^[^\p{Cc}\p{Cs}]{1,${serviceNameLengthMax}}$`, 'u');

@@ -39,7 +39,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly node: string;
   /** IP address or host name, never empty. */
   readonly address: string;
-  /** The address with which it was registered. Absent if it has that of its node by default. */
+  /** The address with which it was registered. Absent if it has that of its node by default; on a server, which stores that one, never. */
   readonly givenAddress?: string;
   /** Further addresses by name. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
@@ -69,6 +69,8 @@ export interface ResolveOptions {
   readonly tag?: string | readonly string[];
   /** Only instances in this zone. */
   readonly zone?: string;
+  /** `true`: only instances that have a port, as clients need them. */
+  readonly hasPort?: boolean;
   /**
    * `true` (default): instances that are serving, whose checks are passing or warning, and whose member has
    * not failed. `'passing'`: only those of them whose checks are passing. `false`: all known instances, in
@@ -107,7 +109,7 @@ export interface ChangeSet<Meta = ServiceMeta> {
   readonly previous: readonly ServiceInstance<Meta>[];
 }
 
-export interface WatchOptions extends Pick<ResolveOptions, 'tag' | 'zone' | 'healthy'> {
+export interface WatchOptions extends Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'> {
   /**
    * Combines a burst of changes into one change set, which is emitted after this many milliseconds without a
    * change, at the latest after ten times as many. Default 0: each change is emitted at once.

@@ -32,10 +32,13 @@ export type DecodeRecord = (id: string, body: Uint8Array) => ServiceRecord | und
 
 export class CatalogueStore {
   readonly #decode: DecodeRecord;
+  readonly #onUnreadable: ((owner: string, id: string) => void) | undefined;
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  constructor(decode: DecodeRecord) {
+  /** `onUnreadable` is called for the first record of an owner's state that cannot be read. */
+  constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
+    this.#onUnreadable = onUnreadable;
     this.#decode = decode;
   }
 
@@ -55,7 +58,14 @@ export class CatalogueStore {
   /** Applies deltas. Returns the owners whose services have changed. */
   apply(deltas: readonly OwnerDelta[]): ReadonlySet<string> {
     const changed = new Set<string>();
-    for (const delta of deltas) if (this.#take(delta)) changed.add(delta.owner);
+    for (const delta of deltas) {
+      const { owner } = delta;
+      const hadUnreadable = (this.#parts.get(owner)?.unreadable.size ?? 0) > 0;
+      if (!this.#take(delta)) continue;
+      changed.add(owner);
+      const [id] = this.#parts.get(owner)?.unreadable ?? [];
+      if (id !== undefined && !hadUnreadable) this.#onUnreadable?.(owner, id);
+    }
     return changed;
   }
 

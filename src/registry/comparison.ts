@@ -139,7 +139,19 @@ function fieldsBetween(a: ServiceInstance, b: ServiceInstance): Difference['fiel
   );
 }
 
-function comparedFields({ mode, status, tags, meta, weight, zone }: ServiceInstance) {
+function comparedFields(instance: ServiceInstance) {
+  const { mode, status, tags, meta, weight, zone } = instance;
+  const warningWeight = instance.warningWeight === weight ? undefined : instance.warningWeight;
+  const taggedAddresses = { ...instance.taggedAddresses };
   const texts = Object.entries(meta).filter(([key]) => key !== mirrorMark);
-  return { mode, status, tags: tags.toSorted(), meta: Object.fromEntries(texts), weight, zone };
+  return {
+    mode,
+    status,
+    tags: tags.toSorted(),
+    meta: Object.fromEntries(texts),
+    weight,
+    warningWeight,
+    zone,
+    taggedAddresses,
+  };
 }

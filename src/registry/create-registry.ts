@@ -99,7 +99,7 @@ function viewOf({
   clock,
   resolved,
 }: Omit<Base, 'coordinates' | 'view'>): ServiceView {
-  const { members$, paused$ } = internals.feed;
+  const { members$, paused$, cause } = internals.feed;
   const { freezeShare, freezeWindowMs, freezeMsMax } = resolved;
   return new ServiceView({
     self: node.name,
@@ -107,6 +107,7 @@ function viewOf({
     store: catalogue.store,
     members: node.members,
     members$,
+    cause,
     owners$: catalogue.owners$,
     paused$,
     freezeShare,

@@ -100,6 +100,14 @@ export class FreezeGuard {
     return added;
   }
 
+  /** Notes a failure that does not count towards a freeze, but is held by one that has begun. */
+  holdIfFrozen(name: string): readonly string[] {
+    if (!this.isFrozen) return [];
+    this.#held.add(name);
+    this.#next = this.#described();
+    return [name];
+  }
+
   /** Notes that a failed member has returned, has left or was reaped. */
   memberReturned(name: string): readonly string[] {
     this.#failures.delete(name);

@@ -4,7 +4,7 @@ import { capableEpoch } from '../catalogue/capability.ts';
 import { unmapIp } from '../model/address.ts';
 import type { Member } from '../model/member.ts';
 import type { OwnerPart } from './catalogue-store.ts';
-import type { Offers } from './service-index.ts';
+import type { EpochOffer } from './restart-grace.ts';
 
 export interface MemberSources {
   /** The name of this node. */
@@ -15,7 +15,12 @@ export interface MemberSources {
   isHeld(this: void, owner: string): boolean;
 }
 
-export function memberOffers({ self, members, part: partOf, isHeld }: MemberSources): Offers {
+export function memberOffers({
+  self,
+  members,
+  part: partOf,
+  isHeld,
+}: MemberSources): (owner: string) => EpochOffer | undefined {
   return (owner) => {
     const part = partOf(owner);
     const member = members.get(owner);
@@ -25,6 +30,7 @@ export function memberOffers({ self, members, part: partOf, isHeld }: MemberSour
     const isStale = nodeStatus === 'failed' && isHeld(owner);
     const own = { address: unmapIp(member.ip), epoch: part.epoch, nodeStatus, isStale };
     return {
+      epoch: part.epoch,
       services: part.services,
       stateOf: ({ record: { address } }) => (address === '' ? own : { ...own, address }),
     };

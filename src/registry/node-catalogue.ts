@@ -15,7 +15,11 @@ import { decodeServiceRecord } from '../wire/service-record.ts';
 import { CatalogueStore } from './catalogue-store.ts';
 
 export class NodeCatalogue {
-  readonly store = new CatalogueStore(decodeServiceRecord);
+  readonly store = new CatalogueStore(decodeServiceRecord, (name, id) => {
+    const text =
+      'a service of a member cannot be read and is left out: it may need a later release';
+    this.#internals.log.warn({ name, id }, text);
+  });
   readonly #owners = new Subject<ReadonlySet<string>>();
   readonly #internals: NodeInternals;
   #opening: { readonly limits: CatalogueLimits; readonly done: Promise<void> } | undefined;

@@ -25,8 +25,8 @@ export function ranked<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   selection: Selection,
 ): Ranking<T> {
-  const { healthy, zone, tags } = selection;
-  const key = JSON.stringify([healthy, zone, ...tags]);
+  const { healthy, zone, hasPort, tags } = selection;
+  const key = JSON.stringify([healthy, zone, hasPort, ...tags]);
   const known = rankings.get(instances) ?? new Map<string, Ranking<unknown>>();
   rankings.set(instances, known);
   const found = known.get(key);

@@ -1,6 +1,12 @@
 /** Parses the options of `resolve`, and refuses those that cannot be combined. */
 
-import { optionError, parseChoice, parseInteger, refuseUnknown } from '../node/option-values.ts';
+import {
+  optionError,
+  parseBoolean,
+  parseChoice,
+  parseInteger,
+  refuseUnknown,
+} from '../node/option-values.ts';
 import type { ResolveOptions } from './api.ts';
 import { selectionOf } from './selection.ts';
 import type { Selection } from './selection.ts';
@@ -24,7 +30,7 @@ const strategies: readonly Strategy[] = [
   'zone-first',
 ];
 
-const selectionOptions = ['tag', 'zone', 'healthy'] as const;
+export const selectionOptions = ['tag', 'zone', 'hasPort', 'healthy'] as const;
 const resolveOptions = [...selectionOptions, 'near', 'strategy', 'key', 'minHealthy'] as const;
 
 /** @throws FolkmootError `ERR_OPTION`. */
@@ -46,7 +52,8 @@ export function resolveRequest(options: ResolveOptions): ResolveRequest {
 export function parseSelection(
   options: Pick<ResolveOptions, (typeof selectionOptions)[number]>,
 ): Selection {
-  const { tag, zone, healthy } = options;
+  const { tag, zone, hasPort, healthy } = options;
+  if (hasPort !== undefined) parseBoolean('hasPort', hasPort);
   if (tag !== undefined && !isTexts(tag)) throw optionError('tag', tag, 'Give a text, or several.');
   if (zone !== undefined && typeof zone !== 'string') {
     throw optionError('zone', zone, 'Give a text.');

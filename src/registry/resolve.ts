@@ -2,6 +2,7 @@
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Random } from '../model/random.ts';
+import { spellingIn } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from './api.ts';
 import { ranked } from './ranking.ts';
 import { resolveRequest } from './resolve-request.ts';
@@ -71,13 +72,18 @@ function orderContext(
   { node, zone, random, roundRobin, coordinates }: ResolveTools,
 ): OrderContext {
   const needsCoordinates = strategy === 'least-rtt' || near !== undefined;
+  const known = needsCoordinates ? coordinates() : nowhere;
   return {
     random,
     roundRobinCount: strategy === 'round-robin' ? roundRobin.next(service, selection) : 0,
     key,
     zone,
-    near: needsCoordinates ? (typeof near === 'string' ? near : node) : undefined,
-    coordinates: needsCoordinates ? coordinates() : nowhere,
+    near: needsCoordinates
+      ? typeof near === 'string'
+        ? spellingIn(known, near)
+        : node
+      : undefined,
+    coordinates: known,
   };
 }
 

@@ -10,8 +10,8 @@ export class RoundRobin {
   readonly #counters = new Map<string, number>();
 
   /** Returns 0, 1, 2 … for successive calls with the same service and selection. */
-  next(service: string, { tags, zone, healthy }: Selection): number {
-    const key = JSON.stringify([nameKey(service), healthy, zone, ...tags]);
+  next(service: string, { tags, zone, hasPort, healthy }: Selection): number {
+    const key = JSON.stringify([nameKey(service), healthy, zone, hasPort, ...tags]);
     const count = this.#counters.get(key) ?? 0;
     // Deleted and set again, so that the first key is the least recently used.
     this.#counters.delete(key);

@@ -8,19 +8,30 @@ export interface Selection {
   readonly tags: readonly string[];
   /** `undefined`: any. */
   readonly zone: string | undefined;
+  readonly hasPort: boolean;
   readonly healthy: NonNullable<ResolveOptions['healthy']>;
 }
 
 export function selectionOf({
   tag = [],
   zone,
+  hasPort = false,
   healthy = true,
-}: Pick<ResolveOptions, 'tag' | 'zone' | 'healthy'>): Selection {
-  return { tags: typeof tag === 'string' ? [nameKey(tag)] : tag.map(nameKey), zone, healthy };
+}: Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'>): Selection {
+  return {
+    tags: typeof tag === 'string' ? [nameKey(tag)] : tag.map(nameKey),
+    zone,
+    hasPort,
+    healthy,
+  };
 }
 
-/** Whether an instance has the requested tags and zone, regardless of its state. */
-export function isMeant(instance: ServiceInstance<unknown>, { tags, zone }: Selection): boolean {
+/** Whether an instance has the requested tags, zone and port, regardless of its state. */
+export function isMeant(
+  instance: ServiceInstance<unknown>,
+  { tags, zone, hasPort }: Selection,
+): boolean {
+  if (hasPort && instance.port === 0) return false;
   if (zone !== undefined && instance.zone !== zone) return false;
   return tags.every((tag) => instance.tags.some((own) => nameKey(own) === tag));
 }

@@ -1,6 +1,6 @@
 /** All instances that are known here, by service. Who offers what comes from gossip, or from a server. */
 
-import { nameKey, nodeRecordService, recordStatus } from '../model/service.ts';
+import { nameKey, nodeRecordService, recordStatus, spellingIn } from '../model/service.ts';
 import type { ServiceInstance, ServiceSummary } from './api.ts';
 import type { KnownService } from './catalogue-store.ts';
 import { byNodeAndId, InstanceList } from './instance-list.ts';
@@ -81,6 +81,11 @@ export class ServiceIndex {
     return Array.from(listed, ({ instance }) => instance)
       .filter(({ service }) => service !== nodeRecordService)
       .sort(byNodeAndId);
+  }
+
+  /** The name of a node that offers something, as it is written. */
+  spellingOf(node: string): string {
+    return spellingIn(this.#byOwner, node);
   }
 
   instance(node: string, id: string): ServiceInstance | undefined {

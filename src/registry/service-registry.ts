@@ -42,7 +42,7 @@ import { Reader } from './reader.ts';
 import type { ReadTarget } from './reader.ts';
 import type { Registrations } from './registrations.ts';
 import type { RegistryParts } from './registry-parts.ts';
-import { parseSelection, resolveRequest } from './resolve-request.ts';
+import { parseSelection, resolveRequest, selectionOptions } from './resolve-request.ts';
 import { selected } from './resolve.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import type { ServiceChanges } from './service-index.ts';
@@ -234,7 +234,7 @@ export class ServiceRegistry implements Registry {
     service: string | Definition<Meta>,
     options: WatchOptions = {},
   ): Observable<ChangeSet<ServiceMeta | Meta>> {
-    refuseUnknown('', options, ['tag', 'zone', 'healthy', 'settleMs']);
+    refuseUnknown('', options, [...selectionOptions, 'settleMs']);
     const { settleMs = 0 } = options;
     const target = this.#reader.target(service);
     const selection = parseSelection(options);
@@ -275,7 +275,7 @@ export class ServiceRegistry implements Registry {
     if (!isText(node) || !isText(id)) {
       throw optionError('instance', instance, 'Give an instance as resolve does, or { node, id }.');
     }
-    return this.#parts.source.outputs(node, id);
+    return this.#parts.source.outputs(this.#parts.view.index.spellingOf(node), id);
   }
 
   async maintenance(isOn: boolean, reason?: string): Promise<void> {

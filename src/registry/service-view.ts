@@ -7,11 +7,13 @@ import { Subject, Subscription } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { FreezeOptions } from '../machines/freeze-machine.ts';
+import type { Cause } from '../model/fact.ts';
 import type { Member, MemberStatus } from '../model/member.ts';
 import type { CatalogueStore } from './catalogue-store.ts';
 import type { Clock } from './clock.ts';
 import { FreezeGuard } from './freeze.ts';
 import { memberOffers } from './member-offers.ts';
+import { RestartGrace } from './restart-grace.ts';
 import { ServiceIndex } from './service-index.ts';
 import type { ServiceChanges } from './service-index.ts';
 
@@ -23,6 +25,8 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. When it completes, the view ends. */
   readonly members$: Observable<string>;
+  /** The cause of the change that `members$` emits now. Without it, no failure counts as proven. */
+  readonly cause?: (() => Cause) | undefined;
   /** Emits the owners whose services have changed in the store. */
   readonly owners$: Observable<ReadonlySet<string>>;
   readonly paused$: Observable<{ readonly forMs: number }>;
@@ -35,6 +39,7 @@ export class ServiceView {
   readonly index: ServiceIndex;
   readonly guard: FreezeGuard;
   readonly #options: ServiceViewOptions;
+  readonly #grace: RestartGrace;
   readonly #statuses = new Map<string, MemberStatus>();
   /** The number of members that are neither failed nor left. */
   #present = 0;
@@ -60,14 +65,20 @@ export class ServiceView {
         this.#commit(this.#slice(names));
       },
     });
-    this.index = new ServiceIndex(
-      memberOffers({
+    this.#grace = new RestartGrace({
+      clock,
+      members,
+      offer: memberOffers({
         self,
         members,
         part: (owner) => store.part(owner),
         isHeld: (owner) => this.guard.isHeld(owner),
       }),
-    );
+      expired: (owner) => {
+        this.#commit([owner]);
+      },
+    });
+    this.index = new ServiceIndex((owner) => this.#grace.offer(owner));
     // Members that had failed before the view was created do not count as new failures.
     for (const { name, status } of members.values()) this.#note(name, status);
     this.index.refresh(store.owners);
@@ -109,6 +120,7 @@ export class ServiceView {
     this.#hasEnded = true;
     this.#subscription.unsubscribe();
     this.#cancelSlice?.();
+    this.#grace.close();
     this.guard.close();
     this.#changed.complete();
   }
@@ -124,7 +136,10 @@ export class ServiceView {
       held = this.guard.memberReturned(name);
     } else if (status === 'failed' && isPresent(before)) {
       const at = member?.goneSince ?? this.#options.clock.now();
-      held = this.guard.memberFailed(name, at, presentBefore);
+      const proof = proofOfDeath(this.#options.cause?.(), before);
+      if (proof === 'none') held = this.guard.memberFailed(name, at, presentBefore);
+      else this.#grace.processEnded(name);
+      if (proof === 'hearsay') held = this.guard.holdIfFrozen(name);
     } else if (before === 'suspect' && status !== 'suspect') {
       held = this.guard.memberRefuted();
     }
@@ -164,6 +179,21 @@ export class ServiceView {
     if (this.guard.isFrozen || this.#outdated.size === 0) this.guard.emitState();
     if (services.size > 0) this.#changed.next(services);
   }
+}
+
+/**
+ * How it is known that the process of a failed member is gone, so that the network is not in doubt. Only
+ * the witnesses see the proof. The others get their `dead` message, which differs from the end of a
+ * suspicion only in that no suspicion came before it.
+ */
+function proofOfDeath(
+  cause: Cause | undefined,
+  before: MemberStatus | undefined,
+): 'seen' | 'hearsay' | 'none' {
+  if (cause?.kind === 'process-gone') return 'seen';
+  return cause?.kind === 'gossip' && cause.accusers === undefined && before !== 'suspect'
+    ? 'hearsay'
+    : 'none';
 }
 
 function isPresent(status: MemberStatus | undefined): boolean {

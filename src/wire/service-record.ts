@@ -7,6 +7,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { Bytes } from '../model/message.ts';
 import { isServiceAddress, isServiceName, nodeRecordService, weightMax } from '../model/service.ts';
 import type { CheckSummary, ServiceMode, ServiceRecord, TaggedAddress } from '../model/service.ts';
+import { withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { checkStatus } from './check-status.ts';
 import { limits } from './limits.ts';
@@ -131,12 +132,6 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
   ),
 });
 
-/**
- * The name and kind of the check that stands for `nodeHealth`. It travels as a check so that releases before
- * 0.3.0 also take a service out whose node is critical.
- */
-const nodeCheck = 'node';
-
 const writer = new MsgpackWriter();
 
 /**
@@ -166,16 +161,12 @@ export function serviceRecordBytes(service: ServiceRecord): number {
 export function decodeServiceRecord(id: string, bytes: Uint8Array): ServiceRecord | undefined {
   if (bytes.length > bodyBytesMax) return undefined;
   const read = readOrNothing(() => ({ id, ...record.read(new MsgpackReader(bytes)) }));
-  const last = read?.checks.at(-1);
-  if (read === undefined || last?.kind !== nodeCheck || last.status === 'passing') return read;
-  return { ...read, checks: read.checks.slice(0, -1), nodeHealth: last.status };
+  return read && withNodeHealth(read);
 }
 
 function written(service: ServiceRecord): Bytes {
-  const { checks, nodeHealth: status } = service;
-  const ofNode = status === undefined ? [] : [{ name: nodeCheck, status, kind: nodeCheck }];
   writer.reset();
-  record.write(writer, { ...service, checks: [...checks, ...ofNode] });
+  record.write(writer, { ...service, checks: writtenChecks(service) });
   return writer.finish();
 }
 

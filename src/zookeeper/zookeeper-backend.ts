@@ -1,5 +1,6 @@
 /** ZooKeeper as the server of a registry. All that a registry writes is ephemeral, and vanishes with its session. */
 
+import { pathNamesOf } from '../backends/server-options.ts';
 import type { Backend, Entry, Sink } from '../backends/backend.ts';
 import { isLoopback, unmapIp } from '../model/address.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -92,8 +93,8 @@ export class ZooKeeperBackend implements Backend {
       const isFollowed = !signal.aborted && this.#isInstance(path);
       if (isFollowed) read(path).catch((error: unknown) => connection.end(error as Error));
     };
-    const roots = Object.values(paths).flatMap(
-      (root: string) => services?.map((service) => `${root}/${service}`) ?? [root],
+    const roots = Object.values(paths).flatMap((root: string) =>
+      services === undefined ? [root] : pathNamesOf(services).map((name) => `${root}/${name}`),
     );
     await request('addWatch', () =>
       Promise.all(

@@ -15,7 +15,7 @@ export interface ZkPaths {
 
 /** The path of an instance below either of them. Commas in names are encoded. */
 export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
-  return `/${record.service}/${idOf({ node, record })}`;
+  return `/${encodeURIComponent(record.service)}/${idOf({ node, record })}`;
 }
 
 function idOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {

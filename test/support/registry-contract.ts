@@ -115,6 +115,37 @@ export function describeRegistry(contract: Contract): void {
       await resolved(b, 'whole', 0, { healthy: false });
     });
 
+    it('shows others all fields of a wide record, and finds it in any letter case', async () => {
+      const pairs = Array.from({ length: 64 }, (_, index) => [`key-${index}`, `value ü ${index}`]);
+      const fields = {
+        service: 'Shop/node_exporter.v2',
+        id: 'i'.repeat(200),
+        tags: ['Primary', 'x'.repeat(1_024), 'Primary'],
+        meta: { ...Object.fromEntries(pairs), long: 'ä'.repeat(400) },
+        taggedAddresses: { grpc: { address: 'grpc://10.1.2.3:9000', port: 9_000 } },
+        weight: 10,
+        warningWeight: 0,
+        enableTagOverride: true,
+        restartGraceMs: 5_000,
+      };
+      const check = { name: 'beat', id: 'heart', title: 'Heart beat', notes: 'two\nlines' };
+      const checks = [{ ...check, ttlMs: 600_000, initialStatus: 'passing' }] as const;
+      await using wide = await a.register({ ...fields, checks });
+      const [seen] = await resolved(b, 'shop/NODE_EXPORTER.v2', 1);
+      expect(seen).toMatchObject({ ...fields, port: 0, checks: [{ ...check, kind: 'ttl' }] });
+      expect(b.resolve(fields.service, { tag: 'PRIMARY' })).toHaveLength(1);
+
+      await wide.maintenance(true, 'new disk');
+      await waitFor(() => b.resolve(fields.service, { healthy: false })[0]?.maintenanceReason === 'new disk', { deadlineMs });
+      await wide.deregister();
+      await resolved(b, fields.service, 0, { healthy: false });
+    });
+
+    it('is ready', async () => {
+      await b.ready();
+      expect(b.isReady).toBe(true);
+    });
+
     it('tells others of verdicts and outputs, and keeps them from what is not well', async () => {
       const checks = [
         { name: 'beat', ttlMs: 600_000 },

@@ -143,7 +143,7 @@ describe('the catalogue', () => {
     expect(made.exceededLimit([put('a', 51)])?.limit).toBe('nodeBytesMax');
     expect(made.exceededLimit([put('c', 1)])?.limit).toBe('servicesPerNodeMax');
     expect(made.exceededLimit([put('c', 50), put('a', null)])).toBeUndefined();
-    expect(made.exceededLimit([put('c', 1_025), put('a', null)])?.limit).toBe('recordBytesMax');
+    expect(made.exceededLimit([put('c', 4_097), put('a', null)])?.limit).toBe('recordBytesMax');
   });
 
   it('forgets an earlier life as soon as a later one is announced', () => {

@@ -1,6 +1,6 @@
 /** A node without a cluster, as far as a registry can tell: the test is everybody else. */
 
-import { Subject } from 'rxjs';
+import { NEVER, Subject } from 'rxjs';
 
 import { capabilityKey, capabilityOf } from '../../../src/catalogue/capability.ts';
 import type { CatalogueStart } from '../../../src/catalogue/settings.ts';
@@ -78,7 +78,7 @@ export class FakeNode implements RegistryNode {
     paused$: new Subject<{ readonly forMs: number; readonly at: number }>(),
     restored$: new Subject<void>(),
   };
-  readonly feed: RegistryFeed = { ...this.#subjects, runCheck: undefined };
+  readonly feed: RegistryFeed = { ...this.#subjects, runCheck: undefined, cause: () => this.cause };
   readonly [internals]: NodeInternals;
 
   constructor() {
@@ -117,6 +117,14 @@ export class FakeNode implements RegistryNode {
       timing: profiles.lan,
       readiness: new Readiness(),
       beforeLeave: new Set(),
+      seeder: {
+        stats: [],
+        isListed: false,
+        joined$: NEVER,
+        start: () => undefined,
+        reached: async () => 'searching' as const,
+        close: () => undefined,
+      },
       startedAt: 0,
       requests: new RequestTally(),
     };

@@ -239,11 +239,17 @@ describe('the options of the registry', () => {
         tagsMax: 4_096,
         checksMax: 256,
       },
+      narrow: { recordBytesMax: 1_024, servicesPerNodeMax: 64, nodeBytesMax: 65_536 },
       minHealthy: new Map(),
       freezeShare: 0.3,
       freezeWindowMs: 10_000,
       freezeMsMax: 60_000,
     });
+  });
+
+  it('take a limit that was changed for that of older releases too, which needed it on every node', () => {
+    const { narrow } = resolveRegistryOptions({ limits: { servicesPerNodeMax: 200, recordBytesMax: 4_096 } });
+    expect(narrow).toMatchObject({ servicesPerNodeMax: 200, recordBytesMax: 1_024 });
   });
 
   it.each([
@@ -258,7 +264,7 @@ describe('the options of the registry', () => {
     [{ limits: 64 }, /limits is not valid: 64\. Give an object/],
     [{ minHealthy: 2 }, /minHealthy is not valid: 2\. Give an object/],
     [{ minHealthy: { log: -1 } }, /minHealthy\.log/],
-    [{ minHealthy: { Log: 1 } }, /DNS label/],
+    [{ minHealthy: { '': 1 } }, /Give a name/],
   ])('are refused with ERR_OPTION: %j', (options, message) => {
     expect(() => resolveRegistryOptions(options as RegistryOptions)).toThrow(
       refusal('ERR_OPTION', message),
@@ -274,7 +280,7 @@ describe('a definition', () => {
   });
 
   it('is refused without a proper name, minimum or schema', () => {
-    expect(() => defineService('Log')).toThrow(refusal('ERR_OPTION', /DNS label/));
+    expect(() => defineService('')).toThrow(refusal('ERR_OPTION', /Give a name/));
     expect(() => defineService('log', { minHealthy: -1 })).toThrow(refusal('ERR_OPTION', /minH/));
     expect(() => defineService('log', { meta: {} as never })).toThrow(
       refusal('ERR_OPTION', /Standard Schema/),

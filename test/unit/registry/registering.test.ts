@@ -104,7 +104,7 @@ describe('a registration', () => {
     });
     await registration.update({ port: 2, tags: ['v2'] });
     expect(registration.instance).toMatchObject({ port: 2, tags: ['v2'], meta: { a: '1' } });
-    await expect(registration.update({ port: 0 })).rejects.toMatchObject({ code: 'ERR_OPTION' });
+    await expect(registration.update({ port: -1 })).rejects.toMatchObject({ code: 'ERR_OPTION' });
     await registration.update({ weight: 3 });
     expect(registration.instance).toMatchObject({ port: 2, weight: 3 });
     await expect(registration.update({ id: 'x' } as object)).rejects.toMatchObject({
@@ -292,7 +292,7 @@ describe('the registry of a node', () => {
     expect(node.starts).toHaveLength(1);
     expect(node.starts[0]).toMatchObject({
       epoch: node.clock.now(),
-      limits: { recordBytesMax: 2_048, servicesPerNodeMax: 64 },
+      limits: { recordBytesMax: 2_048, servicesPerNodeMax: 1_024 },
     });
     expect(node.starts[0]?.limits).not.toHaveProperty('tagsMax');
     expect(registry.limits.recordBytesMax).toBe(2_048);

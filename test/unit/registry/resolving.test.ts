@@ -190,7 +190,7 @@ describe('resolve', () => {
 
   it('refuses a name that no service can have', async () => {
     const { registry } = await three();
-    for (const name of ['Log', '', '-log', 'a.b', 'x'.repeat(64)]) {
+    for (const name of ['', 'log\n', 'x'.repeat(256)]) {
       expect(() => registry.resolve(name)).toThrow(expect.objectContaining({ code: 'ERR_OPTION' }));
     }
   });

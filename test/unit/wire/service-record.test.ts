@@ -48,6 +48,38 @@ describe('the bytes of a service record', () => {
     expect(decodeServiceRecord('api-1', fromHex(recordHex))).toEqual(record);
   });
 
+  it('carry every field', () => {
+    const wide: ServiceRecord = {
+      ...record,
+      service: 'Shop.node_exporter',
+      port: 0,
+      tags: Array.from({ length: 300 }, (_, index) => `${index % 7}`),
+      checks: [{ name: 'node', status: 'passing', kind: 'ttl', id: 'i'.repeat(300), title: 'T', notes: 'N' }],
+      taggedAddresses: new Map([['grpc', { address: 'grpc://a:1', port: 1 }]]),
+      warningWeight: 0,
+      enableTagOverride: true,
+      restartGraceMs: 5_000,
+      maintenanceReason: '',
+      nodeMaintenanceReason: 'new disk',
+      nodeHealth: 'warning',
+    };
+    expect(decodeServiceRecord('api-1', encodeServiceRecord(wide))).toStrictEqual(wide);
+  });
+
+  it('still say that a service is out if there is no room to say why', () => {
+    const bytesMax = encodeServiceRecord(record).length;
+    const within = (room: number, change: Partial<ServiceRecord>) => {
+      const bytes = encodeServiceRecord({ ...record, mode: 'serving', ...change }, bytesMax + room);
+      expect(bytes.length).toBeLessThanOrEqual(bytesMax + room);
+      return decodeServiceRecord('api-1', bytes);
+    };
+    const out = { mode: 'maintenance', maintenanceReason: 'a long story' } as const;
+    expect(within(13, out)).toMatchObject(out);
+    expect(within(1, out)).toMatchObject({ mode: 'maintenance', maintenanceReason: '' });
+    expect(within(0, out)?.mode).toBe('maintenance');
+    expect(within(0, { nodeHealth: 'critical' })?.mode).toBe('maintenance');
+  });
+
   it('are no record wherever they are cut', () => {
     const bytes = fromHex(recordHex);
     for (let end = 0; end < bytes.length; end += 1) {
@@ -56,7 +88,7 @@ describe('the bytes of a service record', () => {
   });
 
   it('may have more fields, of later versions', () => {
-    const later = foreign({ 8: [['c', 0, 'why', { since: 1 }]] }, 'later', [1]);
+    const later = foreign({ 8: [['c', 0, null, null, null, null, { since: 1 }]] }, ...Array<null>(6).fill(null), 'later', [1]);
     expect(decodeServiceRecord('a', later)).toMatchObject({
       service: 'api',
       checks: [{ name: 'c', status: 'passing' }],
@@ -72,24 +104,20 @@ describe('the bytes of a service record', () => {
   });
 
   it.each<[string, number, unknown]>([
-    ['no service', 0, ''],
-    ['a service in upper case', 0, 'Api'],
-    ['a service with a dot', 0, 'a.b'],
-    ['a service that ends in a hyphen', 0, 'a-'],
-    ['a service of 64 characters', 0, 'a'.repeat(64)],
+    ['a service of 256 characters', 0, 'a'.repeat(256)],
+    ['a service with an escape sequence', 0, '\u001b[2J'],
     ['a service followed by a line feed', 0, 'a\n'],
     ['an address that is a path', 1, 'a/b'],
     ['an address with a user', 1, 'a@b'],
     ['an address followed by a line feed', 1, 'a\n'],
-    ['a port above 65,535', 2, 65_536],
+    ['a port above 65,536', 2, 65_537],
     ['a negative port', 2, -1],
     ['tags that are no array', 3, 'a'],
-    ['too many tags', 3, Array.from({ length: 257 }, () => 'a')],
     ['metadata that is no map', 4, 7],
     ['a weight above 65,535', 5, 65_536],
     ['a mode that is no number', 7, 'serving'],
     ['a check without a status', 8, [['c']]],
-    ['a check with a long name', 8, [['c'.repeat(129), 0]]],
+    ['a check whose kind is no string', 8, [['c', 0, 7]]],
   ])('are no record with %s', (_, index, value) => {
     expect(decodeServiceRecord('a', foreign({}))).toBeDefined();
     expect(decodeServiceRecord('a', foreign({ [index]: value }))).toBeUndefined();
@@ -103,12 +131,12 @@ describe('the bytes of a service record', () => {
   });
 
   it.each<[string, Partial<ServiceRecord>]>([
-    ['a name that DNS could not serve', { service: 'a_b' }],
+    ['a name with a control character', { service: 'a\tb' }],
     ['an address that means something else in a URL', { address: 'a?b' }],
     ['a port that is none', { port: 65_536 }],
     ['a weight with a fraction', { weight: 0.5 }],
     ['more than an entry may have', { zone: 'z'.repeat(4096) }],
-    ['too many tags', { tags: Array.from({ length: 257 }, () => '') }],
+    ['too many tags', { tags: Array.from({ length: 4_097 }, () => '') }],
   ])('are refused to %s', (_, change) => {
     expect(() => encodeServiceRecord({ ...record, ...change })).toThrow(RangeError);
     expect(toHex(encodeServiceRecord(record))).toBe(recordHex);

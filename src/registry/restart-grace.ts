@@ -1,0 +1,114 @@
+/**
+ * Keeps services that outlive the process of their node while that process restarts: from its proven
+ * death or its new epoch, until each is registered again or its `restartGraceMs` is over.
+ */
+
+import type { Member } from '../model/member.ts';
+import type { KnownService } from './catalogue-store.ts';
+import type { Clock } from './clock.ts';
+import type { InstanceState, Offer } from './service-index.ts';
+
+/** What a member offers in one epoch. */
+export interface EpochOffer extends Offer {
+  readonly epoch: number;
+}
+
+export interface RestartGraceOptions {
+  readonly clock: Clock;
+  readonly members: ReadonlyMap<string, Member>;
+  offer(this: void, owner: string): EpochOffer | undefined;
+  /** Called when the grace of some services of an owner is over. */
+  expired(this: void, owner: string): void;
+}
+
+interface Kept {
+  readonly known: KnownService;
+  readonly state: InstanceState;
+  /** When its grace is over. */
+  readonly until: number;
+}
+
+export class RestartGrace {
+  readonly #options: RestartGraceOptions;
+  /** What each live member offered when it was last read. */
+  readonly #latest = new Map<string, EpochOffer>();
+  /** By owner, and then by id. */
+  readonly #kept = new Map<string, Map<string, Kept>>();
+  /** Cancels the timer of each owner of which services are kept. */
+  readonly #timers = new Map<string, () => void>();
+
+  constructor(options: RestartGraceOptions) {
+    this.#options = options;
+  }
+
+  /** Starts the grace of an owner's services. To be called before its offer is read again. */
+  processEnded(owner: string): void {
+    const offer = this.#latest.get(owner);
+    this.#latest.delete(owner);
+    if (offer === undefined) return;
+    const now = this.#options.clock.now();
+    const kept = this.#kept.get(owner) ?? new Map<string, Kept>();
+    for (const [id, known] of offer.services) {
+      const until = now + (known.record.restartGraceMs ?? 0);
+      if (until > now) kept.set(id, { known, state: offer.stateOf(known), until });
+    }
+    this.#store(owner, kept);
+  }
+
+  /** What an owner offers, with the services that are kept. */
+  offer(owner: string): Offer | undefined {
+    const offer = this.#options.offer(owner);
+    const nodeStatus = this.#options.members.get(owner)?.status ?? 'left';
+    if (nodeStatus === 'left' || nodeStatus === 'failed') this.#latest.delete(owner);
+    else this.#follow(owner, offer);
+    if (nodeStatus === 'left') {
+      this.#release(owner, () => true);
+      return offer;
+    }
+    const kept = this.#kept.get(owner);
+    if (kept === undefined) return offer;
+    const services = new Map(offer?.services);
+    for (const [id, { known }] of kept) services.set(id, known);
+    const stateOf = (known: KnownService): InstanceState => {
+      const state = kept.get(known.id)?.state;
+      // What is not kept is from the offer.
+      if (state === undefined) return (offer as Offer).stateOf(known);
+      return { ...state, nodeStatus, isStale: true };
+    };
+    return { services, stateOf };
+  }
+
+  /** Stops the timers. What is kept stays so. */
+  close(): void {
+    for (const cancel of this.#timers.values()) cancel();
+  }
+
+  #follow(owner: string, offer: EpochOffer | undefined): void {
+    if (this.#latest.get(owner)?.epoch !== offer?.epoch) this.processEnded(owner);
+    if (offer === undefined) return;
+    this.#latest.set(owner, offer);
+    this.#release(owner, ({ known }) => offer.services.has(known.id));
+  }
+
+  #release(owner: string, isOver: (kept: Kept) => boolean): void {
+    const kept = this.#kept.get(owner);
+    if (kept !== undefined)
+      this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
+  }
+
+  /** Stores what is kept of an owner, and sets its timer to the first end of a grace. */
+  #store(owner: string, kept: Map<string, Kept>): void {
+    const { clock, expired } = this.#options;
+    this.#timers.get(owner)?.();
+    this.#timers.delete(owner);
+    this.#kept.delete(owner);
+    if (kept.size === 0) return;
+    const first = Math.min(...Array.from(kept.values(), ({ until }) => until));
+    const cancel = clock.after(Math.max(0, first - clock.now()), () => {
+      this.#release(owner, ({ until }) => until <= first);
+      expired(owner);
+    });
+    this.#kept.set(owner, kept);
+    this.#timers.set(owner, cancel);
+  }
+}

@@ -1,0 +1,88 @@
+/** What a newcomer's registry knows, and what clients do with wide records and before it is ready. */
+
+import { createServer, get } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { RegistryAgent } from 'folkmoot/http';
+import { createRegistry } from 'folkmoot/registry';
+import { registryDispatcher } from 'folkmoot/undici';
+import { fetch } from 'undici';
+import { describe, expect, it } from 'vitest';
+
+import { Crew } from '../../support/crew.ts';
+import { at, embed } from '../node/embedded.ts';
+
+async function member(crew: Crew, name: string, options: Parameters<typeof embed>[1] = {}) {
+  const node = await embed(name, options);
+  crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+  return node;
+}
+
+async function serverSaying(crew: Crew, text: string): Promise<number> {
+  const server = createServer((_, response) => response.setHeader('connection', 'close').end(text));
+  await new Promise<void>((resolve) => crew.add(server).listen(0, '127.0.0.1', resolve));
+  return (server.address() as AddressInfo).port;
+}
+
+describe.concurrent('a newcomer', () => {
+  it('has the whole catalogue when its join resolves, or its registry is ready, also beside other newcomers', async () => {
+    await using crew = new Crew();
+    const tags = ['x'.repeat(1_000)];
+    const owners = [await member(crew, 'a'), await member(crew, 'b')] as const;
+    await owners[1].join([at(owners[0])]);
+    for (const node of owners) {
+      const registry = await createRegistry(node);
+      const ids = Array.from({ length: 300 }, (_, index) => `${index}`);
+      await Promise.all(ids.map((id) => registry.register('worker', { id, port: 1, tags })));
+      await node.setTags({ has: 'all' });
+    }
+    const seed = at(owners[0]);
+    const counts = await Promise.all([
+      member(crew, 'opens-first').then(async (node) => {
+        const registry = await createRegistry(node);
+        await node.join([seed]);
+        return registry.resolve('worker').length;
+      }),
+      member(crew, 'joins-first').then(async (node) => {
+        await node.join([seed]);
+        const registry = await createRegistry(node);
+        await registry.ready();
+        return registry.resolve('worker').length;
+      }),
+      member(crew, 'seeded', { seeds: [seed] }).then(async (node) => {
+        const registry = await createRegistry(node);
+        await registry.ready();
+        return registry.resolve('worker').length;
+      }),
+    ]);
+    expect(counts).toEqual([600, 600, 600]);
+  });
+
+  it('has its first requests answered, by any spelling of a name, and never by an instance without a port', async () => {
+    await using crew = new Crew();
+    const owner = await member(crew, 'owner');
+    const offered = await createRegistry(owner);
+    await offered.register('Billing', { port: await serverSaying(crew, 'billing'), tags: ['Primary'] });
+    await offered.register('billing', { id: 'worker', tags: ['Primary'] });
+    await offered.register('shop.srv_auth', { port: await serverSaying(crew, 'auth'), tags: ['v1.2'] });
+
+    let findSeed = (_: readonly string[]): void => undefined;
+    const seeds = new Promise<readonly string[]>((resolve) => (findSeed = resolve));
+    const registry = await createRegistry(await member(crew, 'caller', { seeds: [() => seeds] }));
+    const agent = new RegistryAgent(registry, { attemptsMax: 1 });
+    await using dispatcher = registryDispatcher(registry, { attemptsMax: 1, strategy: 'round-robin' });
+    const byAgent = (url: string) =>
+      new Promise<string>((resolve, reject) => {
+        get(url, { agent }, (response) => response.setEncoding('utf8').once('data', resolve)).on('error', reject);
+      });
+    const byFetch = async (url: string) => (await fetch(url, { dispatcher })).text();
+    const hosts = ['billing', 'billing', 'Primary.BILLING', 'primary.billing', 'shop.srv_auth', 'v1.2.shop.srv_auth'];
+    const urls = hosts.map((host) => `http://${host}.service.folkmoot/`);
+    const answers = Promise.all([...urls.map(byAgent), ...urls.map(byFetch)]);
+    expect(registry.isReady).toBe(false);
+    findSeed([at(owner)]);
+    const expected = ['billing', 'billing', 'billing', 'billing', 'auth', 'auth'];
+    expect(await answers).toEqual([...expected, ...expected]);
+    agent.destroy();
+  });
+});

@@ -1,0 +1,173 @@
+/** When a node may say that it has the catalogue, and how it gets changes without packets. */
+
+import { describe, expect, it } from 'vitest';
+
+import { wideVersion } from '../../../../src/model/catalogue-message.ts';
+import type { CatalogueDeltas } from '../../../../src/model/catalogue-message.ts';
+import { codec } from '../../../../src/wire/codec.ts';
+import { Harness, addressOf, alive } from '../harness.ts';
+import { Wires, capable, complete, deltas, epoch, known, openRegistry, pulls, put, viewOf } from './wires.ts';
+
+const quiet = { probeIntervalMs: 1e9 };
+
+function isAnswered(node: Harness, command: number): boolean {
+  return node.outputs.some((output) => output.kind === 'answered' && output.id === command);
+}
+
+/** A node that has just met these peers, and waits for their services. */
+function waiting(...peers: readonly string[]) {
+  const node = new Harness(quiet);
+  for (const peer of peers) node.hear(peer, capable(peer, epoch));
+  openRegistry(node, epoch);
+  const command = node.command({ kind: 'sync-catalogue' });
+  const ended = new Set<number>();
+  /** Takes the oldest open pull. */
+  const next = () => {
+    const { exchange } = pulls(node).find((pull) => !ended.has(pull.exchange)) ?? expect.unreachable();
+    ended.add(exchange);
+    const { ip } = node.exchanges().find((one) => one.exchange === exchange)?.to ?? {};
+    const peer = peers.find((name) => addressOf(name).ip === ip) ?? '';
+    return {
+      peer,
+      answer: (message: CatalogueDeltas) => {
+        const payload = codec.encodeSerf(message);
+        node.input({ kind: 'exchange-replied', exchange, message: { kind: 'user', payload } });
+      },
+      refuse: () => {
+        node.input({ kind: 'exchange-failed', exchange, failure: { reason: 'refused', text: '' } });
+      },
+    };
+  };
+  return { node, next, isDone: () => isAnswered(node, command) };
+}
+
+describe('a node that catches up', () => {
+  it('has nothing to wait for where no other member has a registry', () => {
+    const node = new Harness(quiet);
+    node.hear('b', alive('b', 1));
+    openRegistry(node, epoch);
+    expect(isAnswered(node, node.command({ kind: 'sync-catalogue' }))).toBe(true);
+  });
+
+  it('asks at once, and needs one answer from a peer that can speak for all', () => {
+    const { node, next, isDone } = waiting('b', 'c', 'd');
+    expect(isDone()).toBe(false);
+    next().answer({ ...deltas(complete('c', epoch, { web: '1' })), unsure: [] });
+    expect([isDone(), known(node, 'c')]).toEqual([true, { web: '1' }]);
+    expect(isAnswered(node, node.command({ kind: 'sync-catalogue' }))).toBe(true);
+  });
+
+  it('asks the owner itself for which the peer cannot speak', () => {
+    const { next, isDone } = waiting('b', 'c', 'd');
+    const first = next();
+    const owner = first.peer === 'b' ? 'c' : 'b';
+    first.answer({ ...deltas(), unsure: [owner] });
+    const second = next();
+    expect([isDone(), second.peer]).toEqual([false, owner]);
+    second.answer({ ...deltas(), unsure: [] });
+    expect(isDone()).toBe(true);
+  });
+
+  it('takes two answers of older releases for all, except for an owner of which they have a part', () => {
+    const { next, isDone } = waiting('b', 'c', 'd', 'e', 'f');
+    const first = next();
+    const owner = first.peer === 'b' ? 'c' : 'b';
+    const part = { ...complete(owner, epoch, {}), to: wideVersion + 1, isNarrowed: true };
+    let pull = first;
+    for (let answers = 0; pull.peer !== owner; answers += 1) {
+      expect(answers).toBeLessThan(2);
+      pull.answer(deltas(part));
+      expect(isDone()).toBe(false);
+      pull = next();
+    }
+    pull.answer({ ...deltas(), unsure: [] });
+    expect(isDone()).toBe(true);
+  });
+
+  it('asks another peer while the first one hangs', () => {
+    const { node, next, isDone } = waiting('b', 'c');
+    const hanging = next();
+    node.advance(700);
+    const other = next();
+    expect(other.peer).not.toBe(hanging.peer);
+    other.answer({ ...deltas(), unsure: [] });
+    expect(isDone()).toBe(true);
+  });
+
+  it('gives up on a peer that refuses three times, fails, or stays silent for as long as a stream may take', () => {
+    const refusing = waiting('b');
+    for (let count = 0; count < 3; count += 1) {
+      expect(refusing.isDone()).toBe(false);
+      refusing.next().refuse();
+      refusing.node.advance(200);
+    }
+    expect(refusing.isDone()).toBe(true);
+
+    const failing = waiting('b');
+    failing.node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
+    failing.node.advance(200);
+    expect(failing.isDone()).toBe(true);
+
+    const silent = waiting('b');
+    silent.node.advance(9_900);
+    expect(silent.isDone()).toBe(false);
+    silent.node.advance(300);
+    expect(silent.isDone()).toBe(true);
+  });
+
+  it('is not misled by other newcomers, which know no more than it does', () => {
+    const newcomers = ['b', 'c', 'd', 'e', 'f'];
+    const wires = new Wires(['a'], quiet);
+    wires.passes = (_from, _to, isStream) => isStream;
+    openRegistry(wires.node('a'), epoch);
+    put(wires.node('a'), { web: '1' });
+    const nodes = newcomers.map((name, seed) => wires.add(name, seed + 1, quiet));
+    for (const node of nodes) {
+      openRegistry(node, epoch);
+      for (const name of newcomers) if (wires.node(name) !== node) node.hear(name, capable(name, epoch, 2));
+    }
+    const waits = new Map(nodes.map((node) => [node, node.command({ kind: 'sync-catalogue' })]));
+    for (let ms = 0; ms < 100; ms += 1) {
+      wires.run(1);
+      for (const [node, command] of waits) {
+        if (!isAnswered(node, command)) continue;
+        expect(known(node, 'a')).toEqual({ web: '1' });
+        waits.delete(node);
+      }
+    }
+    expect(waits.size).toBe(0);
+  });
+});
+
+describe('a change where packets do not pass', () => {
+  function settled(names: readonly string[], pushPullIntervalMs: number): Wires {
+    const wires = new Wires(names, { ...quiet, gossipIntervalMs: 20, pushPullIntervalMs });
+    for (const name of names) openRegistry(wires.node(name), epoch);
+    put(wires.node('a'), { old: '1' });
+    wires.run(300);
+    return wires;
+  }
+
+  it('travels on streams, sooner than the members are exchanged', () => {
+    const wires = settled(['a', 'b'], 1e9);
+    wires.passes = (_from, _to, isStream) => isStream;
+    put(wires.node('a'), { old: null, new: '2' });
+    wires.run(1_300);
+    expect(known(wires.node('b'), 'a')).toEqual({ new: '2' });
+  });
+
+  it('crosses between two parts that each hear themselves, as often as members are exchanged', () => {
+    const wires = settled(['a', 'b', 'c', 'd'], 500);
+    wires.passes = (from, to, isStream) => isStream || from < 'c' === to < 'c';
+    put(wires.node('a'), { old: null, new: '2' });
+    wires.run(1_500);
+    for (const name of ['c', 'd']) expect(known(wires.node(name), 'a')).toEqual({ new: '2' });
+  });
+
+  it('costs no stream where they do', () => {
+    const wires = settled(['a', 'b'], 500);
+    const before = viewOf(wires.node('b')).stats().pulls;
+    wires.run(2_000);
+    expect(viewOf(wires.node('b')).stats().pulls).toBe(before);
+  });
+});
