@@ -50,6 +50,7 @@ export async function openServerRegistry(
     ask,
     log,
     servicesMax: limits.servicesPerNodeMax,
+    recordBytesMax: limits.recordBytesMax,
     nodeAddress,
     instance: (id) => view.index.instance(name, id),
     ownIds: () => [],

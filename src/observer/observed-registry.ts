@@ -66,6 +66,7 @@ export function observedRegistry(
       coordinates: () => nowhere,
     },
     resolveService: refuse,
+    resolveNodeRecord: refuse,
     resolveDefined: refuse,
     registrations: new Registrations({
       ask: refuse,

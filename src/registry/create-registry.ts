@@ -127,6 +127,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     ask,
     log,
     servicesMax: limits.servicesPerNodeMax,
+    recordBytesMax: limits.recordBytesMax,
     nodeAddress: setting.nodeAddress,
     instance: (id) => view.index.instance(node.name, id),
     ownIds: () =>

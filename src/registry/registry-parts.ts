@@ -5,6 +5,7 @@ import type { Observable } from 'rxjs';
 import type { CatalogueStats } from '../catalogue/view.ts';
 import type { FolkmootError } from '../model/error.ts';
 import type { CheckOutput } from '../model/service.ts';
+import type { FolkmootNode } from '../node/api.ts';
 import type { LifetimeParts } from '../serving/lifetime.ts';
 import type { Freeze, Registry, RegistryStats, ServiceInput, ServiceMeta } from './api.ts';
 import type { Clock } from './clock.ts';
@@ -54,7 +55,7 @@ export interface ServiceParser {
   ): ResolvedService;
 }
 
-export interface RegistryParts extends Omit<ServiceParser, 'resolveNodeRecord'> {
+export interface RegistryParts extends ServiceParser {
   readonly options: Pick<ResolvedRegistryOptions, 'limits' | 'minHealthy'>;
   readonly clock: Clock;
   readonly view: RegistryView;
@@ -62,7 +63,7 @@ export interface RegistryParts extends Omit<ServiceParser, 'resolveNodeRecord'> 
   /** Absent if the registry is handed out only when it has read all services. */
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
   /** The log, and on gossip the node, for `serve`, `follow` and `stop`. */
-  readonly host?: Pick<LifetimeParts, 'log' | 'node'>;
+  readonly host?: Pick<LifetimeParts, 'log'> & { readonly node?: FolkmootNode };
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;
   readonly registrations: Registrations;

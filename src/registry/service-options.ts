@@ -2,6 +2,8 @@
 
 import { isIPv6 } from 'node:net';
 
+import { summaryOf } from '../checks/check-spec.ts';
+import type { CheckSpec } from '../checks/check-spec.ts';
 import {
   isServiceAddress,
   nodeRecordId,
@@ -240,8 +242,8 @@ function parseMeta(
 }
 
 /** Any status will do to measure a record: it is encoded in one byte. */
-function asCritical({ name }: { readonly name: string }): ServiceRecord['checks'][number] {
-  return { name, status: 'critical' };
+function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
+  return summaryOf(spec, 'critical');
 }
 
 function demandSize(record: ServiceRecord, { recordBytesMax: max }: RegistryLimits): void {

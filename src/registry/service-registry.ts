@@ -38,9 +38,9 @@ import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, isText } from './service-values.ts';
 import { positionOf } from './instance-list.ts';
 import type { NamedCheck } from './local-registration.ts';
+import { OwnRegistrations } from './own-registrations.ts';
 import { Reader } from './reader.ts';
 import type { ReadTarget } from './reader.ts';
-import type { Registrations } from './registrations.ts';
 import type { RegistryParts } from './registry-parts.ts';
 import { parseSelection, resolveRequest, selectionOptions } from './resolve-request.ts';
 import { selected } from './resolve.ts';
@@ -52,6 +52,8 @@ import { waitUntil } from './wait-for.ts';
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 
 export class ServiceRegistry implements Registry {
+  /** The services and checks of this node, for servers that register them by another protocol. */
+  readonly own: OwnRegistrations;
   readonly #parts: RegistryParts;
   readonly #reader: Reader;
   readonly #summaries: ServiceSummaries;
@@ -60,6 +62,7 @@ export class ServiceRegistry implements Registry {
 
   constructor(parts: RegistryParts) {
     this.#parts = parts;
+    this.own = new OwnRegistrations(parts);
     this.#reader = new Reader(parts);
     const judge = (input: ServiceInput): void => this.judge(input);
     this[lifetimes] = [new Lifetime({ ...parts.host, judge, close: () => this.close() })];
@@ -78,11 +81,6 @@ export class ServiceRegistry implements Registry {
     refuseUnknown('', options, ['signal']);
     admitSignal(options.signal);
     await this.#parts.readiness?.ready(options);
-  }
-
-  /** The services and checks of this node, for servers that register them by another protocol. */
-  get own(): Registrations {
-    return this.#parts.registrations;
   }
 
   get registrations(): Registry['registrations'] {

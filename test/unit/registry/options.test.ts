@@ -174,7 +174,7 @@ describe('a check', () => {
   });
 
   it.each([
-    [{}, /exactly one of http, tcp, grpc, script, ttlMs, run, eventLoop/],
+    [{}, /exactly one of http, tcp, grpc, script, ttlMs, alias, run, eventLoop/],
     [{ tcp: true, http: '/' }, /'http, tcp'/],
     [{ tcp: true, method: 'GET' }, /no option checks\[0\]\.method/],
     [{ http: 'ftp://x' }, /http:\/\//],
@@ -196,8 +196,8 @@ describe('a check', () => {
     [{ eventLoop: { warnMs: 9 } }, /warnMs/],
     [{ eventLoop: false }, /eventLoop/],
     [{ tcp: true, intervalMs: 99 }, /from 100 to/],
-    [{ tcp: true, intervalMs: 2 ** 31 }, /2147483647/],
-    [{ tcp: true, intervalMs: 100, timeoutMs: 101 }, /timeoutMs/],
+    [{ tcp: true, intervalMs: 2 ** 42 }, /3153600000000/],
+    [{ tcp: true, timeoutMs: 0 }, /timeoutMs/],
     [{ tcp: true, jitter: 1.5 }, /jitter/],
     [{ tcp: true, rise: 0 }, /rise/],
     [{ tcp: true, initialStatus: 'ok' }, /'passing'/],
