@@ -1,6 +1,6 @@
 /**
- * Builds the released version from this repository's own history, for tests that run it beside the present one.
- * Made once, in `.cache/released`.
+ * Builds the released versions from this repository's own history, for tests that run them beside the present one.
+ * Each is made once, in the folder of `.cache` that has its id.
  */
 
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -8,31 +8,35 @@ import { join } from 'node:path';
 import { capture, root } from './run.mjs';
 
 /** What programs, files and clusters of today have to work with. */
-const commit = '4aefce7';
+const commits = { released: '4aefce7', 'released-917c1fb': '917c1fb' };
 
-const directory = join(root, '.cache', 'released');
-const stamp = join(directory, 'commit');
+/** `{ id, status, … }` of each, as for every peer of the tests. */
+export function releasedPeers() {
+  return Object.entries(commits).map(([id, commit]) => releasedPeer(id, commit));
+}
 
-/** `{ id, status, … }`, as for every peer of the tests. */
-export function releasedPeer() {
-  const peer = { id: 'released', version: commit, binary: join(directory, 'dist/agent/main.js') };
+export function releasedPeer(id = 'released', commit = commits.released) {
+  const directory = join(root, '.cache', id);
+  const stamp = join(directory, 'commit');
+  const peer = { id, version: commit, binary: join(directory, 'dist/agent/main.js') };
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === commit) {
     return { ...peer, status: 'ready' };
   }
   console.log(`Building the released version, ${commit} …`);
-  const reason = make();
+  const reason = make(commit, directory);
   if (reason !== undefined) return { ...peer, status: 'unavailable', reason };
   writeFileSync(stamp, commit);
   return { ...peer, status: 'ready' };
 }
 
 /** Why it could not be built. */
-function make() {
+function make(commit, directory) {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const archive = join(directory, 'archive.tar');
+  const folders = ['src', 'scripts', 'ui'].filter((folder) => capture('git', ['cat-file', '-e', `${commit}:${folder}`]).ok);
   const steps = [
-    ['git', ['archive', `--output=${archive}`, commit, ':(glob)*', 'src', 'scripts']],
+    ['git', ['archive', `--output=${archive}`, commit, ':(glob)*', ...folders]],
     ['tar', ['-xf', archive, '-C', directory]],
   ];
   for (const [command, args] of steps) {

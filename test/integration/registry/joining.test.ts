@@ -70,7 +70,7 @@ describe.concurrent('a newcomer', () => {
     const seeds = new Promise<readonly string[]>((resolve) => (findSeed = resolve));
     const registry = await createRegistry(await member(crew, 'caller', { seeds: [() => seeds] }));
     const agent = new RegistryAgent(registry, { attemptsMax: 1 });
-    await using dispatcher = registryDispatcher(registry, { attemptsMax: 1, strategy: 'round-robin' });
+    const dispatcher = registryDispatcher(registry, { attemptsMax: 1, strategy: 'round-robin' });
     const byAgent = (url: string) =>
       new Promise<string>((resolve, reject) => {
         get(url, { agent }, (response) => response.setEncoding('utf8').once('data', resolve)).on('error', reject);
@@ -84,5 +84,6 @@ describe.concurrent('a newcomer', () => {
     const expected = ['billing', 'billing', 'billing', 'billing', 'auth', 'auth'];
     expect(await answers).toEqual([...expected, ...expected]);
     agent.destroy();
+    await dispatcher.close();
   });
 });
