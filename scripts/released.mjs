@@ -34,7 +34,9 @@ function make(commit, directory) {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const archive = join(directory, 'archive.tar');
-  const folders = ['src', 'scripts', 'ui'].filter((folder) => capture('git', ['cat-file', '-e', `${commit}:${folder}`]).ok);
+  const folders = ['src', 'scripts', 'ui'].filter(
+    (folder) => capture('git', ['cat-file', '-e', `${commit}:${folder}`]).ok,
+  );
   const steps = [
     ['git', ['archive', `--output=${archive}`, commit, ':(glob)*', ...folders]],
     ['tar', ['-xf', archive, '-C', directory]],

@@ -66,7 +66,6 @@ export function observedRegistry(
       coordinates: () => nowhere,
     },
     resolveService: refuse,
-    resolveNodeRecord: refuse,
     resolveDefined: refuse,
     registrations: new Registrations({
       ask: refuse,

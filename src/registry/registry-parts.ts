@@ -55,7 +55,8 @@ export interface ServiceParser {
   ): ResolvedService;
 }
 
-export interface RegistryParts extends ServiceParser {
+export interface RegistryParts extends Omit<ServiceParser, 'resolveNodeRecord'> {
+  readonly resolveNodeRecord?: ServiceParser['resolveNodeRecord'];
   readonly options: Pick<ResolvedRegistryOptions, 'limits' | 'minHealthy'>;
   readonly clock: Clock;
   readonly view: RegistryView;

@@ -136,7 +136,10 @@ export function describeRegistry(contract: Contract): void {
       expect(b.resolve(fields.service, { tag: 'PRIMARY' })).toHaveLength(1);
 
       await wide.maintenance(true, 'new disk');
-      await waitFor(() => b.resolve(fields.service, { healthy: false })[0]?.maintenanceReason === 'new disk', { deadlineMs });
+      await waitFor(
+        () => b.resolve(fields.service, { healthy: false })[0]?.maintenanceReason === 'new disk',
+        { deadlineMs },
+      );
       await wide.deregister();
       await resolved(b, fields.service, 0, { healthy: false });
     });

@@ -62,9 +62,15 @@ describe.concurrent('a newcomer', () => {
     await using crew = new Crew();
     const owner = await member(crew, 'owner');
     const offered = await createRegistry(owner);
-    await offered.register('Billing', { port: await serverSaying(crew, 'billing'), tags: ['Primary'] });
+    await offered.register('Billing', {
+      port: await serverSaying(crew, 'billing'),
+      tags: ['Primary'],
+    });
     await offered.register('billing', { id: 'worker', tags: ['Primary'] });
-    await offered.register('shop.srv_auth', { port: await serverSaying(crew, 'auth'), tags: ['v1.2'] });
+    await offered.register('shop.srv_auth', {
+      port: await serverSaying(crew, 'auth'),
+      tags: ['v1.2'],
+    });
 
     let findSeed = (_: readonly string[]): void => undefined;
     const seeds = new Promise<readonly string[]>((resolve) => (findSeed = resolve));
@@ -73,10 +79,20 @@ describe.concurrent('a newcomer', () => {
     const dispatcher = registryDispatcher(registry, { attemptsMax: 1, strategy: 'round-robin' });
     const byAgent = (url: string) =>
       new Promise<string>((resolve, reject) => {
-        get(url, { agent }, (response) => response.setEncoding('utf8').once('data', resolve)).on('error', reject);
+        get(url, { agent }, (response) => response.setEncoding('utf8').once('data', resolve)).on(
+          'error',
+          reject,
+        );
       });
     const byFetch = async (url: string) => (await fetch(url, { dispatcher })).text();
-    const hosts = ['billing', 'billing', 'Primary.BILLING', 'primary.billing', 'shop.srv_auth', 'v1.2.shop.srv_auth'];
+    const hosts = [
+      'billing',
+      'billing',
+      'Primary.BILLING',
+      'primary.billing',
+      'shop.srv_auth',
+      'v1.2.shop.srv_auth',
+    ];
     const urls = hosts.map((host) => `http://${host}.service.folkmoot/`);
     const answers = Promise.all([...urls.map(byAgent), ...urls.map(byFetch)]);
     expect(registry.isReady).toBe(false);

@@ -28,7 +28,9 @@ function decoded(bytes: Uint8Array): OwnerDelta {
 
 /** The message as a release before 0.3.0 reads it: without the sixth item of the delta. */
 function withoutAppended(bytes: Uint8Array): Uint8Array {
-  const [[delta]] = packr.unpack(bytes.subarray(2).map((byte, at, all) => (all[at - 1] === 0xa1 && byte === 0xc0 ? 0 : byte))) as [[unknown[]]];
+  const [[delta]] = packr.unpack(
+    bytes.subarray(2).map((byte, at, all) => (all[at - 1] === 0xa1 && byte === 0xc0 ? 0 : byte)),
+  ) as [[unknown[]]];
   return Uint8Array.from([...bytes.subarray(0, 2), ...packr.pack([[delta.slice(0, 5)]])]);
 }
 
@@ -40,13 +42,19 @@ function services(log: OwnerLog): Map<string, string> {
 it('gives older readers a true part within their limits, and others all', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
-      const [owner, reader, older] = [1, 2, 3].map(() => new OwnerLog('o', 1)) as [OwnerLog, OwnerLog, OwnerLog];
+      const [owner, reader, older] = [1, 2, 3].map(() => new OwnerLog('o', 1)) as [
+        OwnerLog,
+        OwnerLog,
+        OwnerLog,
+      ];
       for (const { changes, isRead } of steps) {
         owner.change(changes, { time: 0, now: 0, narrow });
         const delta = isRead ? owner.since(reader.head) : undefined;
         if (delta === undefined) continue;
         const bytes = codec.encodeSerf({ kind: 'catalogue-deltas', deltas: [delta] });
-        expect(bytes.length).toBe(codec.catalogueFrameBytes('catalogue-deltas', 1) + codec.deltaBytes(delta));
+        expect(bytes.length).toBe(
+          codec.catalogueFrameBytes('catalogue-deltas', 1) + codec.deltaBytes(delta),
+        );
         expect(decoded(bytes)).toEqual(delta);
         reader.apply(decoded(bytes), 0);
         const truth = services(owner);
@@ -65,7 +73,8 @@ it('gives older readers a true part within their limits, and others all', () => 
           const size = body?.length ?? 0;
           const isTooLarge = size > narrow.recordBytesMax;
           const isFull =
-            older.size.services === narrow.servicesPerNodeMax || older.size.bytes + size > narrow.nodeBytesMax;
+            older.size.services === narrow.servicesPerNodeMax ||
+            older.size.bytes + size > narrow.nodeBytesMax;
           expect(has.has(id)).toBe(has.has(id) ? !isTooLarge : !(isTooLarge || isFull));
         }
       }

@@ -248,7 +248,9 @@ describe('the options of the registry', () => {
   });
 
   it('take a limit that was changed for that of older releases too, which needed it on every node', () => {
-    const { narrow } = resolveRegistryOptions({ limits: { servicesPerNodeMax: 200, recordBytesMax: 4_096 } });
+    const { narrow } = resolveRegistryOptions({
+      limits: { servicesPerNodeMax: 200, recordBytesMax: 4_096 },
+    });
     expect(narrow).toMatchObject({ servicesPerNodeMax: 200, recordBytesMax: 1_024 });
   });
 

@@ -24,7 +24,11 @@ describe('members whose processes are proven gone', () => {
       node.cause = cause;
       for (const name of failed) node.setMember(name, 'failed');
     };
-    const resolved = () => registry.resolve('web').map((one) => one.node).sort();
+    const resolved = () =>
+      registry
+        .resolve('web')
+        .map((one) => one.node)
+        .sort();
     return { node, registry, fail, resolved };
   }
 
@@ -63,7 +67,9 @@ describe('a service with restartGraceMs', () => {
     node.offer('agent', 'web', { id: 'tied' });
     const sets: string[] = [];
     registry.watch('web').subscribe(({ instances }) => {
-      sets.push(instances.map(({ id, port, isStale }) => `${id}:${port}${isStale ? '?' : ''}`).join(' '));
+      sets.push(
+        instances.map(({ id, port, isStale }) => `${id}:${port}${isStale ? '?' : ''}`).join(' '),
+      );
     });
     const setStatus = (status: 'alive' | 'failed' | 'left', cause: Cause, epoch = 1): void => {
       node.cause = cause;
@@ -101,16 +107,19 @@ describe('a service with restartGraceMs', () => {
     expect(byDelta.sets).toEqual(['tied:80 web:80', 'web:80?']);
   });
 
-  it.each(['failed', 'alive'] as const)('goes after that time, counted from the death, if its node is %s then', async (status) => {
-    const { node, sets, setStatus } = await offered();
-    setStatus('failed', gone);
-    node.clock.pass(4_000);
-    if (status === 'alive') setStatus('alive', told, 2);
-    node.clock.pass(999);
-    expect(sets.at(-1)).toBe('web:80?');
-    node.clock.pass(1);
-    expect(sets.at(-1)).toBe('');
-  });
+  it.each(['failed', 'alive'] as const)(
+    'goes after that time, counted from the death, if its node is %s then',
+    async (status) => {
+      const { node, sets, setStatus } = await offered();
+      setStatus('failed', gone);
+      node.clock.pass(4_000);
+      if (status === 'alive') setStatus('alive', told, 2);
+      node.clock.pass(999);
+      expect(sets.at(-1)).toBe('web:80?');
+      node.clock.pass(1);
+      expect(sets.at(-1)).toBe('');
+    },
+  );
 
   it('goes at once when it is deregistered, its node leaves, or its machine stops answering', async () => {
     const deregistered = await offered();

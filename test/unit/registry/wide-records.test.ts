@@ -19,11 +19,15 @@ describe('a name', () => {
   it('is found in any letter case, and shown as it was written', async () => {
     const { node, registry } = await opened();
     const seen: string[][] = [];
-    registry.watch('ORDER_service').subscribe(({ instances }) => seen.push(instances.map((one) => one.service)));
+    registry
+      .watch('ORDER_service')
+      .subscribe(({ instances }) => seen.push(instances.map((one) => one.service)));
     node.offer('A', 'Order_Service', { tags: ['Primary'] });
     node.offer('b', 'order_service');
     expect(seen.at(-1)).toEqual(['Order_Service', 'order_service']);
-    expect(registry.resolve('order_SERVICE', { tag: 'PRIMARY' })).toMatchObject([{ tags: ['Primary'] }]);
+    expect(registry.resolve('order_SERVICE', { tag: 'PRIMARY' })).toMatchObject([
+      { tags: ['Primary'] },
+    ]);
     expect([...registry.services]).toMatchObject([['Order_Service', { instances: 2 }]]);
     await registry.outputs({ node: 'a', id: 'Order_Service' }).catch(() => undefined);
     expect(node.fetches).toEqual(['A Order_Service']);
@@ -49,10 +53,17 @@ describe('an instance', () => {
 
   it('has its warning weight while it warns', async () => {
     const { node, registry } = await opened();
-    node.offer('A', 'pg', { weight: 100, warningWeight: 0, checks: [{ name: 'c', status: 'warning' }] });
+    node.offer('A', 'pg', {
+      weight: 100,
+      warningWeight: 0,
+      checks: [{ name: 'c', status: 'warning' }],
+    });
     node.offer('b', 'pg', { weight: 1, warningWeight: 0 });
     const options = { strategy: 'weighted' } as const;
-    const firsts = Array.from({ length: 20 }, () => [registry.pick('pg', options), registry.resolve('pg', options)[0]]);
+    const firsts = Array.from({ length: 20 }, () => [
+      registry.pick('pg', options),
+      registry.resolve('pg', options)[0],
+    ]);
     expect(new Set(firsts.flat().map((one) => one?.node))).toEqual(new Set(['b']));
   });
 
@@ -67,12 +78,20 @@ describe('an instance', () => {
   it('is out while its node is critical, whose own record is no service', async () => {
     const { node, registry } = await opened();
     const checks = [{ name: 'disk', status: 'critical' }] as const;
-    const body = encodeServiceRecord({ ...recordOf('x'), service: nodeRecordService, port: 0, checks });
+    const body = encodeServiceRecord({
+      ...recordOf('x'),
+      service: nodeRecordService,
+      port: 0,
+      checks,
+    });
     node.tell('A', [{ id: nodeRecordId, body }]);
     node.offer('A', 'web', { nodeHealth: 'critical' });
     expect(registry.resolve('web')).toEqual([]);
     expect(registry.offeredBy('A')).toMatchObject([{ id: 'web', status: 'critical', checks: [] }]);
     expect([...registry.services.keys()]).toEqual(['web']);
-    expect([registry.nodeRecord('A')?.checks, registry.nodeRecord('b')]).toEqual([checks, undefined]);
+    expect([registry.nodeRecord('A')?.checks, registry.nodeRecord('b')]).toEqual([
+      checks,
+      undefined,
+    ]);
   });
 });

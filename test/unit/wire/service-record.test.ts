@@ -54,7 +54,16 @@ describe('the bytes of a service record', () => {
       service: 'Shop.node_exporter',
       port: 0,
       tags: Array.from({ length: 300 }, (_, index) => `${index % 7}`),
-      checks: [{ name: 'node', status: 'passing', kind: 'ttl', id: 'i'.repeat(300), title: 'T', notes: 'N' }],
+      checks: [
+        {
+          name: 'node',
+          status: 'passing',
+          kind: 'ttl',
+          id: 'i'.repeat(300),
+          title: 'T',
+          notes: 'N',
+        },
+      ],
       taggedAddresses: new Map([['grpc', { address: 'grpc://a:1', port: 1 }]]),
       warningWeight: 0,
       enableTagOverride: true,
@@ -88,7 +97,12 @@ describe('the bytes of a service record', () => {
   });
 
   it('may have more fields, of later versions', () => {
-    const later = foreign({ 8: [['c', 0, null, null, null, null, { since: 1 }]] }, ...Array<null>(6).fill(null), 'later', [1]);
+    const later = foreign(
+      { 8: [['c', 0, null, null, null, null, { since: 1 }]] },
+      ...Array<null>(6).fill(null),
+      'later',
+      [1],
+    );
     expect(decodeServiceRecord('a', later)).toMatchObject({
       service: 'api',
       checks: [{ name: 'c', status: 'passing' }],

@@ -6,7 +6,18 @@ import { wideVersion } from '../../../../src/model/catalogue-message.ts';
 import type { CatalogueDeltas } from '../../../../src/model/catalogue-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from '../harness.ts';
-import { Wires, capable, complete, deltas, epoch, known, openRegistry, pulls, put, viewOf } from './wires.ts';
+import {
+  Wires,
+  capable,
+  complete,
+  deltas,
+  epoch,
+  known,
+  openRegistry,
+  pulls,
+  put,
+  viewOf,
+} from './wires.ts';
 
 const quiet = { probeIntervalMs: 1e9 };
 
@@ -23,7 +34,8 @@ function waiting(...peers: readonly string[]) {
   const ended = new Set<number>();
   /** Takes the oldest open pull. */
   const next = () => {
-    const { exchange } = pulls(node).find((pull) => !ended.has(pull.exchange)) ?? expect.unreachable();
+    const { exchange } =
+      pulls(node).find((pull) => !ended.has(pull.exchange)) ?? expect.unreachable();
     ended.add(exchange);
     const { ip } = node.exchanges().find((one) => one.exchange === exchange)?.to ?? {};
     const peer = peers.find((name) => addressOf(name).ip === ip) ?? '';
@@ -124,7 +136,8 @@ describe('a node that catches up', () => {
     const nodes = newcomers.map((name, seed) => wires.add(name, seed + 1, quiet));
     for (const node of nodes) {
       openRegistry(node, epoch);
-      for (const name of newcomers) if (wires.node(name) !== node) node.hear(name, capable(name, epoch, 2));
+      for (const name of newcomers)
+        if (wires.node(name) !== node) node.hear(name, capable(name, epoch, 2));
     }
     const waits = new Map(nodes.map((node) => [node, node.command({ kind: 'sync-catalogue' })]));
     for (let ms = 0; ms < 100; ms += 1) {
