@@ -1,20 +1,13 @@
 /** Reads the JSON bodies of requests as Go does: without regard to the case of keys, and strictly typed. */
 
 import { parseGoDuration } from '../model/go-duration.ts';
+import { isObject } from '../registry/service-values.ts';
 import { parseJson } from '../system/parse-json.ts';
 import { decodeText, reasonOf } from '../system/read-text.ts';
 import { ConsulError } from './consul-request.ts';
 
+/** The fields of an object that say something, by their {@link fieldName}. */
 export type Fields = ReadonlyMap<string, unknown>;
-
-/** Other names of fields, in lower case. */
-const aliases: ReadonlyMap<string, string> = new Map([
-  ['deregister_critical_service_after', 'deregistercriticalserviceafter'],
-  ['tls_skip_verify', 'tlsskipverify'],
-  ['docker_container_id', 'dockercontainerid'],
-  ['enable_tag_override', 'enabletagoverride'],
-  ['tagged_addresses', 'taggedaddresses'],
-]);
 
 /**
  * Parses a JSON body in any Unicode encoding, because many bodies are files (`curl --data-binary @web.json`).
@@ -30,20 +23,24 @@ export function parse(body: Uint8Array | undefined): unknown {
   }
 }
 
+/** What keys are compared by: the API writes `ServiceID`, and configuration files `service_id`. */
+export function fieldName(key: string): string {
+  return key.toLowerCase().replaceAll('_', '');
+}
+
 /**
- * Returns the fields of an object by their names in lower case. A field that is `null` counts as missing,
- * because Go's clients send empty fields like this.
+ * Returns the fields of an object. A field with a zero value counts as missing, known or not, because typed
+ * clients send all the fields that their version of Consul has.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isObject(value)) {
     throw new ConsulError(400, 'Request decode failed: json: an object is wanted');
   }
-  const names = new Set(known.map((name) => name.toLowerCase()));
+  const names = new Set(known.map(fieldName));
   const fields = new Map<string, unknown>();
   for (const [key, field] of Object.entries(value)) {
-    if (field === null) continue;
-    const lower = key.toLowerCase();
-    const name = aliases.get(lower) ?? lower;
+    const name = fieldName(key);
+    if (isZero(field, keepsItsKeys.has(name) ? 1 : nestingMax)) continue;
     if (!names.has(name)) {
       throw new ConsulError(400, `Request decode failed: json: unknown field "${key}"`);
     }
@@ -52,31 +49,67 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   return fields;
 }
 
-export function textAt(fields: Fields, name: string): string {
-  const value = fields.get(name.toLowerCase()) ?? '';
-  if (typeof value === 'string') return value;
+/** Maps whose keys are the client's own, and say something even with empty values. */
+const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
+
+/** Consul's definitions are not nested deeper. */
+const nestingMax = 8;
+
+/** Whether a value is Go's zero value, or an object of nothing else down to this depth. */
+function isZero(value: unknown, depth: number): boolean {
+  if (depth === 0) return false;
+  if (Array.isArray(value)) return value.length === 0;
+  return isObject(value) ? Object.values(value).every((one) => isZero(one, depth - 1)) : !value;
+}
+
+/**
+ * Refuses the fields that have a reason here, and a namespace or partition other than Consul's default.
+ *
+ * @throws ConsulError 400, which names the field.
+ */
+export function refuseFields(fields: Fields, reasons: Readonly<Record<string, string>>): void {
+  for (const [name, reason] of Object.entries(reasons)) {
+    if (fields.has(fieldName(name))) throw new ConsulError(400, `${reason} (${name})`);
+  }
+  for (const name of ['Namespace', 'Partition']) {
+    if (['', 'default'].includes(textAt(fields, name))) continue;
+    throw new ConsulError(400, `Folkmoot has no namespaces or partitions but "default" (${name})`);
+  }
+}
+
+export function textOf(value: unknown, name: string): string {
+  if (value === null || typeof value === 'string') return value ?? '';
   throw wrongType(value, name, 'string');
 }
 
-export function numberAt(fields: Fields, name: string): number | undefined {
-  const value = fields.get(name.toLowerCase());
-  if (value === undefined || typeof value === 'number') return value;
+export function textAt(fields: Fields, name: string): string {
+  return textOf(fields.get(name.toLowerCase()) ?? '', name);
+}
+
+export function numberAt(fields: Fields, name: string): number {
+  const value = fields.get(name.toLowerCase()) ?? 0;
+  if (typeof value === 'number' && Number.isInteger(value)) return value;
   throw wrongType(value, name, 'int');
 }
 
-export function listAt(fields: Fields, name: string): readonly unknown[] {
-  const value = fields.get(name.toLowerCase()) ?? [];
+export function listOf(value: unknown, name: string): readonly unknown[] {
   if (Array.isArray(value)) return value;
   throw wrongType(value, name, '[]string');
 }
 
-/** A duration in milliseconds, from a text in Go's format or a number of nanoseconds. */
+export function textsAt(fields: Fields, name: string): readonly string[] {
+  return listOf(fields.get(name.toLowerCase()) ?? [], name).map((item) => textOf(item, name));
+}
+
+/**
+ * A duration in milliseconds, from a string in Go's format or a number of nanoseconds; `undefined` unless it is
+ * above zero.
+ */
 export function durationAt(fields: Fields, name: string): number | undefined {
-  const value = fields.get(name.toLowerCase());
-  if (value === undefined || value === '') return undefined;
-  if (typeof value === 'number') return value / 1_000_000;
-  const ms = typeof value === 'string' ? parseGoDuration(value) : undefined;
-  if (ms !== undefined) return ms;
+  const value = fields.get(name.toLowerCase()) ?? 0;
+  const fromText = typeof value === 'string' ? parseGoDuration(value) : undefined;
+  const ms = typeof value === 'number' ? value / 1_000_000 : fromText;
+  if (ms !== undefined) return ms > 0 ? ms : undefined;
   throw new ConsulError(
     400,
     `Request decode failed: time: invalid duration ${JSON.stringify(value)}`,
@@ -92,7 +125,7 @@ export function booleanAt(fields: Fields, name: string): boolean {
 /** An object with keys of the client's own. */
 export function mapAt(fields: Fields, name: string): ReadonlyMap<string, unknown> {
   const value = fields.get(name.toLowerCase()) ?? {};
-  if (typeof value === 'object' && !Array.isArray(value)) return new Map(Object.entries(value));
+  if (isObject(value)) return new Map(Object.entries(value));
   throw wrongType(value, name, 'map[string]string');
 }
 

@@ -1,188 +1,257 @@
-/** Converts health checks from Consul's format to ours. */
+/** Converts health checks from Consul's format to the registry's, with Consul's defaults. */
 
-import type { CheckInput } from '../registry/check-input.ts';
+import { checkTimeMsMax } from '../checks/check-spec.ts';
+import type { CheckStatus } from '../model/service.ts';
+import type { CheckInput, CheckOptions } from '../registry/check-input.ts';
+import type { NamedCheck } from '../registry/local-registration.ts';
+import { limits } from '../wire/limits.ts';
 import {
   booleanAt,
   durationAt,
   fieldsOf,
-  listAt,
+  listOf,
   mapAt,
   numberAt,
-  parse,
+  refuseFields,
   textAt,
+  textsAt,
 } from './body-fields.ts';
 import type { Fields } from './body-fields.ts';
 import { ConsulError } from './consul-request.ts';
-
-/** A check, and what the registry has no place for. */
-export interface CheckBody {
-  readonly check: CheckInput & { readonly name: string };
-  /** The name for people. `check.name` is the ID. */
-  readonly title: string;
-  readonly notes: string;
-}
-
-/** The fields of a check. Their names are compared in lower case, as Go does. */
-const checkFields: readonly string[] = [
-  'CheckID',
-  'ID',
-  'Name',
-  'Notes',
-  'Status',
-  'TTL',
-  'HTTP',
-  'Method',
-  'Header',
-  'Body',
-  'TCP',
-  'GRPC',
-  'GRPCUseTLS',
-  'Args',
-  'ScriptArgs',
-  'Interval',
-  'Timeout',
-  'TLSSkipVerify',
-  'SuccessBeforePassing',
-  'FailuresBeforeCritical',
-  'DeregisterCriticalServiceAfter',
-];
-
-/** Kinds of checks that are refused. Some clients send all fields, so that an empty one is none. */
-const refusedFields: Readonly<Record<string, string>> = {
-  DockerContainerID: 'Folkmoot has no checks in containers',
-  AliasNode: 'Folkmoot has no alias checks',
-  AliasService: 'Folkmoot has no alias checks',
-};
-
-/** Fields without effect. */
-const ignoredFields: readonly string[] = ['Shell', 'OutputMaxSize'];
-
-/** The minimum in Consul, which raises shorter times to it. */
-const deregisterAfterMsMin = 60_000;
-
-/** A check of `agent/check/register`, and the service that it is for. */
-export function checkRegistrationOf(
-  body: Uint8Array | undefined,
-  rules: CheckRules,
-): CheckBody & { readonly serviceId: string } {
-  const input = parse(body);
-  const fields = fieldsOf(input, [
-    ...checkFields,
-    ...Object.keys(refusedFields),
-    ...ignoredFields,
-    'ServiceID',
-  ]);
-  const title = textAt(fields, 'Name');
-  if (title === '') throw new ConsulError(400, 'Missing check name');
-  return {
-    ...converted(fields, { ...rules, id: title, title }),
-    serviceId: textAt(fields, 'ServiceID'),
-  };
-}
-
-/** @throws ConsulError 400, with Consul's text if it has one */
-export function checkOf(input: unknown, defaults: Defaults): CheckBody {
-  const names = [...checkFields, ...Object.keys(refusedFields), ...ignoredFields];
-  return converted(fieldsOf(input, names), defaults);
-}
 
 export interface CheckRules {
   /** Whether clients may register checks that run a script. */
   readonly scriptChecks: boolean;
 }
 
-interface Defaults extends CheckRules {
-  readonly id: string;
-  readonly title: string;
+const durationFields = ['Interval', 'Timeout', 'TTL', 'DeregisterCriticalServiceAfter'];
+
+const refusedFields: Readonly<Record<string, string>> = {
+  DockerContainerID: 'Folkmoot has no checks in containers: run `docker exec` by Args',
+  H2PING: 'Folkmoot has no checks by HTTP/2 ping: use HTTP, GRPC or TCP',
+  UDP: 'Folkmoot has no UDP checks: run a script by Args',
+  OSService: 'Folkmoot has no checks of system services: run a script by Args',
+};
+
+const checkFields: readonly string[] = [
+  'CheckID',
+  'ID',
+  'Name',
+  'Notes',
+  'ServiceID',
+  'Status',
+  'OutputMaxSize',
+  'SuccessBeforePassing',
+  'FailuresBeforeWarning',
+  'FailuresBeforeCritical',
+  'HTTP',
+  'Method',
+  'Header',
+  'Body',
+  'DisableRedirects',
+  'TCP',
+  'TCPUseTLS',
+  'GRPC',
+  'GRPCUseTLS',
+  'TLSSkipVerify',
+  'TLSServerName',
+  'Args',
+  'ScriptArgs',
+  'AliasNode',
+  'AliasService',
+  // These two only qualify what is refused.
+  'Shell',
+  'H2PingUseTLS',
+  // There are no ACLs, and one namespace.
+  'Token',
+  'Namespace',
+  'Partition',
+  ...durationFields,
+  ...Object.keys(refusedFields),
+];
+
+/** Consul raises shorter times to these. */
+const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
+
+const consulTimeoutMs = { script: 30_000, others: 10_000 };
+
+/** Consul sends these unless the check has its own. Servers know its checks by them, to leave them out of logs. */
+const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
+
+/**
+ * A check as `agent/check/register` and configuration files have it, and its service: `''` for the node.
+ *
+ * @throws ConsulError 400, with Consul's text if it has one
+ */
+export function checkOfDefinition(
+  value: unknown,
+  rules: CheckRules,
+): { readonly serviceId: string; readonly check: NamedCheck } {
+  const fields = fieldsOf(value, checkFields);
+  const title = textAt(fields, 'Name');
+  if (title === '') throw new ConsulError(400, 'Missing check name');
+  const serviceId = textAt(fields, 'ServiceID');
+  const check = converted(fields, { id: title, title }, rules);
+  if (serviceId !== '') return { serviceId, check };
+  // As in Consul, a check of the node deregisters nothing.
+  const { deregisterCriticalAfterMs: _never, ...ofNode } = check;
+  return { serviceId, check: ofNode };
 }
 
-function converted(fields: Fields, defaults: Defaults): CheckBody {
-  for (const [name, text] of Object.entries(refusedFields)) {
-    const value = fields.get(name.toLowerCase()) ?? '';
-    if (value !== '' && !isEmptyList(value)) throw new ConsulError(400, text);
+/**
+ * The checks inside the definition of a service, without the empty ones. Of two with one id the last counts.
+ *
+ * @throws ConsulError 400, with Consul's text if it has one
+ */
+export function checksOfService(
+  values: readonly unknown[],
+  service: { readonly id: string; readonly name: string },
+  rules: CheckRules,
+): readonly NamedCheck[] {
+  const given = values.map((value) => fieldsOf(value, checkFields)).filter(saysAnything);
+  const checks = given.map((fields, index) => {
+    if (![service.id, ''].includes(textAt(fields, 'ServiceID'))) {
+      throw invalid('ServiceID must be the ID of the service that contains the check');
+    }
+    const id = given.length === 1 ? `service:${service.id}` : `service:${service.id}:${index + 1}`;
+    return converted(fields, { id, title: `Service '${service.name}' check` }, rules);
+  });
+  return [...new Map(checks.map((check) => [check.name, check])).values()];
+}
+
+/** Typed clients send a check that is not set with all its durations as `0s`. */
+function saysAnything(fields: Fields): boolean {
+  const zeros = durationFields.filter(
+    (name) => fields.has(name.toLowerCase()) && durationAt(fields, name) === undefined,
+  );
+  return fields.size > zeros.length;
+}
+
+function converted(
+  fields: Fields,
+  defaults: { readonly id: string; readonly title: string },
+  rules: CheckRules,
+): NamedCheck {
+  refuseFields(fields, refusedFields);
+  const id = textAt(fields, 'CheckID') || textAt(fields, 'ID') || defaults.id;
+  const notes = textAt(fields, 'Notes');
+  const afterMs = timeAt(fields, 'DeregisterCriticalServiceAfter');
+  const outputBytes = numberAt(fields, 'OutputMaxSize');
+  if (outputBytes < 0) throw invalid('MaxOutputMaxSize must be positive');
+  return {
+    name: id,
+    id,
+    title: textAt(fields, 'Name') || defaults.title,
+    ...(notes !== '' && { notes }),
+    initialStatus: statusOf(textAt(fields, 'Status')),
+    ...(afterMs !== undefined && {
+      deregisterCriticalAfterMs: Math.max(consulMsMin.deregisterAfter, afterMs),
+    }),
+    ...(outputBytes > 0 && { outputBytesMax: Math.min(outputBytes, limits.checkOutputBytesMax) }),
+    ...behaviourOf(fields, rules),
+  };
+}
+
+/** What a check does, and when. */
+function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
+  const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
+  const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };
+  const isAlias = alias.node !== '' || alias.service !== '';
+  const probe = probeOf(fields);
+  if (intervalMs !== undefined && ttlMs !== undefined) {
+    throw invalid('Interval and TTL cannot both be specified');
   }
-  if (!defaults.scriptChecks && scriptOf(fields).length > 0) {
+  if (probe === undefined) {
+    if (isAlias && ttlMs !== undefined) throw invalid('TTL must be not be set for Alias checks');
+    if (isAlias) return { alias };
+    if (ttlMs === undefined) throw invalid('TTL must be > 0 for TTL checks');
+    return { ttlMs };
+  }
+  if (intervalMs === undefined) {
+    throw invalid('Interval must be > 0 for Script, HTTP, or TCP checks');
+  }
+  if (isAlias) throw invalid('Interval cannot be set for Alias checks');
+  if ('script' in probe && !rules.scriptChecks) {
     const text =
       "Scripts are disabled on this agent; to enable, configure 'enable_script_checks' to true";
     throw new ConsulError(400, text);
   }
   return {
-    check: inputOf(fields, textAt(fields, 'CheckID') || textAt(fields, 'ID') || defaults.id),
-    title: textAt(fields, 'Name') || defaults.title,
-    notes: textAt(fields, 'Notes'),
+    ...probe,
+    intervalMs: Math.max(consulMsMin.interval, intervalMs),
+    timeoutMs:
+      timeAt(fields, 'Timeout') ?? consulTimeoutMs['script' in probe ? 'script' : 'others'],
+    ...thresholdsOf(fields),
   };
 }
 
-function isEmptyList(value: unknown): boolean {
-  return Array.isArray(value) && value.length === 0;
-}
-
-function inputOf(fields: Fields, name: string): CheckBody['check'] {
-  const interval = durationAt(fields, 'Interval');
-  const ttl = durationAt(fields, 'TTL');
-  const kind = kindOf(fields);
-  if (ttl !== undefined && (interval !== undefined || kind !== undefined)) {
-    const text = 'Invalid check: Interval and TTL cannot both be specified';
-    throw new ConsulError(400, text);
+function thresholdsOf(fields: Fields): Pick<CheckOptions, 'rise' | 'fall' | 'fallToWarning'> {
+  const fall = Math.max(1, numberAt(fields, 'FailuresBeforeCritical'));
+  const fallToWarning = numberAt(fields, 'FailuresBeforeWarning');
+  if (fallToWarning > fall) {
+    throw invalid("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
   }
-  const afterMs = durationAt(fields, 'DeregisterCriticalServiceAfter');
-  const common = {
-    name,
-    rise: (numberAt(fields, 'SuccessBeforePassing') ?? 0) + 1,
-    fall: (numberAt(fields, 'FailuresBeforeCritical') ?? 0) + 1,
-    initialStatus: statusOf(textAt(fields, 'Status')),
-    ...(afterMs !== undefined && {
-      deregisterCriticalAfterMs: Math.max(deregisterAfterMsMin, afterMs),
-    }),
+  return {
+    rise: Math.max(1, numberAt(fields, 'SuccessBeforePassing')),
+    fall,
+    ...(fallToWarning > 0 && { fallToWarning }),
   };
-  if (kind === undefined) {
-    if (ttl !== undefined && ttl > 0) return { ...common, ttlMs: ttl };
-    throw new ConsulError(400, 'Invalid check: TTL must be > 0 for TTL checks');
-  }
-  if (interval === undefined || interval <= 0) {
-    const text = 'Invalid check: Interval must be > 0 for Script, HTTP, or TCP checks';
-    throw new ConsulError(400, text);
-  }
-  const timeoutMs = Math.min(interval, durationAt(fields, 'Timeout') ?? 10_000);
-  return { ...common, ...kind, intervalMs: interval, timeoutMs };
 }
 
-/** What a check does; `undefined` for a TTL check, where the service reports its own status. */
-function kindOf(fields: Fields): CheckInput | undefined {
+/** What a check runs; `undefined` if it runs nothing. Of several kinds the first counts, in Consul's order. */
+function probeOf(fields: Fields): CheckInput | undefined {
+  const servername = textAt(fields, 'TLSServerName');
+  const tls = {
+    ...(booleanAt(fields, 'TLSSkipVerify') && { skipVerify: true }),
+    ...(servername !== '' && { servername }),
+  };
   const http = textAt(fields, 'HTTP');
   if (http !== '') {
+    const body = textAt(fields, 'Body');
     return {
       http,
       method: textAt(fields, 'Method') || 'GET',
-      redirects: true,
+      redirects: !booleanAt(fields, 'DisableRedirects'),
       headers: headersOf(fields),
-      ...(textAt(fields, 'Body') !== '' && { body: textAt(fields, 'Body') }),
-      ...(booleanAt(fields, 'TLSSkipVerify') && { tls: { skipVerify: true } }),
+      ...(body !== '' && { body }),
+      ...(Object.keys(tls).length > 0 && { tls }),
     };
   }
-  const tcp = textAt(fields, 'TCP');
-  if (tcp !== '') return { tcp };
-  const script = scriptOf(fields);
-  if (script.length > 0) return { script };
-  const grpc = textAt(fields, 'GRPC');
-  return grpc === '' ? undefined : { grpc, ...(booleanAt(fields, 'GRPCUseTLS') && { tls: true }) };
+  const tcp = withHost(textAt(fields, 'TCP'));
+  if (tcp !== '') return { tcp, ...(booleanAt(fields, 'TCPUseTLS') && { tls }) };
+  const grpc = withHost(textAt(fields, 'GRPC'));
+  if (grpc !== '') return { grpc, ...(booleanAt(fields, 'GRPCUseTLS') && { tls }) };
+  const script = textsAt(fields, fields.has('args') ? 'Args' : 'ScriptArgs');
+  return script.length > 0 ? { script } : undefined;
 }
 
-/** A command with its arguments; empty if the check runs none. The registry checks the texts. */
-function scriptOf(fields: Fields): readonly string[] {
-  const args = listAt(fields, 'Args');
-  return (args.length > 0 ? args : listAt(fields, 'ScriptArgs')) as readonly string[];
+/** Go dials this machine for `:8080`. */
+function withHost(target: string): string {
+  return /^:\d/.test(target) ? `127.0.0.1${target}` : target;
 }
 
 /** Converts the headers, each of which has a list of values. */
 function headersOf(fields: Fields): Readonly<Record<string, string>> {
-  const names = [...mapAt(fields, 'Header').keys()];
-  const headers = fieldsOf(fields.get('header') ?? {}, names);
-  return Object.fromEntries(names.map((name) => [name, listAt(headers, name).join(', ')]));
+  const own = [...mapAt(fields, 'Header')]
+    .map(([name, values]) => [name, listOf(values ?? [], name).join(', ')] as const)
+    .filter(([, value]) => value !== '');
+  const names = new Set(own.map(([name]) => name.toLowerCase()));
+  const others = Object.entries(consulHeaders).filter(([name]) => !names.has(name.toLowerCase()));
+  return Object.fromEntries([...others, ...own]);
 }
 
-function statusOf(text: string): 'passing' | 'warning' | 'critical' {
+/** A duration in whole milliseconds. */
+function timeAt(fields: Fields, name: string): number | undefined {
+  const ms = durationAt(fields, name);
+  return ms === undefined ? undefined : Math.min(Math.ceil(ms), checkTimeMsMax);
+}
+
+function statusOf(text: string): CheckStatus {
   if (text === '' || text === 'critical') return 'critical';
   if (text === 'passing' || text === 'warning') return text;
   throw new ConsulError(400, `Invalid check status: '${text}'`);
+}
+
+function invalid(reason: string): ConsulError {
+  return new ConsulError(400, `Invalid check: ${reason}`);
 }

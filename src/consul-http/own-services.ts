@@ -1,42 +1,12 @@
-/**
- * What this node knows of its own services beyond what all nodes do: what clients said that the registry has
- * no place for, and the outputs of the checks.
- */
+/** The outputs of this node's checks, which other nodes do not get, and the main thread has to ask for. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 
 import type { CheckOutput } from '../model/service.ts';
-import type { Registration, ServiceInstance } from '../registry/api.ts';
+import type { ServiceInstance } from '../registry/api.ts';
 import type { ServiceChanges } from '../registry/service-index.ts';
 import type { ServiceRegistry } from '../registry/service-registry.ts';
 import { processNow } from '../system/process-now.ts';
-
-export interface ServiceAddress {
-  readonly Address: string;
-  readonly Port: number;
-}
-
-/** What a client said of a service. */
-export interface ServiceNotes {
-  /** Empty: the address of the node. */
-  readonly address: string;
-  readonly taggedAddresses: Readonly<Record<string, ServiceAddress>>;
-  readonly enableTagOverride: boolean;
-  readonly warningWeight: number;
-}
-
-/** What a client said of a check: its name for people, and notes. */
-export interface CheckNotes {
-  readonly title: string;
-  readonly notes: string;
-}
-
-interface Notes {
-  service: ServiceNotes | undefined;
-  readonly checks: Map<string, CheckNotes>;
-  /** Why the service is in maintenance; `undefined` if no client has said so. */
-  maintenance: string | undefined;
-}
 
 type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
@@ -62,8 +32,6 @@ const outputsWaitMsMax = 100;
 export class OwnServices {
   readonly node: string;
   readonly #registry: ServiceRegistry;
-  /** Ends with the registration. */
-  readonly #notes = new WeakMap<Registration, Notes>();
   readonly #reported = new Map<string, Reported>();
   /** When the outputs of all services were last requested. */
   #askedAt = Number.NEGATIVE_INFINITY;
@@ -73,31 +41,11 @@ export class OwnServices {
   #revision = 0;
   /** By service, the revision of its last change. */
   readonly #revisions = new Map<string, number>();
-  /** Why the whole node is in maintenance; `undefined` if no client has said so. */
-  maintenance: string | undefined;
 
   constructor(node: string, registry: ServiceRegistry) {
     this.node = node;
     this.#registry = registry;
-    this.#changed = new Set(registry.registrations.keys());
-  }
-
-  /** The notes on a service of this node, to be changed at once; `undefined` if there is no such service. */
-  editNotes(id: string): Notes | undefined {
-    const notes = this.notesOn({ node: this.node, id });
-    if (notes !== undefined) this.#touch(id);
-    return notes;
-  }
-
-  /** The notes on a service; `undefined` if it is not one of this node. */
-  notesOn({ node, id }: InstanceName): Readonly<Notes> | undefined {
-    const registration = node === this.node ? this.#registry.registrations.get(id) : undefined;
-    if (registration === undefined) return undefined;
-    const known = this.#notes.get(registration);
-    if (known !== undefined) return known;
-    const notes = { service: undefined, checks: new Map(), maintenance: undefined };
-    this.#notes.set(registration, notes);
-    return notes;
+    this.#changed = new Set(registry.own.all.map(({ id }) => id));
   }
 
   /** The latest output of a check, as of the last {@link refresh}. */
@@ -112,8 +60,7 @@ export class OwnServices {
       for (const { before, now } of changes) {
         const instance = now ?? before;
         if (instance?.node !== this.node) continue;
-        if (this.#registry.registrations.get(instance.id)?.instance === undefined)
-          this.#forget(instance.id);
+        if (this.#registry.own.get(instance.id)?.instance === undefined) this.#forget(instance.id);
         else this.#changed.add(instance.id);
       }
     }
@@ -125,12 +72,12 @@ export class OwnServices {
     this.#changed.add(id);
   }
 
-  /** Increases whenever a refresh has found other outputs, or notes have changed. */
+  /** Increases whenever a refresh has found other outputs. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** Increases whenever the notes or the outputs of this service may have changed. */
+  /** Increases whenever the outputs of this service may have changed. */
   revisionOf(id: string): number {
     return this.#revisions.get(id) ?? 0;
   }
@@ -140,7 +87,7 @@ export class OwnServices {
    * requests keep coming.
    */
   isCurrent(): boolean {
-    if (this.#registry.registrations.size === 0) return true;
+    if (this.#isIdle) return true;
     const ageMs = processNow() - this.#askedAt;
     if (this.#changed.size > 0 || ageMs >= 2 * outputsAgeMsMax) return false;
     if (ageMs >= outputsAgeMsMax) void this.refresh();
@@ -160,6 +107,11 @@ export class OwnServices {
     await Promise.race([this.#asking, pause(outputsWaitMsMax, undefined, { ref: false })]);
   }
 
+  /** Whether this node has neither services nor checks. */
+  get #isIdle(): boolean {
+    return this.#registry.registrations.size === 0 && this.#registry.own.all.length === 0;
+  }
+
   #touch(id: string): void {
     this.#revision += 1;
     this.#revisions.set(id, this.#revision);
@@ -172,16 +124,17 @@ export class OwnServices {
 
   /** The services that have changed, and after a while those whose outputs are the oldest. */
   #toAsk(): readonly string[] {
-    const { registrations } = this.#registry;
+    const { own } = this.#registry;
     const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
-    if (registrations.size === 0 || (!isDue && this.#changed.size === 0)) return [];
+    if (this.#isIdle || (!isDue && this.#changed.size === 0)) return [];
     if (isDue) {
       this.#askedAt = processNow();
-      for (const id of this.#reported.keys()) if (!registrations.has(id)) this.#reported.delete(id);
+      for (const id of this.#reported.keys())
+        if (own.get(id) === undefined) this.#reported.delete(id);
     }
     // Check all services periodically, to retry those whose outputs could not be fetched.
-    const changed = [...(isDue ? registrations.keys() : this.#changed)].filter(
-      (id) => this.#reported.get(id)?.instance !== registrations.get(id)?.instance,
+    const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
+      (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
     );
     this.#changed.clear();
     const oldest = isDue ? [...this.#reported.keys()].slice(0, outputsTurnMax) : [];
@@ -190,7 +143,7 @@ export class OwnServices {
 
   async #ask(ids: readonly string[]): Promise<void> {
     const asked = ids.map(async (id) => {
-      const instance = this.#registry.registrations.get(id)?.instance;
+      const instance = this.#registry.own.get(id)?.instance;
       try {
         const outputs = await this.#registry.outputs({ node: this.node, id });
         if (!isSame(outputs, this.#reported.get(id)?.outputs)) this.#touch(id);

@@ -1,21 +1,36 @@
-/** Converts the registration of a service from Consul's format to ours. */
+/** Converts the definition of a service from Consul's format to the registry's, with Consul's defaults. */
 
+import type { TaggedAddress } from '../model/service.ts';
 import type { ServiceInput } from '../registry/api.ts';
-import { booleanAt, fieldsOf, listAt, mapAt, numberAt, parse, textAt } from './body-fields.ts';
+import type { NamedService } from '../registry/own-registrations.ts';
+import { isObject } from '../registry/service-values.ts';
+import {
+  booleanAt,
+  fieldName,
+  fieldsOf,
+  listOf,
+  mapAt,
+  numberAt,
+  refuseFields,
+  textAt,
+  textOf,
+  textsAt,
+} from './body-fields.ts';
 import type { Fields } from './body-fields.ts';
-import { checkOf } from './check-body.ts';
-import type { CheckBody, CheckRules } from './check-body.ts';
+import { checksOfService } from './check-body.ts';
+import type { CheckRules } from './check-body.ts';
 import { ConsulError } from './consul-request.ts';
-import type { ServiceAddress, ServiceNotes } from './own-services.ts';
 
-/** A service, and what the registry has no place for. */
-export interface ServiceBody {
-  readonly service: Omit<ServiceInput, 'checks'> & { readonly id: string };
-  readonly checks: readonly CheckBody[];
-  readonly notes: ServiceNotes;
-}
+const noMesh = 'Folkmoot has no service mesh';
 
-/** The supported fields. Their names are compared in lower case, as Go does. */
+const refusedFields: Readonly<Record<string, string>> = {
+  Kind: noMesh,
+  Proxy: noMesh,
+  Connect: noMesh,
+  SocketPath: 'Folkmoot has no services at Unix sockets: put the path into Meta',
+  Locality: 'Folkmoot has no localities: put the region into Meta, or give the agent a zone',
+};
+
 const serviceFields: readonly string[] = [
   'ID',
   'Name',
@@ -24,18 +39,25 @@ const serviceFields: readonly string[] = [
   'Port',
   'Meta',
   'Weights',
+  'TaggedAddresses',
+  'EnableTagOverride',
   'Check',
   'Checks',
-  'EnableTagOverride',
-  'TaggedAddresses',
-  'Kind',
+  'Token',
+  'Namespace',
+  'Partition',
+  ...Object.keys(refusedFields),
 ];
 
-/** @throws ConsulError 400, with Consul's text if it has one */
-export function serviceOf(body: Uint8Array | undefined, rules: CheckRules): ServiceBody {
-  const fields = fieldsOf(parse(body), serviceFields);
-  if (textAt(fields, 'Kind') !== '')
-    throw new ConsulError(400, 'Folkmoot has no service mesh: Kind');
+/**
+ * A service as `agent/service/register` and configuration files have it.
+ *
+ * @throws ConsulError 400, with Consul's text if it has one
+ */
+export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedService {
+  const fields = fieldsOf(value, serviceFields);
+  refuseFields(fields, refusedFields);
+  if (asksForSidecar(value)) throw new ConsulError(400, `${noMesh} (Connect)`);
   const name = textAt(fields, 'Name');
   if (name === '') throw new ConsulError(400, 'Missing service name');
   const id = textAt(fields, 'ID') || name;
@@ -43,66 +65,58 @@ export function serviceOf(body: Uint8Array | undefined, rules: CheckRules): Serv
   if (address === '0.0.0.0' || address === '::' || address === '[::]') {
     throw new ConsulError(400, 'Invalid service address');
   }
-  const weights = weightsOf(fields);
-  const one = fields.get('check') ?? undefined;
-  const checks = [...(one === undefined ? [] : [one]), ...listAt(fields, 'Checks')];
+  const taggedAddresses = addressesOf(fields);
+  const checks = [fields.get('check'), ...listOf(fields.get('checks') ?? [], 'Checks')];
   return {
-    service: {
-      service: name,
-      id,
-      port: numberAt(fields, 'Port') ?? 0,
-      ...(address !== '' && { address }),
-      tags: listAt(fields, 'Tags') as readonly string[],
-      meta: metaOf(fields),
-      weight: weights.passing,
-    },
-    checks: checks.map((check, index) =>
-      checkOf(check, {
-        ...rules,
-        id: checks.length === 1 ? `service:${id}` : `service:${id}:${index + 1}`,
-        title: `Service '${name}' check`,
-      }),
+    service: name,
+    id,
+    port: numberAt(fields, 'Port'),
+    ...(address !== '' && { address }),
+    tags: textsAt(fields, 'Tags'),
+    meta: metaOf(fields),
+    ...weightsOf(fields),
+    ...(Object.keys(taggedAddresses).length > 0 && { taggedAddresses }),
+    ...(booleanAt(fields, 'EnableTagOverride') && { enableTagOverride: true }),
+    checks: checksOfService(
+      checks.map((check) => check ?? {}),
+      { id, name },
+      rules,
     ),
-    notes: {
-      address,
-      taggedAddresses: addressesOf(fields),
-      enableTagOverride: booleanAt(fields, 'EnableTagOverride'),
-      warningWeight: weights.warning,
-    },
   };
 }
 
-function weightsOf(fields: Fields): { readonly passing: number; readonly warning: number } {
-  const weights = fieldsOf(fields.get('weights') ?? {}, ['Passing', 'Warning']);
-  const passing = numberAt(weights, 'Passing') ?? 1;
-  const warning = numberAt(weights, 'Warning') ?? 1;
-  if (passing < 1) {
-    throw new ConsulError(400, 'Invalid Weights: Passing must be greater than 0');
-  }
-  if (warning < 0) {
+/** `Connect: { SidecarService: {} }` is the one empty object that asks for something. */
+function asksForSidecar(definition: unknown): boolean {
+  const at = (value: unknown, name: string): unknown =>
+    Object.entries(isObject(value) ? value : {}).find(([key]) => fieldName(key) === name)?.[1];
+  return isObject(at(at(definition, 'connect'), 'sidecarservice'));
+}
+
+function weightsOf(fields: Fields): Pick<ServiceInput, 'weight' | 'warningWeight'> {
+  if (!fields.has('weights')) return { weight: 1 };
+  const weights = fieldsOf(fields.get('weights'), ['Passing', 'Warning']);
+  const [weight, warningWeight] = [numberAt(weights, 'Passing'), numberAt(weights, 'Warning')];
+  if (weight < 1) throw new ConsulError(400, 'Invalid Weights: Passing must be greater than 0');
+  if (warningWeight < 0) {
     throw new ConsulError(400, 'Invalid Weights: Warning must be greater or equal than 0');
   }
-  return { passing, warning };
+  return { weight, warningWeight };
 }
 
 function metaOf(fields: Fields): Readonly<Record<string, string>> {
-  const meta = mapAt(fields, 'Meta');
-  for (const [key, value] of meta) {
-    if (/^[\w-]+$/.test(key)) continue;
-    const text = `Couldn't load metadata pair ('${key}', '${String(value)}'): Key contains invalid characters`;
+  const meta = [...mapAt(fields, 'Meta')].map(([key, given]) => {
+    const value = textOf(given, 'Meta');
+    if (/^[\w-]+$/.test(key)) return [key, value] as const;
+    const text = `Couldn't load metadata pair ('${key}', '${value}'): Key contains invalid characters`;
     throw new ConsulError(400, `Invalid Service Meta: ${text}`);
-  }
-  // The registry checks the values.
-  return Object.fromEntries(meta) as Readonly<Record<string, string>>;
+  });
+  return Object.fromEntries(meta);
 }
 
-function addressesOf(fields: Fields): Readonly<Record<string, ServiceAddress>> {
+function addressesOf(fields: Fields): Readonly<Record<string, TaggedAddress>> {
   const addresses = [...mapAt(fields, 'TaggedAddresses')].map(([tag, value]) => {
-    const address = fieldsOf(value, ['Address', 'Port']);
-    return [
-      tag,
-      { Address: textAt(address, 'Address'), Port: numberAt(address, 'Port') ?? 0 },
-    ] as const;
+    const tagged = fieldsOf(value ?? {}, ['Address', 'Port']);
+    return [tag, { address: textAt(tagged, 'Address'), port: numberAt(tagged, 'Port') }] as const;
   });
   return Object.fromEntries(addresses);
 }

@@ -1,14 +1,12 @@
 /** Services as Consul's clients write them, and what they hear of those that are wrong: in Consul's words. */
 
 import { describe, expect, it } from 'vitest';
-import { serviceOf } from '../../../src/consul-http/service-body.ts';
+import { parse } from '../../../src/consul-http/body-fields.ts';
+import { serviceOfDefinition } from '../../../src/consul-http/service-body.ts';
 
 const rules = { scriptChecks: false };
 
-const service = (body: object) => {
-  const { service: input, checks } = serviceOf(Buffer.from(JSON.stringify(body)), rules);
-  return { ...input, checks: checks.map(({ check }) => check) };
-};
+const service = (body: object) => serviceOfDefinition(body, rules);
 
 describe('a registration', () => {
   it('has the defaults of Consul', () => {
@@ -45,7 +43,12 @@ describe('a registration', () => {
       id: 'web-1',
       weight: 10,
       checks: [
-        { name: 'service:web-1:1', intervalMs: 1_000, timeoutMs: 1_000, tls: { skipVerify: true } },
+        {
+          name: 'service:web-1:1',
+          intervalMs: 1_000,
+          timeoutMs: 10_000,
+          tls: { skipVerify: true },
+        },
         { name: 'port', tcp: '127.0.0.1:80', intervalMs: 2_000, timeoutMs: 500 },
         {
           name: 'service:web-1:3',
@@ -91,17 +94,20 @@ describe('a registration', () => {
     ],
     ['as UTF-16', Buffer.from('\uFEFF{"Name":"web","Tags":["Köln"]}', 'utf16le')],
   ])('is read from a file that was saved %s', (_, body) => {
-    expect(serviceOf(body, rules).service).toMatchObject({ service: 'web', tags: ['Köln'] });
+    expect(serviceOfDefinition(parse(body), rules)).toMatchObject({
+      service: 'web',
+      tags: ['Köln'],
+    });
   });
 
   it('is refused in an encoding that could only be guessed', () => {
     const body = Buffer.from('{"Name":"web",\n"Tags":["Köln"]}', 'latin1');
     const text = 'Request decode failed: it is not saved as UTF-8: line 2 has other characters';
-    expect(() => serviceOf(body, rules)).toThrow(text);
+    expect(() => parse(body)).toThrow(text);
   });
 
   it('needs a body', () => {
-    expect(() => serviceOf(undefined, rules)).toThrow('Request decode failed: EOF');
-    expect(() => serviceOf(Buffer.from('{bad'), rules)).toThrow('Request decode failed: ');
+    expect(() => parse(undefined)).toThrow('Request decode failed: EOF');
+    expect(() => parse(Buffer.from('{bad'))).toThrow('Request decode failed: ');
   });
 });
