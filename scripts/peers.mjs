@@ -1,12 +1,12 @@
 /**
  * Gets the agents that the interop tests run against: Go's by package name through apt, `serf` as this
- * Debian has it, and once more from a later Debian's pool if that one is newer; and our own released version.
+ * Debian has it, and once more from a later Debian's pool if that one is newer; and our own released versions.
  */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { debianArchive, unpack } from './debian-archive.mjs';
-import { releasedPeer } from './released.mjs';
+import { releasedPeers } from './released.mjs';
 import { capture, captureAsRoot, find, root, rootPrefix } from './run.mjs';
 import { servers } from './servers.mjs';
 
@@ -72,7 +72,7 @@ export function ensurePeers() {
   const pythonFailure = ensurePrograms(consulClients);
   if (pythonFailure !== undefined) console.error(`Consul's HTTP is tried less: ${pythonFailure}`);
   const debian = debianPeer(failure);
-  const record = [debian, newerPeer(debian), namespaces(failure), releasedPeer(), ...servers()];
+  const record = [debian, newerPeer(debian), namespaces(failure), ...releasedPeers(), ...servers()];
   writeFileSync(join(cache, 'peers.json'), `${JSON.stringify(record, undefined, 2)}\n`);
   return record;
 }

@@ -5,7 +5,8 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 
 import { formatAddress } from '../model/address.ts';
-import { decodeText, reasonOf } from '../system/read-text.ts';
+import { errorMessage } from '../model/error-message.ts';
+import { decodeText } from '../system/read-text.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
 /** Pods that one request to the Kubernetes API server asks for. A page is parsed in one go, on the main thread. */
@@ -107,7 +108,7 @@ async function accountFile({ accountFolder }: PodEnvironment, name: string): Pro
     const isForbidden = (cause as NodeJS.ErrnoException).code === 'EACCES';
     const remedy = isForbidden ? 'securityContext.fsGroup' : 'automountServiceAccountToken: true';
     throw new Error(
-      `the service account's ${name} cannot be read (${reasonOf(cause)}): set ${remedy} in the pod`,
+      `the service account's ${name} cannot be read (${errorMessage(cause)}): set ${remedy} in the pod`,
       { cause },
     );
   }
@@ -130,7 +131,7 @@ async function answerOf(
     });
     return { status: response.statusCode ?? 0, body: await bodyOf(response) };
   } catch (cause) {
-    throw new Error(`the request to ${serverOf(access)} failed: ${reasonOf(cause)}`, { cause });
+    throw new Error(`the request to ${serverOf(access)} failed: ${errorMessage(cause)}`, { cause });
   }
 }
 

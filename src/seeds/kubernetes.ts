@@ -47,7 +47,7 @@ function refuseKubeconfig(path: string): void {
     'k8s.kubeconfig',
     path,
     "Folkmoot only uses the pod's service account. Outside a pod, let kubectl list the addresses: " +
-      'exec=kubectl get pods -l app=web -o jsonpath={.items[*].status.podIP}',
+      'exec=kubectl get pods -l app=web -o "jsonpath={.items[*].status.podIP}"',
   );
 }
 

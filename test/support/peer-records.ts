@@ -1,4 +1,4 @@
-/** What `scripts/setup.mjs` found on this machine: Go agents, our released version, other servers, and network namespaces. */
+/** What `scripts/setup.mjs` found on this machine: Go agents, our released versions, other servers, and network namespaces. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -26,7 +26,7 @@ export type Server =
   | 'docker-compose';
 
 export interface PeerRecord {
-  readonly id: Peer['id'] | 'namespaces' | 'released' | Server;
+  readonly id: Peer['id'] | 'namespaces' | 'released' | 'released-917c1fb' | Server;
   /** `same`: there is no newer agent than Debian's, so there is nothing to test twice. */
   readonly status: 'ready' | 'same' | 'unavailable';
   readonly reason?: string;
