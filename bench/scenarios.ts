@@ -1,6 +1,7 @@
 /** Every benchmark there is, in the order of the document. */
 
 import type { Scenario } from './scenario.ts';
+import { catalogueJoin, serviceBurst } from './scenarios/catalogue.ts';
 import { changes } from './scenarios/changes.ts';
 import { clients } from './scenarios/clients.ts';
 import { consulPorts } from './scenarios/consul.ts';
@@ -31,6 +32,8 @@ export const scenarios: readonly Scenario[] = [
   eventSize,
   queries,
   registry,
+  serviceBurst,
+  catalogueJoin,
   scale,
   rpc,
   consulPorts,

@@ -11,7 +11,7 @@ import type {
   TaggedAddress,
 } from '../model/service.ts';
 import { isServiceAddress, weightMax } from '../model/service.ts';
-import { withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
+import { isOfNode, withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
 import { timerMsMax } from '../model/timer.ts';
 import type { Entry } from './backend.ts';
 
@@ -82,7 +82,7 @@ export function fromStored(value: unknown, version: number): Entry | undefined {
     epoch: isOurs ? epoch : 0,
     version,
     isAlive: true,
-    outputs: checks.map(({ output }) => output),
+    outputs: checks.map(({ output }) => output).filter((output) => !isOfNode(output)),
   };
 }
 

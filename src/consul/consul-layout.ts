@@ -14,7 +14,7 @@ import type {
   ServiceMode,
   ServiceRecord,
 } from '../model/service.ts';
-import { withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
+import { isOfNode, withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
 import { readMeta, writeMeta } from './consul-meta.ts';
 import { readNotes, writeNotes } from './consul-notes.ts';
 
@@ -145,7 +145,7 @@ export function isSameButForResults(a: ConsulRegistration, b: ConsulRegistration
 /** As Consul's own maintenance mode, which all its readers heed. */
 function maintenanceCheck(id: string, record: ServiceRecord): CheckDefinition {
   const { mode, maintenanceReason, nodeMaintenanceReason } = record;
-  const hasReason = mode === 'maintenance' && Boolean(maintenanceReason || nodeMaintenanceReason);
+  const hasReason = Boolean(maintenanceReason) || nodeMaintenanceReason !== undefined;
   return {
     CheckID: maintenanceCheckId(id),
     Name: 'Service Maintenance Mode',
@@ -208,7 +208,7 @@ export function fromConsul(instance: ConsulInstance): Entry {
     isAlive: !all.some(
       ({ CheckID, Status }) => signs.has(CheckID) && statusOf(Status) === 'critical',
     ),
-    outputs: checks.map(({ output }) => output),
+    outputs: checks.map(({ output }) => output).filter((output) => !isOfNode(output)),
   };
 }
 
@@ -241,7 +241,9 @@ function isMaintenance(id: string): boolean {
 }
 
 function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
-  const reasons = checks.filter(({ CheckID }) => isMaintenance(CheckID)).map(({ Notes }) => Notes);
+  const reasons = checks
+    .filter(({ CheckID }) => isMaintenance(CheckID))
+    .map(({ Notes }) => readNotes(Notes).text);
   if (reasons.length === 0) return 'serving';
   return reasons.every((reason) => reason === 'draining') ? 'draining' : 'maintenance';
 }

@@ -17,9 +17,14 @@ export function writtenChecks({ checks, nodeHealth }: ServiceRecord): readonly C
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];
 }
 
+/** Whether a check that was read is the one that stands for `nodeHealth`. */
+export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
+  return kind === nodeCheck;
+}
+
 /** The record that was written with these checks. */
 export function withNodeHealth(read: ServiceRecord): ServiceRecord {
-  const ofNode = read.checks.find(({ kind }) => kind === nodeCheck);
+  const ofNode = read.checks.find(isOfNode);
   if (ofNode === undefined || ofNode.status === 'passing') return read;
   const checks = read.checks.filter((check) => check !== ofNode);
   return { ...read, checks, nodeHealth: ofNode.status };

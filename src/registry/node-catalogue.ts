@@ -30,9 +30,12 @@ export class NodeCatalogue {
   /** Subscribes to the feed at once, so that no delta is missed while no registry is open. */
   constructor(node: NodeInternals) {
     this.#internals = node;
-    node.feed.catalogue$.subscribe((deltas) => {
-      const owners = this.store.apply(deltas);
-      if (owners.size > 0) this.#owners.next(owners);
+    node.feed.catalogue$.subscribe({
+      next: (deltas) => {
+        const owners = this.store.apply(deltas);
+        if (owners.size > 0) this.#owners.next(owners);
+      },
+      complete: () => this.#owners.complete(),
     });
   }
 

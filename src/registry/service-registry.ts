@@ -26,7 +26,6 @@ import type {
   RegistryStats,
   ResolveOptions,
   Served,
-  ServiceChange,
   ServiceInput,
   ServiceInstance,
   ServiceMeta,
@@ -37,7 +36,6 @@ import type {
 import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, isText } from './service-values.ts';
 import { positionOf } from './instance-list.ts';
-import type { NamedCheck } from './local-registration.ts';
 import { OwnRegistrations } from './own-registrations.ts';
 import { Reader } from './reader.ts';
 import type { ReadTarget } from './reader.ts';
@@ -192,14 +190,6 @@ export class ServiceRegistry implements Registry {
    */
   judge(input: ServiceInput): void {
     this.#parts.resolveService(input);
-  }
-
-  /** {@link Registration.update} of the service with this id, depending on its present checks. */
-  async changeBy(
-    id: string,
-    change: (checks: readonly NamedCheck[]) => ServiceChange,
-  ): Promise<void> {
-    return this.#parts.registrations.changeBy(id, change);
   }
 
   resolve(service: string, options?: ResolveOptions): readonly ServiceInstance[];

@@ -92,13 +92,14 @@ export class FakeRegistry {
 
   #matching(
     service: string,
-    { tag, zone, healthy = true }: ResolveOptions,
+    { tag, zone, hasPort = false, healthy = true }: ResolveOptions,
   ): readonly ServiceInstance[] {
     const tags = tag === undefined ? [] : [tag].flat();
     return this.#instances.filter(
       (one) =>
         one.service === service &&
         tags.every((each) => one.tags.includes(each)) &&
+        (!hasPort || one.port > 0) &&
         (zone === undefined || one.zone === zone) &&
         (healthy === false ||
           (one.mode === 'serving' &&

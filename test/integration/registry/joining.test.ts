@@ -72,7 +72,7 @@ describe.concurrent('a newcomer', () => {
       tags: ['v1.2'],
     });
 
-    let findSeed = (_: readonly string[]): void => undefined;
+    let findSeed: (seeds: readonly string[]) => void = () => undefined;
     const seeds = new Promise<readonly string[]>((resolve) => (findSeed = resolve));
     const registry = await createRegistry(await member(crew, 'caller', { seeds: [() => seeds] }));
     const agent = new RegistryAgent(registry, { attemptsMax: 1 });

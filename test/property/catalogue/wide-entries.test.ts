@@ -4,34 +4,33 @@
  */
 
 import fc from 'fast-check';
-import { Packr } from 'msgpackr';
 import { expect, it } from 'vitest';
 
 import { OwnerLog } from '../../../src/catalogue/owner-log.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
+import { MsgpackReader } from '../../../src/wire/msgpack-reader.ts';
 
 const narrow = { recordBytesMax: 4, servicesPerNodeMax: 3, nodeBytesMax: 9 };
-const packr = new Packr({ useRecords: false, int64AsType: 'number' });
 
 const change = fc.record({
   id: fc.constantFrom('a', 'b', 'c', 'd', 'e'),
-  body: fc.option(fc.uint8Array({ minLength: 1, maxLength: 6, max: 127 }), { freq: 3 }),
+  body: fc.option(fc.uint8Array({ minLength: 1, maxLength: 6 }), { freq: 3 }),
 });
 const step = fc.record({ changes: fc.array(change, { maxLength: 4 }), isRead: fc.boolean() });
 
 function decoded(bytes: Uint8Array): OwnerDelta {
   const result = codec.decodeSerf(bytes);
-  const isDeltas = result.ok && result.value.kind === 'catalogue-deltas';
-  return isDeltas ? result.value.deltas[0]! : expect.unreachable();
+  if (!result.ok || result.value.kind !== 'catalogue-deltas') throw new Error('no deltas');
+  return result.value.deltas[0]!;
 }
 
 /** The message as a release before 0.3.0 reads it: without the sixth item of the delta. */
 function withoutAppended(bytes: Uint8Array): Uint8Array {
-  const [[delta]] = packr.unpack(
-    bytes.subarray(2).map((byte, at, all) => (all[at - 1] === 0xa1 && byte === 0xc0 ? 0 : byte)),
-  ) as [[unknown[]]];
-  return Uint8Array.from([...bytes.subarray(0, 2), ...packr.pack([[delta.slice(0, 5)]])]);
+  const deltaAt = 4;
+  const reader = new MsgpackReader(bytes, deltaAt + 1);
+  for (let item = 0; item < 5; item += 1) reader.skip();
+  return bytes.slice(0, reader.position).with(deltaAt, 0x95);
 }
 
 function services(log: OwnerLog): Map<string, string> {

@@ -4,6 +4,7 @@ import { epochMax } from '../../../src/catalogue/order.ts';
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { CatalogueLimits } from '../../../src/catalogue/settings.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import { nodeRecordId } from '../../../src/model/service.ts';
 
 const epoch = 1_000;
 
@@ -100,12 +101,27 @@ describe('the catalogue', () => {
   it('refuses whole what is beyond any limit, and does not ask for it again for a while', () => {
     const made = catalogue({ servicesPerNodeMax: 1 });
     expect(made.take(complete(2, [1]), 0)).toBe('taken');
-    const hostile = complete(2_000, Array.from<number>({ length: 1_026 }).fill(1));
+    const hostile = complete(2_000, Array.from<number>({ length: 1_027 }).fill(1));
     expect(made.take(hostile, 0)).toBe('refused');
     expect(made.head('o')?.version).toBe(2);
     expect(made.isWanted({ owner: 'o', epoch, version: 2_000 }, 1_000)).toBe(false);
     expect(made.isWanted({ owner: 'o', epoch, version: 2_001 }, 1_000)).toBe(true);
     expect(made.isWanted({ owner: 'o', epoch, version: 2_000 }, 60_000)).toBe(true);
+  });
+
+  it('follows a change of services that it has left out, however many they are', () => {
+    const made = catalogue({ servicesPerNodeMax: 1 });
+    const first = complete(1_000, Array.from<number>({ length: 1_000 }).fill(1));
+    const entries = first.entries.map((entry) => ({ ...entry, version: entry.version + 1_000 }));
+    expect(made.take(first, 0)).toBe('taken');
+    expect(made.take({ ...first, from: 1_000, to: 2_000, entries }, 0)).toBe('taken');
+  });
+
+  it('has room for the record of its node beside as many services as it may have', () => {
+    const made = catalogue({ servicesPerNodeMax: 1 });
+    const body = Uint8Array.of(1);
+    made.change([{ id: 'a', body }], { time: 0, now: 0 });
+    expect(made.exceededLimit([{ id: nodeRecordId, body }])).toBeUndefined();
   });
 
   it('holds no more of all owners together than it may', () => {

@@ -132,6 +132,29 @@ async function namesSaid(client: Client, count: number): Promise<ReadonlySet<str
 }
 
 describe('a client of folkmoot:///log', () => {
+  it('finds a service with dots in its name, and passes over an instance without a port', async () => {
+    const registry = new FakeRegistry();
+    const named = { service: 'shop.srv.auth', tags: ['v1.2'] };
+    const { instance } = await start('a', named);
+    registry.set([instanceAt({ ...named, port: 0 }), instance]);
+    for (const path of ['shop.srv.auth', 'v1.2.shop.srv.auth']) {
+      const client = clientOf(registry, {}, path, { loadBalancer: 'pick_first' });
+      expect(await say(client, 'x')).toBe('a: x');
+    }
+  });
+
+  it('holds calls while the registry is not ready', async () => {
+    const registry = new FakeRegistry();
+    const { instance } = await start('a');
+    const ready = async (): Promise<void> => {
+      await waitFor(() => registry.watches > 0);
+      registry.add(instance);
+    };
+    const parts = { ...registry.asRegistry(), isReady: false, ready };
+    registry.asRegistry = () => parts;
+    expect(await say(clientOf(registry), 'x')).toBe('a: x');
+  });
+
   it('calls all instances in turn', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();

@@ -31,7 +31,11 @@ function inConsul(written: Entry): ConsulInstance {
 it('reads what it has written', () => {
   fc.assert(
     fc.property(entry, (written) => {
-      const read = fromConsul(inConsul(written));
+      const stored = inConsul(written);
+      const values = Object.values(stored.Service.Meta ?? {});
+      expect(values.length).toBeLessThanOrEqual(64);
+      expect(values.filter((value) => Buffer.byteLength(value) > 512)).toEqual([]);
+      const read = fromConsul(stored);
       expect({ ...read, record: { ...read.record, meta: undefined } }).toEqual({
         ...written,
         record: { ...written.record, meta: undefined },

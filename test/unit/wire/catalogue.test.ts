@@ -106,8 +106,16 @@ describe('messages of the catalogue', () => {
 
   it('passes over what later versions append, at every level', () => {
     const hashes = new Uint8Array(128);
-    const delta = ['o', 7, 1, 3, [['a', 2, 0, Buffer.of(9), 'later', [1, [2]]]], { more: true }];
-    expect(codec.decodeSerf(foreign(0, [[delta], 'later']))).toEqual({
+    const delta = [
+      'o',
+      7,
+      1,
+      3,
+      [['a', 2, 0, Buffer.of(9), 'later', [1, [2]]]],
+      [],
+      { more: true },
+    ];
+    expect(codec.decodeSerf(foreign(0, [[delta], ['p'], 'later']))).toEqual({
       ok: true,
       value: {
         kind: 'catalogue-deltas',
@@ -120,6 +128,7 @@ describe('messages of the catalogue', () => {
             entries: [{ id: 'a', version: 3, time: 0, body: Uint8Array.of(9) }],
           },
         ],
+        unsure: ['p'],
       },
     });
     expect(reasonFor(foreign(1, [Buffer.from(hashes), 1]))).toBe('read');

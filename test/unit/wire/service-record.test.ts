@@ -191,7 +191,8 @@ describe('the outputs of checks', () => {
   it('are cut to equal shares where they are too long together, so that they can always be sent', () => {
     const long = {
       ...output,
-      name: 'n'.repeat(limits.checkNameBytesMax),
+      // All names are in the record of the service, so together they are far shorter than this.
+      name: 'n'.repeat(128),
       kind: 'k'.repeat(limits.checkKindBytesMax),
       output: '😀'.repeat(2000),
       ranAt: Number.MAX_SAFE_INTEGER,

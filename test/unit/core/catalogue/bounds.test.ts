@@ -30,7 +30,7 @@ describe('what no message can carry', () => {
     });
     expect(outcome(node.result(put(node, { ['ä'.repeat(127)]: 'x'.repeat(4_096) })))).toMatchObject(
       {
-        version: 1,
+        complete: true,
       },
     );
     node.advance(1_000);

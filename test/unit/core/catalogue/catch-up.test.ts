@@ -34,8 +34,8 @@ function waiting(...peers: readonly string[]) {
   const ended = new Set<number>();
   /** Takes the oldest open pull. */
   const next = () => {
-    const { exchange } =
-      pulls(node).find((pull) => !ended.has(pull.exchange)) ?? expect.unreachable();
+    const exchange = pulls(node).find((pull) => !ended.has(pull.exchange))?.exchange;
+    if (exchange === undefined) throw new Error('no pull is open');
     ended.add(exchange);
     const { ip } = node.exchanges().find((one) => one.exchange === exchange)?.to ?? {};
     const peer = peers.find((name) => addressOf(name).ip === ip) ?? '';

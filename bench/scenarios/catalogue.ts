@@ -1,0 +1,92 @@
+/** Many large services: how long until a burst of them is at all agents, and until a newcomer has them. */
+
+import { createNode } from 'folkmoot';
+import { createRegistry } from 'folkmoot/registry';
+import type { ServiceSummary } from 'folkmoot/registry';
+import { withCluster } from '../cluster.ts';
+import { pause, until } from '../pause.ts';
+import { sized } from '../scenario.ts';
+import type { Scenario } from '../scenario.ts';
+import type { Watcher } from '../watcher.ts';
+
+const deadlineMs = 60_000;
+const settleMs = 3_000;
+const service = 'bench';
+const delay = { unit: 'ms', better: 'lower', ceiling: deadlineMs } as const;
+const flagsAt = (): readonly string[] => ['-registry'];
+
+export const serviceBurst: Scenario = {
+  name: 'service-burst',
+  title: 'Services: 500 at once',
+  about:
+    'One agent is given 500 services of 1 KiB over RPC, one after the other. The time runs from the first until every agent lists all. The goal is 5 s.',
+  kinds: ['ours'],
+  figures: { registered: delay, 'at all': delay },
+  cases: [sized(31, 'lan')],
+  quickCases: [sized(3, 'local')],
+  run: (context) =>
+    withCluster({ ...context, ...context.case, flagsAt }, async (cluster) => {
+      await cluster.knit();
+      await pause(context.isQuick ? 500 : settleMs);
+      const count = context.isQuick ? 20 : 500;
+      const startedAt = performance.now();
+      await register(cluster.first, count);
+      const registered = performance.now() - startedAt;
+      await allList(cluster.watchers, count);
+      return { registered, 'at all': performance.now() - startedAt };
+    }),
+};
+
+export const catalogueJoin: Scenario = {
+  name: 'catalogue-join',
+  title: 'Services: a newcomer',
+  about:
+    'Ten agents have 1,000 services of 1 KiB each. A node with an open registry joins them, five times; the time runs until its `join()` resolves, and it resolves all 10,000. The goal is 2 s.',
+  kinds: ['ours'],
+  figures: { 'has all': delay },
+  cases: [sized(10, 'lan')],
+  quickCases: [sized(2, 'local')],
+  run: (context) =>
+    withCluster({ ...context, ...context.case, flagsAt }, async (cluster) => {
+      const each = context.isQuick ? 20 : 1_000;
+      const all = each * cluster.watchers.length;
+      for (const watcher of cluster.watchers) await register(watcher, each);
+      await cluster.knit();
+      await allList(cluster.watchers, all);
+      await pause(context.isQuick ? 0 : settleMs);
+      const times: number[] = [];
+      for (let number = 0; number < (context.isQuick ? 1 : 5); number += 1) {
+        times.push(await joinMs(`newcomer-${number}`, cluster.first.agent.address, all));
+      }
+      return { 'has all': times };
+    }),
+};
+
+/** The metadata differs from service to service, so that compression gains no more than it would on real ones. */
+async function register({ client }: Watcher, count: number): Promise<void> {
+  for (let number = 0; number < count; number += 1) {
+    const data = Buffer.from(crypto.getRandomValues(new Uint8Array(500))).toString('hex');
+    const id = `${service}-${number}`;
+    await client.ask('folkmoot-register', { service, id, port: 8_080, meta: { data } });
+  }
+}
+
+async function allList(watchers: readonly Watcher[], count: number): Promise<void> {
+  for (const { client } of watchers) {
+    const hasAll = async (): Promise<boolean> => {
+      const services = (await client.ask('folkmoot-services', {})) as readonly ServiceSummary[];
+      return services[0]?.instances === count;
+    };
+    if (!(await until(hasAll, deadlineMs, 20))) throw new Error('an agent lacks services');
+  }
+}
+
+async function joinMs(name: string, seed: string, count: number): Promise<number> {
+  await using node = await createNode({ name, bind: '127.0.0.1:0', logger: false });
+  const registry = await createRegistry(node);
+  const startedAt = performance.now();
+  await node.join([seed]);
+  const { length } = registry.resolve(service);
+  if (length !== count) throw new Error(`the newcomer has ${length} of ${count} services`);
+  return performance.now() - startedAt;
+}
