@@ -4,7 +4,7 @@
  */
 
 import type { HistogramCounts } from '../model/histogram.ts';
-import type { NodeStats } from '../node/api.ts';
+import type { NodeStats, SeedStats } from '../node/api.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import type { MetricDescription, Sample } from './metric.ts';
 import type { Reading, Services } from './reading.ts';
@@ -32,6 +32,28 @@ export const metrics: readonly Metric[] = [
       for (const { status } of members) counts[status] += 1;
       return byLabel(Object.entries(counts));
     },
+  },
+  ofThread('gauge', 'folkmoot_ready', '1 once the node knows its cluster, or that it is the first', ({ isReady }) => Number(isReady)),
+  {
+    name: 'folkmoot_seed_addresses',
+    type: 'gauge',
+    help: 'Addresses that a source of seeds gave at its last look-up',
+    labels: ['source'],
+    read: ({ stats }) => byLabel(stats?.seeds.map(({ source, addressCount }) => [source, addressCount]) ?? []),
+  },
+  {
+    name: 'folkmoot_seed_lookups_total',
+    type: 'counter',
+    help: 'Look-ups of a source of seeds, by ok and failed',
+    labels: ['source', 'result'],
+    read: ({ stats }) => bySource(stats, ({ lookUps, lookUpFailures }) => [lookUps - lookUpFailures, lookUpFailures]),
+  },
+  {
+    name: 'folkmoot_seed_joins_total',
+    type: 'counter',
+    help: 'Attempts to join an address of a source of seeds, by ok and failed',
+    labels: ['source', 'result'],
+    read: ({ stats }) => bySource(stats, ({ joins, joinFailures }) => [joins, joinFailures]),
   },
   ofThread(
     'gauge',
@@ -209,6 +231,19 @@ function ofThread(
 
 function byLabel(values: Iterable<readonly [string, number]>): readonly Sample[] {
   return [...values].map(([label, value]) => ({ labels: [label], value }));
+}
+
+function bySource(
+  stats: NodeStats | undefined,
+  counts: (source: SeedStats) => readonly [ok: number, failed: number],
+): readonly Sample[] {
+  return (stats?.seeds ?? []).flatMap((seeds) => {
+    const [ok, failed] = counts(seeds);
+    return [
+      { labels: [seeds.source, 'ok'], value: ok },
+      { labels: [seeds.source, 'failed'], value: failed },
+    ];
+  });
 }
 
 /** `all` includes the bytes of streams. */

@@ -45,10 +45,13 @@ export interface NodeKeys {
 
 export class Keys implements NodeKeys {
   readonly #commander: Commander;
+  readonly #isStaged: boolean;
   #last: Promise<unknown> = Promise.resolve();
   #waiting = 0;
 
-  constructor(commander: Commander) {
+  /** `isStaged`: whether the key is still being turned on. */
+  constructor(commander: Commander, isStaged = false) {
+    this.#isStaged = isStaged;
     this.#commander = commander;
   }
 
@@ -77,6 +80,7 @@ export class Keys implements NodeKeys {
     const relayFactor = parseRelayFactor(options.relayFactor);
     const allowPartial = parseBoolean('allowPartial', options.allowPartial ?? false);
     const { signal } = options;
+    if (this.#isStaged) throw staged();
     const result = this.#inOrder(async () => {
       await this.#commander.admit('change keys', signal);
       return this.#commander.run({ kind: 'keys', operation, key, relayFactor });
@@ -123,6 +127,12 @@ function reasons({ messages, truncated }: KeyReport): string {
 function some(texts: readonly string[]): string {
   const shown = texts.slice(0, namesShownMax).join(', ');
   return texts.length > namesShownMax ? `${shown} and ${texts.length - namesShownMax} more` : shown;
+}
+
+function staged(): FolkmootError {
+  const message =
+    'Keys cannot be listed or changed while the first key is being turned on, because they could travel unencrypted. Finish its last stage first.';
+  return new FolkmootError('ERR_STATE', message, { state: 'staged' });
 }
 
 function tooMany(): FolkmootError {

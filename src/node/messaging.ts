@@ -46,7 +46,7 @@ export function messagingOf(parts: NodeParts): Messaging {
       queries.query(query, request, queryOptions),
     query$: answers.query$,
     answer: (...args: Parameters<Answers['answer']>) => answers.answer(...args),
-    keys: new Keys(commands),
+    keys: new Keys(commands, options.runtime.keyStage !== undefined),
     ping: (name, pingOptions) => pings.ping(name, pingOptions),
     rtt: (a, b) => coordinates.rtt(a, b),
     nearest: (names, nearestOptions) => coordinates.nearest(names, nearestOptions),

@@ -5,6 +5,7 @@ import { styleText } from 'node:util';
 import { Option } from 'commander';
 
 import type { Examination, Finding } from '../../rpc/extensions/doctor/examination.ts';
+import { inKeys } from '../config/in-keys.ts';
 import type { CommandContext } from './command-context.ts';
 import { formatOption } from './flags.ts';
 import { askOwn, demandFormat, json, wholeNumber } from './own.ts';
@@ -56,6 +57,6 @@ function lines({ terminal }: CommandContext, { check, verdict, text, remedy }: F
   const word = verdict.padEnd(4);
   const shown =
     terminal?.colour === true ? styleText(styles[verdict], word, { validateStream: false }) : word;
-  const advice = remedy === undefined ? '' : `      -> ${printable(remedy)}\n`;
+  const advice = remedy === undefined ? '' : `      -> ${printable(inKeys(remedy))}\n`;
   return `${shown}  ${check.padEnd(checkWidth)}  ${printable(text)}\n${advice}`;
 }

@@ -240,11 +240,13 @@ describe('the reaper', () => {
 });
 
 describe('reconnecting', () => {
-  it('offers a push/pull to a failed member every interval, and never to one that left', () => {
+  it('offers a push/pull to a failed member that answers to its name, and never to one that left', () => {
     const node = new Harness({ reconnectIntervalMs: 30_000, streamProbes: false });
     node.hear('b', alive('b'), dead('b'));
     node.advance(31_000);
-    expect(node.exchanges()).toMatchObject([{ to: { ip: '127.0.0.2' }, request: { join: true } }]);
+    expect(node.exchanges()).toMatchObject([{ to: { ip: '127.0.0.2' }, request: { kind: 'ping', node: 'b' } }]);
+    node.endStreamPing('ack');
+    expect(node.exchanges().slice(1)).toMatchObject([{ to: { ip: '127.0.0.2' }, request: { join: true } }]);
     node.hearSerf('c', leave('b', 5));
     node.clear();
     node.advance(120_000);

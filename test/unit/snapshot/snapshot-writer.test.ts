@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fact } from '../../../src/model/fact.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
+import { failedMax } from '../../../src/snapshot/snapshot-fold.ts';
 import { replaySnapshot } from '../../../src/snapshot/snapshot-replay.ts';
 import { SnapshotWriter, pendingUnitsMax } from '../../../src/snapshot/snapshot-writer.ts';
 import {
@@ -25,8 +26,19 @@ describe('the writer of a snapshot', () => {
     const writer = fresh();
     tell(writer, joined('a', at(1)), joined('b', { ip: '::1', port: 2 }), left('a'), failed('b'));
     expect(writer.take()).toBe(
-      'alive: a 127.0.0.1:1\nalive: b [::1]:2\nnot-alive: a\nnot-alive: b\n',
+      'alive: a 127.0.0.1:1\nalive: b [::1]:2\nnot-alive: a\nnot-alive: b\n# failed: b [::1]:2\n',
     );
+  });
+
+  it('remembers the members that failed last, until they are back or have left', () => {
+    const writer = fresh();
+    const names = Array.from({ length: failedMax + 3 }, (_, port) => `n${port}`);
+    for (const [port, name] of names.entries()) tell(writer, joined(name, at(port)), failed(name));
+    tell(writer, joined('n10', at(10)), left('n11'));
+    const expected = names.slice(3).filter((name) => name !== 'n10' && name !== 'n11');
+    for (const file of [writer.take(), [...writer.compact().text].join('')]) {
+      expect([...replaySnapshot(text.encode(file), replayOptions).failed.keys()]).toEqual(expected);
+    }
   });
 
   it('writes nothing for suspicions, new tags and intents', () => {
@@ -109,7 +121,7 @@ describe('the writer of a snapshot', () => {
       member('d', 5, 'alive'),
       member('e', 6, 'left'),
     ]);
-    expect(writer.take()).toBe('not-alive: b\nalive: c 127.0.0.1:4\nalive: d 127.0.0.1:5\n');
+    expect(writer.take()).toBe('not-alive: b\n# failed: b 127.0.0.1:2\nalive: c 127.0.0.1:4\nalive: d 127.0.0.1:5\n');
   });
 });
 
@@ -119,7 +131,7 @@ describe('a compacted snapshot', () => {
     tell(writer, joined('a', at(1)), joined('b', at(2)), failed('a'));
     writer.seen({ memberTime: 3, eventTime: 0, queryTime: 9 });
     expect([...writer.compact().text].join('')).toBe(
-      'alive: b 127.0.0.1:2\nclock: 3\nevent-clock: 0\nquery-clock: 9\n',
+      'alive: b 127.0.0.1:2\n# failed: a 127.0.0.1:1\nclock: 3\nevent-clock: 0\nquery-clock: 9\n',
     );
     expect(writer.hasPending).toBe(false);
   });
@@ -158,7 +170,7 @@ describe('a compacted snapshot', () => {
     const compaction = writer.compact();
     tell(writer, failed('a'));
     compaction.undo();
-    expect(writer.take()).toBe('alive: a 127.0.0.1:1\nnot-alive: a\n');
+    expect(writer.take()).toBe('alive: a 127.0.0.1:1\nnot-alive: a\n# failed: a 127.0.0.1:1\n');
   });
 
   it('is all that helps when too much waited, and lines are missing until then', () => {

@@ -35,6 +35,7 @@ import {
 } from './own-findings.ts';
 import { peerFindings } from './peer-findings.ts';
 import { callByTcp, testPeer } from './peer-tests.ts';
+import { addressFindings, seedFindings } from './seed-findings.ts';
 import { sizeFindings } from './size-findings.ts';
 import type { NodeUsage } from './size-findings.ts';
 import { receiveVisits } from './visit.ts';
@@ -99,9 +100,11 @@ async function examine(patient: Patient): Promise<Examination> {
       members.filter(({ status }) => status === 'alive' || status === 'suspect').length,
       members.filter(({ status }) => status === 'failed').map(nameOf),
     ),
+    ...seedFindings(after),
     ...missingFindings(missing),
     ...peerFindings(tests, address),
     advertiseFinding(tests, { address, ip: node.address.ip, ownIps: ownIps(), self }),
+    ...addressFindings(after, node.address.ip),
     ...wireFindings({ before, after }),
     ...disputes.findings(processNow()),
     bufferFinding(after, receiveBufferBytesDefault),

@@ -1,0 +1,12 @@
+/** Any order of starts, stops, restarts, partitions and incomplete answers of a source of seeds ends in one cluster. */
+
+import fc from 'fast-check';
+import { it } from 'vitest';
+import { seedStories, tellSeedStory } from './seed-stories.ts';
+
+it('ends in one cluster whose members are all ready', async () => {
+  const property = fc.asyncProperty(seedStories({ min: 2, max: 7 }), async (story) => {
+    await tellSeedStory(story);
+  });
+  await fc.assert(property, { numRuns: 80 });
+});

@@ -1,0 +1,77 @@
+/** How seeds are read, and which names a look-up asks for. */
+
+import { describe, expect, it } from 'vitest';
+
+import { parseSeeds } from '../../../src/node/seeding/seed-options.ts';
+import { hostsEntries, searchNames } from '../../../src/seeds/resolver-files.ts';
+
+const names = (...seeds: unknown[]) => parseSeeds({ seeds: seeds as string[] }).sources.map(({ name }) => name);
+
+function refusal(seed: unknown): string {
+  try {
+    names(seed);
+  } catch (error) {
+    expect(error).toMatchObject({ code: 'ERR_OPTION' });
+    return JSON.stringify([(error as Error).message, (error as { details: unknown }).details]);
+  }
+  throw new Error('it was taken');
+}
+
+describe('seeds', () => {
+  it('are one source for all addresses, and one for each other seed, each with a name of its own', () => {
+    const seeds = ['peers', '10.0.0.1', ' peers:1\r', '[::1]:2', 'peers', '_gossip._tcp.shop'];
+    const providers = ['provider=k8s', 'label_selector="app in (a, b)"  provider=k8s', 'provider=mdns cluster=shop'];
+    expect(names(...seeds, ...providers, 'exec=./find.sh --token=abc', 'exec=TOKEN=abc find')).toEqual([
+      'addresses',
+      'peers',
+      'peers:1',
+      '_gossip._tcp.shop',
+      'provider=k8s',
+      'provider=k8s (2)',
+      'provider=mdns',
+      'exec=./find.sh',
+      'exec=…',
+    ]);
+  });
+
+  it.each([
+    ['provider=aws secret_access_key=hush', /no seed provider .{1,2}aws.*exec=COMMAND/],
+    ['provider=constructor token=hush', /no seed provider/],
+    ['provder=aws secret_access_key=hush', /provder=….*provider=…/],
+    ['provider=k8s label_selector="app=hush', /cannot be read after character 12/],
+    ['provider=k8s namespace=a namespace=hush', /namespace twice/],
+    ['provider=k8s label_selecter=hush', /Did you mean 'label_selector'/],
+    ['provider=mdns', /add cluster=NAME/],
+    ['provider=mdns cluster=a..b', /no name for mDNS/],
+    ['exec= ', /needs a command/],
+    ['', /Give 'host'/],
+    ['10.0.1', /Give 'host'/],
+    [7946, /Give 'host'/],
+  ])('refuse %j by name, and repeat no value', (seed, text) => {
+    expect(refusal(seed)).toMatch(text);
+    expect(refusal(seed)).not.toContain('hush');
+  });
+
+  it('are a list', () => {
+    expect(() => parseSeeds({ seeds: 'peers' as never })).toThrow('Give a list');
+  });
+});
+
+describe('a look-up', () => {
+  const pod = 'search shop.svc.cluster.local svc.cluster.local\r\nnameserver 10.0.0.10\noptions ndots:5 # of the kubelet\n';
+
+  it.each([
+    ['peers.shop', pod, ['peers.shop.shop.svc.cluster.local', 'peers.shop.svc.cluster.local', 'peers.shop']],
+    ['peers.shop.', pod, ['peers.shop.']],
+    ['a.b', 'domain old\nsearch lan .\n', ['a.b', 'a.b.lan']],
+    ['a', '; search old\ndomain lan', ['a.lan', 'a']],
+    ['a', '', ['a']],
+  ])('of %s follows resolv.conf', (name, conf, expected) => {
+    expect(searchNames(name, conf)).toEqual(expected);
+  });
+
+  it('takes every line of the hosts file that has the name, in any letter case', () => {
+    const hosts = '10.0.0.1\tweb Peers\r\n# 10.0.0.2 peers\n10.0.0.3 other # peers\n  fd00::4 peers\npeers\n';
+    expect(hostsEntries('PEERS', hosts)).toEqual(['10.0.0.1', 'fd00::4']);
+  });
+});
