@@ -8,7 +8,8 @@ const settlingMs = 150_000;
 const minutes = 2;
 
 export default stressScenario({
-  about: 'simulated nodes start as islands, are cut, stopped and restarted: do seeds make them one?',
+  about:
+    'simulated nodes start as islands, are cut, stopped and restarted: do seeds make them one?',
   options: { nodes: 1_000, seed: 1 },
   async run({ nodes, seed }) {
     const step = (kind: SeedStep['kind'], first = 0, share = 0, thenMs = 0): SeedStep => ({
@@ -29,7 +30,9 @@ export default stressScenario({
     ];
     const { cluster, tookMs } = await tellSeedStory({ seed, nodes, steps });
     const cost = async (): Promise<readonly [lookUps: number, dials: number]> => {
-      const all = await cluster.until(Promise.all(cluster.names.map((name) => cluster.node(name).stats())));
+      const all = await cluster.until(
+        Promise.all(cluster.names.map((name) => cluster.node(name).stats())),
+      );
       const sources = all.flatMap(({ seeds }) => seeds);
       return [
         sources.reduce((sum, { lookUps }) => sum + lookUps, 0),
@@ -42,8 +45,20 @@ export default stressScenario({
     const [lookUpsAfter, dialsAfter] = await cost();
     const lookUps = (lookUpsAfter - lookUpsBefore) / nodes / minutes;
     const dials = dialsAfter - dialsBefore;
-    const head = ['nodes', 'one cluster after', 'dials a node until then', 'look-ups a node and minute at rest', 'dials at rest'];
-    const row = [nodes, `${(tookMs / 1_000).toFixed(1)} s`, (dialsBefore / nodes).toFixed(1), lookUps.toFixed(2), dials];
+    const head = [
+      'nodes',
+      'one cluster after',
+      'dials a node until then',
+      'look-ups a node and minute at rest',
+      'dials at rest',
+    ];
+    const row = [
+      nodes,
+      `${(tookMs / 1_000).toFixed(1)} s`,
+      (dialsBefore / nodes).toFixed(1),
+      lookUps.toFixed(2),
+      dials,
+    ];
     return { ok: lookUps <= 1 && dials === 0, lines: tableLines(head, [row]) };
   },
 });

@@ -33,20 +33,27 @@ export const metrics: readonly Metric[] = [
       return byLabel(Object.entries(counts));
     },
   },
-  ofThread('gauge', 'folkmoot_ready', '1 once the node knows its cluster, or that it is the first', ({ isReady }) => Number(isReady)),
+  ofThread(
+    'gauge',
+    'folkmoot_ready',
+    '1 once the node knows its cluster, or that it is the first',
+    ({ isReady }) => Number(isReady),
+  ),
   {
     name: 'folkmoot_seed_addresses',
     type: 'gauge',
     help: 'Addresses that a source of seeds gave at its last look-up',
     labels: ['source'],
-    read: ({ stats }) => byLabel(stats?.seeds.map(({ source, addressCount }) => [source, addressCount]) ?? []),
+    read: ({ stats }) =>
+      byLabel(stats?.seeds.map(({ source, addressCount }) => [source, addressCount]) ?? []),
   },
   {
     name: 'folkmoot_seed_lookups_total',
     type: 'counter',
     help: 'Look-ups of a source of seeds, by ok and failed',
     labels: ['source', 'result'],
-    read: ({ stats }) => bySource(stats, ({ lookUps, lookUpFailures }) => [lookUps - lookUpFailures, lookUpFailures]),
+    read: ({ stats }) =>
+      bySource(stats, ({ lookUps, lookUpFailures }) => [lookUps - lookUpFailures, lookUpFailures]),
   },
   {
     name: 'folkmoot_seed_joins_total',

@@ -6,7 +6,8 @@ import { createSimulation, startCluster } from '../../src/testing/index.ts';
 import type { TestCluster, TestClusterOptions } from '../../src/testing/index.ts';
 
 const ipOf = (index: number): string => `10.0.${index >> 8}.${index & 0xff}`;
-const ips = (count: number): readonly string[] => Array.from({ length: count }, (_, at) => ipOf(at + 1));
+const ips = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, at) => ipOf(at + 1));
 const alive = (node: FolkmootNode): number =>
   [...node.members.values()].filter(({ status }) => status === 'alive').length;
 const never = (): Promise<never> => new Promise(() => undefined);
@@ -19,10 +20,14 @@ async function seedStats(cluster: TestCluster<undefined>, name: string) {
   return (await cluster.call(name, (_, node) => node.stats())).seeds;
 }
 
-async function sum(cluster: TestCluster<undefined>, ...keys: ('lookUps' | 'joins' | 'joinFailures')[]) {
+async function sum(
+  cluster: TestCluster<undefined>,
+  ...keys: ('lookUps' | 'joins' | 'joinFailures')[]
+) {
   let total = 0;
   for (const name of cluster.names) {
-    for (const source of await seedStats(cluster, name)) for (const key of keys) total += source[key];
+    for (const source of await seedStats(cluster, name))
+      for (const key of keys) total += source[key];
   }
   return total;
 }
@@ -37,14 +42,23 @@ async function msUntil(cluster: TestCluster<undefined>, condition: () => boolean
 function keptLog() {
   const lines: string[] = [];
   const keep = (level: string) => (_: object, text: string) => void lines.push(`${level} ${text}`);
-  const logger = { debug: keep('debug'), info: keep('info'), warn: keep('warn'), error: keep('error') };
+  const logger = {
+    debug: keep('debug'),
+    info: keep('info'),
+    warn: keep('warn'),
+    error: keep('error'),
+  };
   return { logger, warnings: () => lines.filter((line) => line.startsWith('warn')) };
 }
 
 describe('one live seed', () => {
   it.each([1, 2, 3])('is enough within a second among 100 silent ones (seed %i)', async (seed) => {
     const seeds = ips(101);
-    const cluster = await start({ nodes: 102, seed, node: (name) => (name === 'n102' ? { seeds } : {}) });
+    const cluster = await start({
+      nodes: 102,
+      seed,
+      node: (name) => (name === 'n102' ? { seeds } : {}),
+    });
     cluster.crash('n102');
     for (const name of cluster.names.slice(0, 101)) cluster.crash(name);
     cluster.restart('n50');
@@ -75,7 +89,10 @@ describe('one live seed', () => {
 
   it('is tried again within milliseconds, and then less and less often', async () => {
     const asked: number[] = [];
-    const cluster = await start({ nodes: 1, node: { seeds: [() => (asked.push(performance.now()), [])] } });
+    const cluster = await start({
+      nodes: 1,
+      node: { seeds: [() => (asked.push(performance.now()), [])] },
+    });
     await cluster.run(120_000);
     const gaps = asked.slice(1).map((at, index) => at - (asked[index] ?? 0));
     expect(gaps[0]).toBeLessThanOrEqual(20);
@@ -116,7 +133,7 @@ describe('healing', () => {
 
   it('asks soon after many members have failed', async () => {
     const cluster = await start({ nodes: 6, node: { seeds: ips(6), seedIntervalMs: 3_600_000 } });
-    await cluster.run(3 * 3_600_000 / 2);
+    await cluster.run((3 * 3_600_000) / 2);
     const before = await sum(cluster, 'lookUps');
     cluster.faults.partition(['n1', 'n2', 'n3'], ['n4', 'n5', 'n6']);
     await cluster.run(40_000);
@@ -126,7 +143,10 @@ describe('healing', () => {
   it('costs a settled cluster at most one look-up a minute for each node, and no connection', async () => {
     const cluster = await start({ nodes: 30, node: { seeds: [() => ips(30)] } });
     await cluster.run(180_000);
-    const [lookUps, dials] = [await sum(cluster, 'lookUps'), await sum(cluster, 'joins', 'joinFailures')];
+    const [lookUps, dials] = [
+      await sum(cluster, 'lookUps'),
+      await sum(cluster, 'joins', 'joinFailures'),
+    ];
     await cluster.run(300_000);
     expect((await sum(cluster, 'lookUps')) - lookUps).toBeLessThanOrEqual(5 * 30);
     expect((await sum(cluster, 'lookUps')) - lookUps).toBeGreaterThanOrEqual(4 * 30);
@@ -176,7 +196,8 @@ describe('a node is ready', () => {
       await Promise.all(newcomers.map(async (name) => cluster.crash(name)));
       for (const name of newcomers) cluster.restart(name);
       await cluster.run(3_000);
-      for (const { knew } of cluster.apps.values()) expect(await cluster.until(knew)).toContain('n1');
+      for (const { knew } of cluster.apps.values())
+        expect(await cluster.until(knew)).toContain('n1');
     }
   });
 
@@ -207,7 +228,10 @@ describe('a node is ready', () => {
 
   it('with minMembers, and stays so when they go', async () => {
     const source = { addresses: ips(2) };
-    const node = (name: string) => ({ minMembers: 3, seeds: [() => (name === 'n3' && source.addresses.length < 3 ? [] : source.addresses)] });
+    const node = (name: string) => ({
+      minMembers: 3,
+      seeds: [() => (name === 'n3' && source.addresses.length < 3 ? [] : source.addresses)],
+    });
     const cluster = await start({ nodes: 3, node });
     await cluster.run(60_000);
     expect(cluster.names.map((name) => cluster.node(name).isReady)).toEqual([false, false, false]);
@@ -268,15 +292,20 @@ describe('a stop', () => {
     [30, 0, 200],
     [30, 0.2, 200],
     [80, 0, 5_000],
-  ])('among %i with a loss rate of %f takes at most %i ms, and all see a leave', async (nodes, lossRate, ms) => {
-    const cluster = await start({ nodes, node: { seeds: [ipOf(1)] } });
-    await cluster.settle();
-    cluster.faults.network({ lossRate });
-    const began = cluster.now;
-    await cluster.call('n1', (_, node) => node.stop());
-    expect(cluster.now - began).toBeLessThanOrEqual(ms);
-    await cluster.run(3_000);
-    const seen = cluster.names.slice(1).map((name) => cluster.node(name).members.get('n1')?.status);
-    expect(seen).toEqual(Array(nodes - 1).fill('left'));
-  });
+  ])(
+    'among %i with a loss rate of %f takes at most %i ms, and all see a leave',
+    async (nodes, lossRate, ms) => {
+      const cluster = await start({ nodes, node: { seeds: [ipOf(1)] } });
+      await cluster.settle();
+      cluster.faults.network({ lossRate });
+      const began = cluster.now;
+      await cluster.call('n1', (_, node) => node.stop());
+      expect(cluster.now - began).toBeLessThanOrEqual(ms);
+      await cluster.run(3_000);
+      const seen = cluster.names
+        .slice(1)
+        .map((name) => cluster.node(name).members.get('n1')?.status);
+      expect(seen).toEqual(Array(nodes - 1).fill('left'));
+    },
+  );
 });

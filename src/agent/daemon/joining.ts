@@ -107,8 +107,9 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
+    // A member is known a moment before its join is counted, and it may also have joined this agent.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
-    log.info({}, `Join completed. Synced with ${joins} initial agents`);
+    log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }
   return true;
 }

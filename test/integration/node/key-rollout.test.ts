@@ -9,7 +9,11 @@ import { waitFor } from '../../support/wait-for.ts';
 import { at, embed } from './embedded.ts';
 
 const secrets = { encryptKey: new Uint8Array(32).fill(9), label: 'shop' };
-const staged = (verify: object): NodeOptions => ({ ...secrets, encryptVerify: verify, labelVerify: verify });
+const staged = (verify: object): NodeOptions => ({
+  ...secrets,
+  encryptVerify: verify,
+  labelVerify: verify,
+});
 const stages = [staged({ incoming: false, outgoing: false }), staged({ incoming: false }), secrets];
 const names = ['a', 'b', 'c', 'd'];
 
@@ -34,22 +38,33 @@ it('loses no event and no service under load, and nobody is suspected', async ()
     drops += Object.values((await node.stats()).wireDrops).reduce((sum, count) => sum + count, 0);
     await node.stop();
   };
+  const nodeOf = (name: string) => running.get(name)?.node as FolkmootNode;
   let sent = 0;
   /** Each member sends ten events, and all have to hear all of them. */
   const load = async (): Promise<void> => {
     const members = [...running.values()];
-    const events = members.flatMap(({ node }) => Array.from({ length: 10 }, () => ({ node, name: `e${(sent += 1)}` })));
+    const events = members.flatMap(({ node }) =>
+      Array.from({ length: 10 }, () => ({ node, name: `e${(sent += 1)}` })),
+    );
     await Promise.all(events.map(({ node, name }) => node.emit(name)));
-    await waitFor(() => members.every(({ heard }) => events.every(({ name }) => heard.has(name))), { deadlineMs: 60_000 });
+    await waitFor(() => members.every(({ heard }) => events.every(({ name }) => heard.has(name))), {
+      deadlineMs: 60_000,
+    });
   };
   const whole = () =>
-    waitFor(() => [...running.values()].every(({ registry }) => registry.resolve('web').length === running.size), { deadlineMs: 60_000 });
+    waitFor(
+      () =>
+        [...running.values()].every(
+          ({ registry }) => registry.resolve('web').length === running.size,
+        ),
+      { deadlineMs: 60_000 },
+    );
   try {
     for (const name of names) running.set(name, await start(name, {}));
     await whole();
     for (const options of stages) {
       for (const name of names) {
-        const { node } = running.get(name) ?? expect.unreachable();
+        const node = nodeOf(name);
         running.delete(name);
         await Promise.all([load(), stop(node)]);
         const [next] = await Promise.all([start(name, options), load()]);
@@ -59,7 +74,7 @@ it('loses no event and no service under load, and nobody is suspected', async ()
       }
     }
     expect({ doubts, drops }).toEqual({ doubts: [], drops: 0 });
-    const { node } = running.get('a') ?? expect.unreachable();
+    const node = nodeOf('a');
     await using plain = await embed('plain');
     await expect(plain.join([at(node)])).rejects.toMatchObject({ code: 'ERR_JOIN' });
     expect((await node.keys.list()).nodes).toBeGreaterThanOrEqual(4);
@@ -69,7 +84,10 @@ it('loses no event and no service under load, and nobody is suspected', async ()
 });
 
 it('keeps the keys from those without one, as long as plain messages are accepted', async () => {
-  await using node = await embed('staged', { encryptKey: secrets.encryptKey, encryptVerify: { incoming: false, outgoing: false } });
+  await using node = await embed('staged', {
+    encryptKey: secrets.encryptKey,
+    encryptVerify: { incoming: false, outgoing: false },
+  });
   await using plain = await embed('plain');
   await plain.join([at(node)]);
   await waitFor(() => node.members.has('plain'));
@@ -79,5 +97,7 @@ it('keeps the keys from those without one, as long as plain messages are accepte
 });
 
 it('refuses stages in which no two members could talk', async () => {
-  await expect(embed('a', { ...secrets, labelVerify: { outgoing: false } })).rejects.toThrow('Set labelVerify.incoming to false too');
+  await expect(embed('a', { ...secrets, labelVerify: { outgoing: false } })).rejects.toThrow(
+    'Set labelVerify.incoming to false too',
+  );
 });

@@ -16,7 +16,9 @@ dns.on('message', (bytes, from) => {
   asked.push(`${type} ${name}`);
   dns.emit('asked');
   if (name.startsWith('silent') || (name.startsWith('no-aaaa') && type === 'AAAA')) return;
-  const answers = (zone.get(name) ?? []).filter((one) => one.type === type).map((one) => ({ name, ...one }));
+  const answers = (zone.get(name) ?? [])
+    .filter((one) => one.type === type)
+    .map((one) => ({ name, ...one }));
   const flags = zone.has(name) ? 0 : 3;
   dns.send(encode({ type: 'response', id, flags, questions, answers }), from.port, from.address);
 });
@@ -28,8 +30,9 @@ const sees = (node, count) =>
   new Promise((resolve) => {
     node.members$.subscribe((members) => members.length >= count && resolve());
   });
-const lookUps = async (node, count) => {
-  while ((await node.stats()).seeds[0].lookUps < count) await once(dns, 'asked');
+const lookUps = async (node, more) => {
+  const count = async () => (await node.stats()).seeds[0].lookUps;
+  for (const end = (await count()) + more; (await count()) < end;) await once(dns, 'asked');
 };
 const ip = (...args) => execFileSync('ip', args);
 
@@ -38,7 +41,9 @@ const stories = {
     const pair = async (name, first) => {
       zone.set(`${name}.shop.svc.test`, a(`127.0.0.${first}`));
       const options = { seeds: [`${name}.shop`], seedIntervalMs: 500 };
-      const two = await Promise.all([first, first + 1].map((last) => start(`n${last}`, `127.0.0.${last}`, options)));
+      const two = await Promise.all(
+        [first, first + 1].map((last) => start(`n${last}`, `127.0.0.${last}`, options)),
+      );
       await Promise.all(two.map((node) => sees(node, 2)));
       return two;
     };
@@ -55,9 +60,14 @@ const stories = {
     const seed = await start('seed', '127.0.0.2:0');
     const record = { type: 'SRV', data: { target: 'pod.test', port: seed.address.port } };
     zone.set('_gossip._tcp.shop.svc.test', [record]).set('pod.test', a('127.0.0.2'));
-    const node = await start('node', '127.0.0.3:0', { seeds: ['_gossip._tcp.shop'], seedIntervalMs: 100 });
+    const node = await start('node', '127.0.0.3:0', {
+      seeds: ['_gossip._tcp.shop'],
+      seedIntervalMs: 100,
+    });
     await node.ready();
-    await lookUps(node, 5);
+    await lookUps(node, 2);
+    asked.length = 0;
+    await lookUps(node, 3);
     const targetLookUps = asked.filter((question) => question === 'A pod.test').length;
     const { joins } = (await node.stats()).seeds[0];
     const joiner = await start('joiner', '127.0.0.4:0');
@@ -85,12 +95,16 @@ const stories = {
     for (const link of ['out', 'void']) ip('link', 'set', link, 'up');
     ip('address', 'add', '198.18.9.1/24', 'dev', 'out');
     const gone = Array.from({ length: 40 }, (_, index) => `198.18.9.${101 + index}`);
-    for (const one of gone) ip('neighbour', 'add', one, 'lladdr', '02:00:00:00:00:01', 'dev', 'out');
+    for (const one of gone)
+      ip('neighbour', 'add', one, 'lladdr', '02:00:00:00:00:01', 'dev', 'out');
     // No dial may time out, or a slow join would get through too.
     const profile = { ...profiles.lan, streamTimeoutMs: 600_000 };
     const live = await start('live', '198.18.9.1:7000');
     const joiner = await start('joiner', '198.18.9.1:7001', { profile });
-    const seeded = await start('seeded', '198.18.9.1:7002', { profile, seeds: [...gone, '198.18.9.1:7000'] });
+    const seeded = await start('seeded', '198.18.9.1:7002', {
+      profile,
+      seeds: [...gone, '198.18.9.1:7000'],
+    });
     joiner.join([...gone, '198.18.9.1:7000']).catch(() => undefined);
     await Promise.all([sees(live, 3), seeded.ready()]);
     const members = [...live.members.keys()].sort();
@@ -106,7 +120,12 @@ const stories = {
     const reported = new Promise((resolve) => {
       report = resolve;
     });
-    const logger = { debug() {}, info() {}, warn() {}, error: (fields, text) => report({ ...fields, text }) };
+    const logger = {
+      debug() {},
+      info() {},
+      warn() {},
+      error: (fields, text) => report({ ...fields, text }),
+    };
     const node = await start('laptop', '0.0.0.0', { logger });
     ip('address', 'del', '240.0.9.3/24', 'dev', 'eth0');
     ip('address', 'add', '240.0.9.44/24', 'dev', 'eth0');

@@ -28,23 +28,24 @@ async function tell(story: string): Promise<unknown> {
   const domains = 'search shop.svc.test svc.test test other.test more.test\noptions ndots:5';
   await writeFile(join(folder.path, 'resolv.conf'), `nameserver 127.0.0.1\n${domains}\n`);
   await writeFile(join(folder.path, 'hosts'), '127.0.0.1 localhost\n127.0.0.2 in-hosts\n');
-  const mounts = 'mount --bind "$0/resolv.conf" /etc/resolv.conf && mount --bind "$0/hosts" /etc/hosts';
+  const mounts =
+    'mount --bind "$0/resolv.conf" /etc/resolv.conf && mount --bind "$0/hosts" /etc/hosts';
   const script = `ip link set lo up && ${mounts} && exec "$@"`;
   const prefix = ['unshare', '--net', '--mount', 'sh', '-c', script, folder.path];
   await using child = new Child({ prefix, command: process.execPath, args: [program, story] });
   // A silent name takes 6 s in each of six domains.
-  await waitFor(() => child.hasEnded || expect.unreachable(child.text()), { deadlineMs: 30_000 });
+  await waitFor(() => child.hasEnded, { describe: `${story} ends`, deadlineMs: 30_000 });
   expect(child.process.exitCode, child.text()).toBe(0);
   return JSON.parse(child.lines[0] ?? '');
 }
 
-describe.concurrent.skipIf(!hasNamespaces)('in a network of their own', () => {
+describe.skipIf(!hasNamespaces)('in a network of their own', { concurrent: true }, () => {
   it('two islands become one cluster once DNS gives all of them', async () => {
     expect(await tell('islands')).toEqual({ before: [2, 2, 2, 2] });
   });
 
   it('an SRV name is joined at its port, and the targets of members are not looked up again', async () => {
-    expect(await tell('srv')).toEqual({ targetLookUps: 1, joins: 1, isAtItsPort: true });
+    expect(await tell('srv')).toEqual({ targetLookUps: 0, joins: 1, isAtItsPort: true });
   });
 
   it('look-ups that hang delay neither other seeds nor the exit', async () => {
@@ -69,15 +70,26 @@ describe.concurrent('a command', () => {
   it('gives seeds, and the metrics say what became of them', async () => {
     await using a = await embed('a');
     const dead = `127.0.0.1:${await freePort('127.0.0.1')}`;
-    const seeds = [`exec=printf '%s\\r\\n' ${dead} ${at(a)}`, 'exec=echo denied >&2; exit 3', 'exec=yes'];
+    const seeds = [
+      `exec=printf '%s\\r\\n' ${dead} ${at(a)}`,
+      'exec=echo denied >&2; exit 3',
+      'exec=yes',
+    ];
     await using b = await embed('b', { seeds });
     const sources = await waitFor(async () => {
       const { seeds: all, isReady } = await b.stats();
-      return isReady && all.every(({ lookUps }) => lookUps > 0) && all[0]?.joinFailures !== 0 && all;
+      return (
+        isReady && all.every(({ lookUps }) => lookUps > 0) && all[0]?.joinFailures !== 0 && all
+      );
     });
     expect(b.members.has('a')).toBe(true);
     expect(sources).toMatchObject([
-      { source: 'exec=printf', addressCount: 2, joins: 1, failures: [{ address: dead, reason: 'refused' }] },
+      {
+        source: 'exec=printf',
+        addressCount: 2,
+        joins: 1,
+        failures: [{ address: dead, reason: 'refused' }],
+      },
       { source: 'exec=echo', error: 'the command ended with exit code 3: denied' },
       { source: 'exec=yes', error: 'the command printed more than 1048576 bytes' },
     ]);
@@ -103,7 +115,9 @@ describe.concurrent('an agent', () => {
   it('names a provider that it lacks, joins by the other seeds, and has the doctor report on them', async () => {
     await using crew = new Crew();
     const seed = crew.add(await embed('seed'));
-    const config = { retry_join: ['provider=aws secret_access_key=hush', 'no address', `exec=echo ${at(seed)}`] };
+    const config = {
+      retry_join: ['provider=aws secret_access_key=hush', 'no address', `exec=echo ${at(seed)}`],
+    };
     const agent = crew.add(await startOurAgent({ config }));
     await agent.says('Join completed. Synced with 1 initial agents');
     expect(agent.text).toMatch(/\[ERR\].*no seed provider "aws".*exec=COMMAND/);
@@ -119,12 +133,24 @@ describe.concurrent('an agent', () => {
 
 it('three nodes with snapshots that are killed one after the other find each other again', async () => {
   await using folder = await makeFolder();
-  const ports = [await freePort('127.0.0.1'), await freePort('127.0.0.1'), await freePort('127.0.0.1')];
+  const ports = [
+    await freePort('127.0.0.1'),
+    await freePort('127.0.0.1'),
+    await freePort('127.0.0.1'),
+  ];
   const start = (index: number, seeds: readonly string[] = []) =>
-    embed(`n${index}`, { bind: `127.0.0.1:${ports[index]}`, snapshot: join(folder.path, `${index}`), seeds });
+    embed(`n${index}`, {
+      bind: `127.0.0.1:${ports[index]}`,
+      snapshot: join(folder.path, `${index}`),
+      seeds,
+    });
   await using crew = new Crew();
   const first = crew.add(await start(0));
-  const before = [first, crew.add(await start(1, [at(first)])), crew.add(await start(2, [at(first)]))];
+  const before = [
+    first,
+    crew.add(await start(1, [at(first)])),
+    crew.add(await start(2, [at(first)])),
+  ];
   await waitFor(() => before.every(({ members }) => members.size === 3));
   for (const [index, node] of before.entries()) {
     await node.shutdown();

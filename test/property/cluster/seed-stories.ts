@@ -74,15 +74,25 @@ export async function tellSeedStory({ seed, nodes, steps }: SeedStory) {
   await cluster.settle({ withinMs: healedWithinMs, quietMs: 0 });
   const tookMs = cluster.now - began;
   const ready = cluster.names.map((name) => cluster.node(name));
-  await cluster.until(() => ready.every(({ isReady }) => isReady), { what: 'readiness', withinMs: 11_000 });
+  await cluster.until(() => ready.every(({ isReady }) => isReady), {
+    what: 'readiness',
+    withinMs: 11_000,
+  });
   return { cluster, tookMs };
 }
 
-async function act(cluster: TestCluster<undefined>, kind: SeedStep['kind'], names: readonly string[]) {
+async function act(
+  cluster: TestCluster<undefined>,
+  kind: SeedStep['kind'],
+  names: readonly string[],
+) {
   const running = names.filter((name) => cluster.isRunning(name));
   if (kind === 'heal') cluster.faults.heal();
   if (kind === 'cut') {
-    cluster.faults.partition(names, cluster.names.filter((name) => !names.includes(name)));
+    cluster.faults.partition(
+      names,
+      cluster.names.filter((name) => !names.includes(name)),
+    );
   }
   if (kind === 'start') {
     for (const name of names) if (!cluster.isRunning(name)) cluster.restart(name);

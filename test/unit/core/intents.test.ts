@@ -244,9 +244,13 @@ describe('reconnecting', () => {
     const node = new Harness({ reconnectIntervalMs: 30_000, streamProbes: false });
     node.hear('b', alive('b'), dead('b'));
     node.advance(31_000);
-    expect(node.exchanges()).toMatchObject([{ to: { ip: '127.0.0.2' }, request: { kind: 'ping', node: 'b' } }]);
+    expect(node.exchanges()).toMatchObject([
+      { to: { ip: '127.0.0.2' }, request: { kind: 'ping', node: 'b' } },
+    ]);
     node.endStreamPing('ack');
-    expect(node.exchanges().slice(1)).toMatchObject([{ to: { ip: '127.0.0.2' }, request: { join: true } }]);
+    expect(node.exchanges().slice(1)).toMatchObject([
+      { to: { ip: '127.0.0.2' }, request: { join: true } },
+    ]);
     node.hearSerf('c', leave('b', 5));
     node.clear();
     node.advance(120_000);

@@ -2,17 +2,19 @@
 
 import { describe, expect, it } from 'vitest';
 
+import type { FolkmootError } from '../../../src/model/error.ts';
 import { parseSeeds } from '../../../src/node/seeding/seed-options.ts';
 import { hostsEntries, searchNames } from '../../../src/seeds/resolver-files.ts';
 
-const names = (...seeds: unknown[]) => parseSeeds({ seeds: seeds as string[] }).sources.map(({ name }) => name);
+const names = (...seeds: unknown[]) =>
+  parseSeeds({ seeds: seeds as string[] }).sources.map(({ name }) => name);
 
 function refusal(seed: unknown): string {
   try {
     names(seed);
   } catch (error) {
-    expect(error).toMatchObject({ code: 'ERR_OPTION' });
-    return JSON.stringify([(error as Error).message, (error as { details: unknown }).details]);
+    const { code, message, details } = error as FolkmootError;
+    return JSON.stringify([code, message, details]);
   }
   throw new Error('it was taken');
 }
@@ -20,8 +22,14 @@ function refusal(seed: unknown): string {
 describe('seeds', () => {
   it('are one source for all addresses, and one for each other seed, each with a name of its own', () => {
     const seeds = ['peers', '10.0.0.1', ' peers:1\r', '[::1]:2', 'peers', '_gossip._tcp.shop'];
-    const providers = ['provider=k8s', 'label_selector="app in (a, b)"  provider=k8s', 'provider=mdns cluster=shop'];
-    expect(names(...seeds, ...providers, 'exec=./find.sh --token=abc', 'exec=TOKEN=abc find')).toEqual([
+    const providers = [
+      'provider=k8s',
+      'label_selector="app in (a, b)"  provider=k8s',
+      'provider=mdns cluster=shop',
+    ];
+    expect(
+      names(...seeds, ...providers, 'exec=./find.sh --token=abc', 'exec=TOKEN=abc find'),
+    ).toEqual([
       'addresses',
       'peers',
       'peers:1',
@@ -48,6 +56,7 @@ describe('seeds', () => {
     ['10.0.1', /Give 'host'/],
     [7946, /Give 'host'/],
   ])('refuse %j by name, and repeat no value', (seed, text) => {
+    expect(refusal(seed)).toContain('ERR_OPTION');
     expect(refusal(seed)).toMatch(text);
     expect(refusal(seed)).not.toContain('hush');
   });
@@ -58,10 +67,15 @@ describe('seeds', () => {
 });
 
 describe('a look-up', () => {
-  const pod = 'search shop.svc.cluster.local svc.cluster.local\r\nnameserver 10.0.0.10\noptions ndots:5 # of the kubelet\n';
+  const pod =
+    'search shop.svc.cluster.local svc.cluster.local\r\nnameserver 10.0.0.10\noptions ndots:5 # of the kubelet\n';
 
   it.each([
-    ['peers.shop', pod, ['peers.shop.shop.svc.cluster.local', 'peers.shop.svc.cluster.local', 'peers.shop']],
+    [
+      'peers.shop',
+      pod,
+      ['peers.shop.shop.svc.cluster.local', 'peers.shop.svc.cluster.local', 'peers.shop'],
+    ],
     ['peers.shop.', pod, ['peers.shop.']],
     ['a.b', 'domain old\nsearch lan .\n', ['a.b', 'a.b.lan']],
     ['a', '; search old\ndomain lan', ['a.lan', 'a']],
@@ -71,7 +85,8 @@ describe('a look-up', () => {
   });
 
   it('takes every line of the hosts file that has the name, in any letter case', () => {
-    const hosts = '10.0.0.1\tweb Peers\r\n# 10.0.0.2 peers\n10.0.0.3 other # peers\n  fd00::4 peers\npeers\n';
+    const hosts =
+      '10.0.0.1\tweb Peers\r\n# 10.0.0.2 peers\n10.0.0.3 other # peers\n  fd00::4 peers\npeers\n';
     expect(hostsEntries('PEERS', hosts)).toEqual(['10.0.0.1', 'fd00::4']);
   });
 });

@@ -121,7 +121,9 @@ describe('the writer of a snapshot', () => {
       member('d', 5, 'alive'),
       member('e', 6, 'left'),
     ]);
-    expect(writer.take()).toBe('not-alive: b\n# failed: b 127.0.0.1:2\nalive: c 127.0.0.1:4\nalive: d 127.0.0.1:5\n');
+    expect(writer.take()).toBe(
+      'not-alive: b\n# failed: b 127.0.0.1:2\nalive: c 127.0.0.1:4\nalive: d 127.0.0.1:5\n',
+    );
   });
 });
 

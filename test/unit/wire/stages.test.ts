@@ -10,7 +10,14 @@ import { sealStream, StreamReader } from '../../../src/wire/stream.ts';
 
 const keyring = new Keyring([new Uint8Array(16).fill(7)]);
 const stages = [undefined, 'accepted', 'sent', undefined] as const;
-const ping = { kind: 'ping', sequence: 1, node: 'b', sourceAddress: null, sourcePort: 0, sourceNode: '' } as const;
+const ping = {
+  kind: 'ping',
+  sequence: 1,
+  node: 'b',
+  sourceAddress: new Uint8Array(0),
+  sourcePort: 0,
+  sourceNode: '',
+} as const;
 const ack = { kind: 'ack', sequence: 1, payload: null } as const;
 
 /** 0: none; 1: accepted; 2: sent; 3: required. */
@@ -32,28 +39,35 @@ function exchangeWorks(from: Security, to: Security): boolean {
   const server = new StreamReader({ security: to, isDialer: false });
   const request = sealStream(ping, { security: from, compression: false, isDialer: true });
   if (server.push(request).kind !== 'message') return false;
-  const reply = sealStream(ack, { security: server.replySecurity, compression: false, isDialer: false });
+  const reply = sealStream(ack, {
+    security: server.replySecurity,
+    compression: false,
+    isDialer: false,
+  });
   return new StreamReader({ security: from, isDialer: true }).push(reply).kind === 'message';
 }
 
 const all = [0, 1, 2, 3].flatMap((key) => [0, 1, 2, 3].map((label) => [key, label] as const));
 
 describe.each(all)('a node with its key in stage %i and its label in stage %i', (key, label) => {
-  const accepts = (stage: number, sender: number): boolean => (sender >= 2 ? stage >= 1 : stage <= 2);
+  const accepts = (stage: number, sender: number): boolean =>
+    sender >= 2 ? stage >= 1 : stage <= 2;
 
   it('takes the packets that its stages allow, and no others', () => {
     for (const [otherKey, otherLabel] of all) {
       for (const checksum of [false, true]) {
-        expect(packetPasses(at(otherKey, otherLabel), at(key, label), checksum), `${otherKey} ${otherLabel}`).toBe(
-          accepts(key, otherKey) && accepts(label, otherLabel),
-        );
+        expect(
+          packetPasses(at(otherKey, otherLabel), at(key, label), checksum),
+          `${otherKey} ${otherLabel}`,
+        ).toBe(accepts(key, otherKey) && accepts(label, otherLabel));
       }
     }
   });
 
   it('has exchanges with its neighbours in the order of stages', () => {
     const near = all.filter(([k, l]) => Math.abs(k - key) <= 1 && Math.abs(l - label) <= 1);
-    for (const [k, l] of near) expect(exchangeWorks(at(k, l), at(key, label)), `${k} ${l}`).toBe(true);
+    for (const [k, l] of near)
+      expect(exchangeWorks(at(k, l), at(key, label)), `${k} ${l}`).toBe(true);
   });
 });
 
