@@ -14,6 +14,7 @@ const kindNames: Readonly<Record<KeyKind, string>> = {
   tags: 'object',
   mdns: 'object',
   services: 'list',
+  checks: 'list',
 };
 
 /** Most flags have the name of their key, with dashes. */

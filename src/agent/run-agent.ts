@@ -3,6 +3,7 @@
 import { filter, firstValueFrom, from, map, merge, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { CloseReason } from '../node/api.ts';
 import { internalsOf } from '../node/internals.ts';
@@ -113,11 +114,14 @@ type End =
 class RunningAgent {
   readonly #parts: RunningParts;
   #settings: Reloaded;
+  /** Those of the last configuration. A reload shows only new ones. */
+  #warnings: readonly string[];
   #reloaded: Promise<void> = Promise.resolve();
 
   constructor(parts: RunningParts) {
     this.#parts = parts;
     this.#settings = parts.resolved;
+    this.#warnings = parts.resolved.warnings;
   }
 
   async run(): Promise<number> {
@@ -215,7 +219,7 @@ class RunningAgent {
       if (outcome === 'late') console.complain('The leave took too long: shutting down without.');
       return outcome === 'left' ? 0 : 1;
     } catch (error) {
-      console.complain(`Error: ${error instanceof Error ? error.message : String(error)}`);
+      console.complain(`Error: ${errorMessage(error)}`);
       return 1;
     } finally {
       again.unsubscribe();
@@ -267,6 +271,9 @@ class RunningAgent {
     console.announce('Reloading configuration...');
     try {
       const resolved = await loadConfig(flags, host);
+      for (const text of resolved.warnings)
+        if (!this.#warnings.includes(text)) console.complain(text);
+      this.#warnings = resolved.warnings;
       this.#settings = await reload(agent, resolved, (text) => console.complain(text));
       agent.log.logger.info({ component: 'agent' }, 'configuration reloaded');
     } catch (error) {

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 
+import { errorMessage } from '../model/error-message.ts';
 import type { ServerRegistryOptions } from '../backends/server-options.ts';
 import { connectConsul } from '../consul/connect-consul.ts';
 import { connectEtcd } from '../etcd/connect-etcd.ts';
@@ -102,7 +103,7 @@ function tlsOf(environment: Variables, variable: string): { readonly tls?: Check
   try {
     return { tls: { ca: readFileSync(path) } };
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new FolkmootError('ERR_OPTION', `$${variable} cannot be read: ${reason}`, {
       value: path,
     });

@@ -53,6 +53,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
     store,
     members,
     members$: changed$,
+    cause: view.cause,
     owners$,
     paused$: NEVER,
   });

@@ -4,7 +4,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { readFileSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 /**
  * The reason why a file cannot be read as text. The message is meant for users, and quotes nothing from the
@@ -24,9 +24,35 @@ export function reasonOf(error: unknown): string {
  *   file system.
  */
 export function readTextFile(path: string, bytesMax: number): string {
-  const { size } = statSync(path);
-  if (size > bytesMax) throw new TextFault(`it has ${size} bytes, at most ${bytesMax} are read`);
-  return decodeText(readFileSync(path));
+  return decodeText(readBytes(path, bytesMax));
+}
+
+const chunkBytes = 64 * 1024;
+
+/**
+ * Reads a file, a pipe or a device to its end.
+ *
+ * @throws TextFault if it has more than `bytesMax` bytes; otherwise the error of the file system.
+ */
+export function readBytes(path: string, bytesMax: number): Buffer {
+  const file = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(file);
+    if (size > bytesMax) throw new TextFault(`it has ${size} bytes, at most ${bytesMax} are read`);
+    // The size of a pipe is 0, whatever comes through it.
+    const chunk = Buffer.allocUnsafe(chunkBytes);
+    const chunks: Buffer[] = [];
+    let total = 0;
+    for (let count = readSync(file, chunk); count > 0; count = readSync(file, chunk)) {
+      total += count;
+      if (total > bytesMax)
+        throw new TextFault(`it has more than the ${bytesMax} bytes that are read`);
+      chunks.push(Buffer.from(chunk.subarray(0, count)));
+    }
+    return Buffer.concat(chunks);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /**

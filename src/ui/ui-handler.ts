@@ -6,6 +6,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 
+import { errorMessage } from '../model/error-message.ts';
 import { LiveFeed } from './live-feed.ts';
 import { dataRoutes } from './data-routes.ts';
 import { uiLimits } from './ui-limits.ts';
@@ -94,7 +95,7 @@ export class UiHandler {
       });
       response.end(isCompressed ? gzipSync(text, { level: 1 }) : text);
     } catch (error) {
-      sendText(response, 400, error instanceof Error ? error.message : String(error));
+      sendText(response, 400, errorMessage(error));
     }
     return undefined;
   }

@@ -2,6 +2,7 @@
 
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
+import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 
 const remedies: ReadonlyMap<string, string> = new Map([
@@ -11,6 +12,9 @@ const remedies: ReadonlyMap<string, string> = new Map([
   ['EINVAL', 'that address cannot be listened on; choose one of this host'],
   ['EAFNOSUPPORT', 'this host does not speak that IP version; choose an address of the other'],
 ]);
+
+const linkLocalRemedy =
+  'a link-local IPv6 address works only together with the name of an interface, which other members cannot be told; choose a global or a unique local one (fd00::/8), or an IPv4 address';
 
 /** The system error code, such as `ECONNREFUSED`; `''` if there is none. */
 export function systemCode(error: unknown): string {
@@ -22,9 +26,9 @@ export function systemCode(error: unknown): string {
 export function bindError(bind: Address, cause: unknown): FolkmootError {
   if (FolkmootError.is(cause)) return cause;
   const address = formatAddress(bind);
-  const text = cause instanceof Error ? cause.message : String(cause);
+  const text = errorMessage(cause);
   const reason = systemCode(cause) || text;
-  const remedy = remedies.get(reason);
+  const remedy = /^fe[89ab].:/.test(bind.ip) ? linkLocalRemedy : remedies.get(reason);
   return new FolkmootError(
     'ERR_BIND',
     remedy === undefined

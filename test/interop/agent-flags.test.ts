@@ -53,6 +53,7 @@ const values: Readonly<Record<ConfigKey['kind'], unknown>> = {
   tags: { a: 'b' },
   mdns: {},
   services: [],
+  checks: [],
 };
 
 /** Newer than the agents here: of the latest source. */

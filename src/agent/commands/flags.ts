@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { Option } from 'commander';
 import type * as Re2 from 're2js';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 const load = (name: string): unknown => createRequire(import.meta.url)(name);
@@ -51,7 +52,7 @@ export function checkExpressions(expressions: Readonly<Record<string, string | u
     try {
       compile(expression);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       throw badFlag(
         `-${flag}: '${expression}' is no regular expression (RE2): ${reason}`,
         expression,

@@ -1,12 +1,20 @@
 /** The configuration of an agent, before it is validated. */
 
 import type { ServiceInput } from '../../registry/api.ts';
+import type { NamedCheck } from '../../registry/local-registration.ts';
 import type { configKeys, ConfigName } from './config-keys.ts';
 
 export interface MdnsConfig {
   readonly interface?: string;
   readonly disableIpv4?: boolean;
   readonly disableIpv6?: boolean;
+}
+
+/** A check that is defined by itself. */
+export interface DeclaredCheck {
+  /** Empty for a check of the node. */
+  readonly serviceId: string;
+  readonly check: NamedCheck;
 }
 
 interface ValueOfKind {
@@ -18,6 +26,7 @@ interface ValueOfKind {
   readonly tags: ReadonlyMap<string, string>;
   readonly mdns: MdnsConfig;
   readonly services: readonly ServiceInput[];
+  readonly checks: readonly DeclaredCheck[];
 }
 
 /** The configuration from one source, or from all sources merged. Durations are in milliseconds. */

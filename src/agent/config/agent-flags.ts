@@ -71,6 +71,7 @@ function parseFlag(name: ConfigName, text: string, where: string): unknown {
       return new Map([parseTag(text, where)]);
     case 'mdns':
     case 'services':
+    case 'checks':
       throw configError(where, 'this can be set in files and in the environment only.');
     case 'text':
     case 'bool':

@@ -79,6 +79,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
       return new Map(partsOf(text, ',').map((part) => parseTag(part, where)));
     case 'mdns':
     case 'services':
+    case 'checks':
       return decodeKey(name, parseText(text, where, false), where);
     case 'text':
     case 'bool':

@@ -3,7 +3,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { readTextFile, reasonOf } from '../../system/read-text.ts';
+import { errorMessage } from '../../model/error-message.ts';
+import { readTextFile } from '../../system/read-text.ts';
 import { configError } from './config-error.ts';
 import type { ConfigSource } from './config-source.ts';
 import { decodeConfig } from './decode-config.ts';
@@ -98,5 +99,5 @@ function whyNot(cause: unknown): string {
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
   if (code === 'ENOENT') return 'there is no such file or directory.';
   if (code === 'EACCES') return 'this user is not permitted to.';
-  return reasonOf(cause);
+  return errorMessage(cause);
 }

@@ -22,7 +22,9 @@ export type KeyKind =
   /** The settings of mDNS, an object that is merged by its keys. */
   | 'mdns'
   /** Services of the registry, to which later ones are appended. */
-  | 'services';
+  | 'services'
+  /** Checks in Consul's form, of the node or of a service, to which later ones are appended. */
+  | 'checks';
 
 /** The valid range of a number or duration. */
 export interface Range {

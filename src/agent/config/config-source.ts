@@ -17,6 +17,8 @@ export interface MergedConfig {
   readonly config: AgentConfig;
   /** The source that set the key last. For a key that is not set: the names by which it can be set. */
   readonly origin: (name: ConfigName) => string;
+  /** The source that declared this service or check. */
+  readonly originOf: (definition: object) => string;
 }
 
 /** Later sources win: files in their order, then the environment, then flags. */
@@ -35,7 +37,15 @@ export function mergeSources(
   for (const { where, config: said } of over) {
     for (const name of Object.keys(said)) origins.set(name, where);
   }
-  return { config, origin: (name) => origins.get(name) ?? waysOf(name) };
+  const declarers = new Map<object, string>();
+  for (const { where, config: said } of [...files, ...over]) {
+    for (const one of [...(said.services ?? []), ...(said.checks ?? [])]) declarers.set(one, where);
+  }
+  return {
+    config,
+    origin: (name) => origins.get(name) ?? waysOf(name),
+    originOf: (definition) => declarers.get(definition) ?? 'services',
+  };
 }
 
 function fileName(name: string): string {

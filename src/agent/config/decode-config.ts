@@ -1,15 +1,24 @@
 /** Decodes a configuration file: a JSON object with Serf's keys and Folkmoot's own. */
 
+import { errorMessage } from '../../model/error-message.ts';
+import { isObject } from '../../registry/service-values.ts';
 import { parseJson } from '../../system/parse-json.ts';
-import { reasonOf } from '../../system/read-text.ts';
-import type { ServiceInput } from '../../registry/api.ts';
 import type { AgentConfig, MdnsConfig } from './agent-config.ts';
 import { configError } from './config-error.ts';
 import type { ConfigKey, KeyKind } from './config-key.ts';
 import { configKeys, configNameOf } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 import { parseGoDuration } from '../../model/go-duration.ts';
+import { declaredCheck, declaredService } from './consul-definitions.ts';
 import { meantKey } from './meant-key.ts';
+
+/** Consul has each of these lists under two keys, and a file may have both. */
+const lists: ReadonlyMap<string, ConfigName> = new Map([
+  ['service', 'services'],
+  ['services', 'services'],
+  ['check', 'checks'],
+  ['checks', 'checks'],
+]);
 
 /** @throws FolkmootError `ERR_OPTION`, naming the file and the key. */
 export function decodeConfig(text: string, file: string): AgentConfig {
@@ -17,12 +26,14 @@ export function decodeConfig(text: string, file: string): AgentConfig {
   const config: Record<string, unknown> = {};
   const unknown: string[] = [];
   for (const [fileName, value] of Object.entries(values)) {
-    const name = configNameOf(fileName);
+    const list = lists.get(fileName.toLowerCase());
+    const name = list ?? configNameOf(fileName);
     if (name === undefined) unknown.push(fileName);
     // `null` counts as an absent key, as in Go.
     else if (value !== null) {
       const decoded = decodeKey(name, value, `${file}: ${fileName}`);
-      if (decoded !== undefined) config[name] = decoded;
+      if (list !== undefined) config[list] = [config[list] ?? [], decoded].flat();
+      else if (decoded !== undefined) config[name] = decoded;
     }
   }
   if (unknown.length > 0) {
@@ -50,7 +61,7 @@ export function parseText(text: string, where: string, mayHaveMore = true): unkn
   try {
     return parseJson(text, { mayHaveMore });
   } catch (fault) {
-    throw configError(where, `this is no JSON: ${reasonOf(fault)}.`);
+    throw configError(where, `this is no JSON: ${errorMessage(fault)}.`);
   }
 }
 
@@ -75,15 +86,19 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      return demand(where, 'a list of texts', value, isTexts);
+      // A source of seeds or an event handler may contain a secret, which the error must not show.
+      if (isTexts(value) || !JSON.stringify(value).includes('=')) {
+        return demand(where, 'a list of texts', value, isTexts);
+      }
+      throw configError(where, 'this is not a list of texts: ["…", "…"].');
     case 'tags':
       return decodeTags(value, where);
     case 'mdns':
       return decodeMdns(value, where);
     case 'services':
-      // The error does not show the value, because checks may contain credentials.
-      if (isServices(value)) return value;
-      throw configError(where, 'this is not a list of services: [{ "service": "web", … }].');
+      return definitions(value, where, 'services').map((fields) => declaredService(fields, where));
+    case 'checks':
+      return definitions(value, where, 'checks').map((fields) => declaredCheck(fields, where));
     default:
       return kind satisfies never;
   }
@@ -98,6 +113,18 @@ export function decodeDuration(text: string, where: string): number | undefined 
   const milliseconds = parseGoDuration(text);
   if (milliseconds !== undefined) return milliseconds;
   throw configError(where, `"${text}" is no duration. Write it as 30s, 1m30s or 250ms.`);
+}
+
+/** One definition, or a list of them. The error does not show the value, because checks may contain credentials. */
+function definitions(
+  value: unknown,
+  where: string,
+  kind: 'services' | 'checks',
+): readonly Readonly<Record<string, unknown>>[] {
+  const list: readonly unknown[] = [value].flat();
+  if (list.every(isObject)) return list;
+  const example = kind === 'services' ? '"service": "web"' : '"name": "disk"';
+  throw configError(where, `this is not a list of ${kind}: [{ ${example}, … }].`);
 }
 
 function decodeTags(value: unknown, where: string): ReadonlyMap<string, string> {
@@ -148,8 +175,3 @@ const isBoolean = (value: unknown): value is boolean => typeof value === 'boolea
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
 const isTexts = (value: unknown): value is readonly string[] =>
   Array.isArray(value) && value.every(isText);
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-/** The services themselves are validated once the whole configuration is known. */
-const isServices = (value: unknown): value is readonly ServiceInput[] =>
-  Array.isArray(value) && value.every(isObject);

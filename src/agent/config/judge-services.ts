@@ -1,42 +1,67 @@
-/** Validates the services in the configuration before the agent joins a cluster. */
+/** Validates the services and checks in the configuration before the agent joins a cluster. */
 
+import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import type { RegistryLimits } from '../../registry/registry-options.ts';
-import { resolveService } from '../../registry/service-options.ts';
-import { reasonOf } from '../../system/read-text.ts';
+import type { NamedCheck } from '../../registry/local-registration.ts';
+import { resolveNodeRecord, resolveService } from '../../registry/service-options.ts';
+import type { ServiceSetting } from '../../registry/service-options.ts';
 import { configError } from './config-error.ts';
 import { configKeys } from './config-keys.ts';
+import type { MergedConfig } from './config-source.ts';
 import { inKeys } from './in-keys.ts';
 
-export interface ServicesSetting {
-  readonly zone: string;
-  readonly limits: RegistryLimits;
-  /** The source that declared the services, for error messages. */
-  readonly where: string;
+/** What the configuration offers. */
+export interface Declarations {
+  readonly services: readonly ServiceInput[];
+  readonly nodeChecks: readonly NamedCheck[];
 }
 
-/** @throws FolkmootError `ERR_OPTION`, naming the service and what is wrong with it. */
-export function judgeServices(
-  services: readonly ServiceInput[],
-  { zone, limits, where }: ServicesSetting,
-): void {
+/**
+ * Gives each check that is defined by itself to its service or to the node.
+ *
+ * @throws FolkmootError `ERR_OPTION`, naming the file, the service and what is wrong with it.
+ */
+export function judgeDeclarations(
+  { config, origin, originOf }: MergedConfig,
+  { zone, limits }: Pick<ServiceSetting, 'zone' | 'limits'>,
+): Declarations {
+  const { services: given = [], checks = [] } = config;
   const max = limits.servicesPerNodeMax;
-  if (services.length > max) {
-    throw configError(
-      where,
-      `${services.length} services are too many for one node: ${max} at most. Raise ${configKeys.registryServicesPerNodeMax.name}.`,
-    );
+  if (given.length > max) {
+    const text = `${given.length} services are too many for one node: ${max} at most. Raise ${configKeys.registryServicesPerNodeMax.name}.`;
+    throw configError(origin('services'), text);
   }
+  const checksOf = (id: string): readonly NamedCheck[] =>
+    checks.filter(({ serviceId }) => serviceId === id).map(({ check }) => check);
   // A placeholder: the address makes no difference to the validation.
   const setting = { zone, limits, nodeAddress: '127.0.0.1' };
-  for (const [index, service] of services.entries()) {
-    try {
+  const services = given.map((own, index) =>
+    judged(`${originOf(own)}: services: ${labelOf(own, index)}`, () => {
+      resolveService(own, setting);
+      const more = checksOf(own.id ?? own.service);
+      if (more.length === 0) return own;
+      const service = { ...own, checks: [...(own.checks ?? []), ...more] };
       resolveService(service, setting);
-    } catch (cause) {
-      throw configError(`${where}: ${labelOf(service, index)}`, inKeys(reasonOf(cause)), cause);
-    }
+      return service;
+    }),
+  );
+  const ids = byId(given, originOf);
+  for (const one of checks) {
+    if (one.serviceId === '' || ids.has(one.serviceId)) continue;
+    const text = `the configuration has no service with the id '${one.serviceId}'. Declare it too, or drop service_id.`;
+    throw configError(`${originOf(one)}: checks: ${one.check.name}`, text);
   }
-  byId(services, where);
+  const nodeChecks = checksOf('');
+  judged(origin('checks'), () => resolveNodeRecord({ checks: nodeChecks }, setting));
+  return { services, nodeChecks };
+}
+
+function judged<T>(where: string, judge: () => T): T {
+  try {
+    return judge();
+  } catch (cause) {
+    throw configError(where, inKeys(errorMessage(cause)), cause);
+  }
 }
 
 /**
@@ -50,13 +75,16 @@ function labelOf({ id, service }: Partial<ServiceInput>, index: number): string 
 /** The services by their ids. @throws FolkmootError `ERR_OPTION` if two have the same id. */
 export function byId(
   services: readonly ServiceInput[],
-  where = 'services',
+  originOf: (service: ServiceInput) => string = () => 'services',
 ): ReadonlyMap<string, ServiceInput> {
   const wanted = new Map<string, ServiceInput>();
   for (const input of services) {
     const id = input.id ?? input.service;
     if (wanted.has(id)) {
-      throw configError(where, `there are two of the id '${id}'. Give each an id of its own.`);
+      throw configError(
+        originOf(input),
+        `there are two of the id '${id}'. Give each an id of its own.`,
+      );
     }
     wanted.set(id, input);
   }

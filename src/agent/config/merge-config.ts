@@ -55,6 +55,7 @@ function mergeValue(
       return value;
     case 'texts':
     case 'services':
+    case 'checks':
       return [...((before as readonly unknown[] | undefined) ?? []), ...(value as unknown[])];
     case 'tags':
       return new Map([

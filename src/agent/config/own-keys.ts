@@ -95,6 +95,7 @@ export const ownKeys = {
     own: true,
   },
   services: { name: 'services', kind: 'services', help: 'services to register', own: true },
+  checks: { name: 'checks', kind: 'checks', help: "checks in Consul's form", own: true },
   dataDir: {
     name: 'data_dir',
     kind: 'text',

@@ -8,6 +8,7 @@ import { networkInterfaces } from 'node:os';
 
 import ipaddr from 'ipaddr.js';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { isLoopback, parseIp } from '../../model/address.ts';
 import { consulHttpPort } from '../../consul-http/access.ts';
 import { dnsPort } from '../../dns/dns-limits.ts';
@@ -117,7 +118,7 @@ async function lookedUp(
     const sorted = [...ips.filter((ip) => !isIpv6(ip)), ...ips.filter(isIpv6)];
     if (sorted.length > 0) return sorted;
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw configError(where, `the host '${host}' is unknown (${reason}). Give an IP.`, cause);
   }
   throw configError(where, `the host '${host}' has no IP address. Give an IP.`);
@@ -187,7 +188,7 @@ function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
   try {
     return interfaces();
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw configError(where, `the network interfaces cannot be listed (${reason}).`, error);
   }
 }

@@ -107,10 +107,8 @@ export async function resolveConfig(
   };
 }
 
-function resolveTags(
-  { config, origin }: MergedConfig,
-  warnings: string[],
-): ReadonlyMap<string, string> {
+function resolveTags(merged: MergedConfig, warnings: string[]): ReadonlyMap<string, string> {
+  const { config, origin } = merged;
   const tags = new Map(config.tags);
   if (config.role !== undefined) {
     warnings.push(`Deprecation warning: 'role' has been replaced with 'tags' (${origin('role')}).`);
@@ -120,7 +118,7 @@ function resolveTags(
     const text = `Tags config not allowed while using tag files. Drop ${origin('tagsFile')}, or put the tags into ${config.tagsFile}.`;
     throw configError(origin(config.role === undefined ? 'tags' : 'role'), text);
   }
-  return named({ config, origin }, 'tags', () => parseTags(tags));
+  return named(merged, 'tags', () => parseTags(tags));
 }
 
 type Profile = 'lan' | 'wan' | 'local';

@@ -1,13 +1,13 @@
 /** Validates where an agent serves Consul's HTTP API, and who may use it. */
 
-import { readFileSync } from 'node:fs';
-
 import { isOpenToOthers, resolveAccess } from '../../consul-http/access.ts';
 import type { ConsulApiOptions } from '../../consul-http/open-consul-http.ts';
 import { resolveServerTls } from '../../consul-http/server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from '../../consul-http/server-tls.ts';
 import type { Address } from '../../model/address.ts';
+import { readBytes } from '../../system/read-text.ts';
 import { configError, named } from './config-error.ts';
+import { configFileBytesMax } from './config-files.ts';
 import type { MergedConfig } from './config-source.ts';
 import { datacenterOf } from './resolve-dns.ts';
 
@@ -60,7 +60,9 @@ function resolveTls(merged: MergedConfig): ServerTls | undefined {
   if (first === undefined) return undefined;
   const [cert, key, ca] = tlsFiles.map((name) => {
     const path = merged.config[name];
-    return path === undefined ? undefined : named(merged, name, () => readFileSync(path));
+    return path === undefined
+      ? undefined
+      : named(merged, name, () => readBytes(path, configFileBytesMax));
   });
   const options = { cert, key, ...(ca !== undefined && { ca }) };
   // `resolveServerTls` refuses missing ones.

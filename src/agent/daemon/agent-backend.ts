@@ -1,5 +1,6 @@
 /** Gives RPC clients access to the agent's node, and logs what they request, in Serf's words. */
 
+import { errorMessage } from '../../model/error-message.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { BackendAnswer, BackendQuery } from '../../rpc/backend.ts';
@@ -55,7 +56,7 @@ export class AgentBackend extends NodeBackend {
     try {
       return await asked;
     } catch (error) {
-      this.#log.warn({}, `${what}: ${error instanceof Error ? error.message : String(error)}`);
+      this.#log.warn({}, `${what}: ${errorMessage(error)}`);
       throw error;
     }
   }

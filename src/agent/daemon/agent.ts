@@ -3,6 +3,7 @@
  * Serf's order, and closed in reverse.
  */
 
+import { errorMessage } from '../../model/error-message.ts';
 import type { AgentActions } from '../../consul-http/agent-actions.ts';
 import type { ConsulHttpServer } from '../../consul-http/consul-http-server.ts';
 import type { DnsServer } from '../../dns/dns-server.ts';
@@ -13,7 +14,6 @@ import { parseTags } from '../../node/option-values.ts';
 import { resolveOptions } from '../../node/options.ts';
 import { startNode } from '../../node/running-node.ts';
 import { runtimeStarter } from '../../node/start-runtime.ts';
-import type { Registry } from '../../registry/api.ts';
 import { parseLogLevel } from '../../rpc/log-level.ts';
 import { demandListenable } from '../../rpc/server/listening.ts';
 import { RpcServer } from '../../rpc/server/rpc-server.ts';
@@ -29,9 +29,9 @@ import { logMembers } from '../log/serf-lines.ts';
 import { feedMetrics } from '../metrics/feed-metrics.ts';
 import { AgentBackend } from './agent-backend.ts';
 import type { AgentConsole, Banner } from './agent-console.ts';
+import type { AgentServices } from './agent-services.ts';
 import { Closers } from './closers.ts';
 import { componentLogger } from './component-logger.ts';
-import { DeclaredServices } from './declared-services.ts';
 import { joinOnce, startSeeding, withSeeds } from './joining.ts';
 import { loadTagsFile, saveTagsFile, tagsFileWarning } from './tags-file.ts';
 
@@ -50,8 +50,8 @@ export interface Agent {
   readonly log: AgentLog;
   readonly handlers: EventHandlers;
   readonly metrics: Metrics;
-  readonly registry: Registry | undefined;
-  readonly services: DeclaredServices | undefined;
+  /** `undefined`: the registry is off. */
+  readonly services: AgentServices | undefined;
   readonly http: ConsulHttpServer | undefined;
   /** Resolves when the agent has left the cluster at the request of a client. */
   readonly left: Promise<void>;
@@ -91,6 +91,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
     metrics,
   });
   closers.add(() => handlers.close());
+  const openServices = await prepareServices(setting, own, closers);
   const logger = componentLogger(log.logger, 'serf');
   await demandListenable(resolved.rpc.listen);
   own.info({}, 'Serf agent starting');
@@ -106,8 +107,9 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   logMembers(node, logger);
   const fed = feedMetrics(node, metrics);
   closers.add(() => fed.unsubscribe());
-  const { registry, services } = await openServices(node, resolved);
-  const base = { node, registry, log, handlers, metrics };
+  // Before any port opens and any member is sought, so that nobody sees the agent without its services.
+  const services = await openServices(node);
+  const base = { node, services, log, handlers, metrics };
   const dns = await openDns(setting, node, closers);
   const leaving = new Leaving();
   const http = await openHttp(setting, { node, log, leaving }, closers);
@@ -120,10 +122,10 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   await startSeeding(seeding, () => joinAtStart(setting, base));
   console.logFollows();
   log.release();
-  return { ...base, services, http, left: leaving.done, close: () => closers.close() };
+  return { ...base, http, left: leaving.done, close: () => closers.close() };
 }
 
-type Base = Pick<Agent, 'node' | 'registry' | 'log' | 'handlers' | 'metrics'>;
+type Base = Pick<Agent, 'node' | 'services' | 'log' | 'handlers' | 'metrics'>;
 
 async function openLog(setting: AgentSetting, closers: Closers): Promise<AgentLog> {
   const { resolved, host, console } = setting;
@@ -168,17 +170,17 @@ function startTags(
   return restored;
 }
 
-async function openServices(
-  node: FolkmootNode,
-  { registry: plan }: ResolvedAgent,
-): Promise<Pick<Agent, 'registry' | 'services'>> {
-  if (plan === undefined) return { registry: undefined, services: undefined };
-  const { createRegistry } = await import('../../registry/create-registry.ts');
-  // The registry closes together with its node.
-  const registry = await createRegistry(node, { zone: plan.zone, limits: plan.limits });
-  const services = new DeclaredServices(registry, plan.zone);
-  await services.follow(plan.services);
-  return { registry, services };
+/** Reads what was kept, and returns a function that registers all services once there is a node. */
+async function prepareServices(
+  { resolved: { registry: plan } }: AgentSetting,
+  log: NodeLogger,
+  closers: Closers,
+): Promise<(node: FolkmootNode) => Promise<AgentServices | undefined>> {
+  if (plan === undefined) return async () => undefined;
+  // Loaded on demand, because many agents have no registry.
+  const { AgentServices, RegistrationsFile } = await import('./agent-services.ts');
+  const file = RegistrationsFile.open(plan.state, log);
+  return (node) => AgentServices.open({ node, plan, file, log, closers });
 }
 
 async function openDiscovery(
@@ -210,7 +212,7 @@ interface RpcParts extends Base {
 
 async function openRpc(
   { resolved, host, signal }: AgentSetting,
-  { node, log, handlers, metrics, discovery, leaving }: RpcParts,
+  { node, services, log, handlers, metrics, discovery, leaving }: RpcParts,
   closers: Closers,
 ): Promise<RpcServer> {
   const { tagsFile } = resolved;
@@ -244,6 +246,7 @@ async function openRpc(
     discovery,
     withoutRegistry,
     reword: inKeys,
+    register: services && ((input) => services.register(input)),
   });
   const server: RpcServer = new RpcServer(
     backend,
@@ -332,7 +335,7 @@ async function joinAtStart(
     const count = await joinOnce(start, { node, log: own, replay, signal });
     console.info(`Join completed. Synced with ${count} initial agents`);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     const remedy = 'To go on trying in the background, use -retry-join.';
     throw configError('Error joining the cluster', `${reason} ${remedy}`, cause);
   }

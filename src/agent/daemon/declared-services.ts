@@ -1,97 +1,189 @@
-/** Registers the services in the configuration at the start, and applies changes to them at a reload. */
+/** Registers the services and checks in the configuration at the start, and applies changes to them at a reload. */
 
 import { isDeepStrictEqual } from 'node:util';
 
-import type { Registration, Registry, ServiceChange, ServiceInput } from '../../registry/api.ts';
+import { errorMessage } from '../../model/error-message.ts';
+import type { Registration, ServiceChange, ServiceInput } from '../../registry/api.ts';
+import type { NamedCheck } from '../../registry/local-registration.ts';
 import { serviceDefaults } from '../../registry/service-options.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { configError } from '../config/config-error.ts';
+import { inKeys } from '../config/in-keys.ts';
 import { byId } from '../config/judge-services.ts';
+import type { Declarations } from '../config/judge-services.ts';
+import { withAddedChecks } from './kept-services.ts';
 
-/** The ids of the services that were added, removed or changed. */
+/** The ids of the services and checks that were added, removed or changed. */
 export interface ChangedIds {
-  readonly added: readonly string[];
-  readonly removed: readonly string[];
-  readonly changed: readonly string[];
+  readonly added: string[];
+  readonly removed: string[];
+  readonly changed: string[];
 }
 
-const { mode: _mode, ...changeableDefaults } = serviceDefaults;
-
-export class DeclaredServices {
-  readonly #registry: Pick<Registry, 'register'>;
-  readonly #zone: string;
-  readonly #declared = new Map<string, Declared>();
-
-  /** `zone`: the zone that the registry was opened with. */
-  constructor(registry: Pick<Registry, 'register'>, zone: string) {
-    this.#registry = registry;
-    this.#zone = zone;
-  }
-
-  /**
-   * Registers, updates and deregisters services until they match the configuration. Services that
-   * were registered in other ways stay. If one service is refused, the others are still processed.
-   *
-   * @throws FolkmootError `ERR_OPTION`, naming the first service that was refused, and why.
-   */
-  async follow(services: readonly ServiceInput[]): Promise<ChangedIds> {
-    const wanted = byId(services);
-    const changes = { added: [] as string[], removed: [] as string[], changed: [] as string[] };
-    const refusals: Error[] = [];
-    for (const [id, { registration, input }] of this.#declared) {
-      // The same id with another service name is a different service.
-      if (wanted.get(id)?.service === input.service) continue;
-      this.#declared.delete(id);
-      await registration.deregister();
-      changes.removed.push(id);
-    }
-    for (const [id, input] of wanted) {
-      try {
-        const what = await this.#follow(id, input);
-        if (what !== undefined) changes[what].push(id);
-      } catch (cause) {
-        refusals.push(refusal(id, cause));
-      }
-    }
-    if (refusals[0] !== undefined) throw refusals[0];
-    return changes;
-  }
-
-  async #follow(id: string, input: ServiceInput): Promise<'added' | 'changed' | undefined> {
-    const known = this.#declared.get(id);
-    // A check or an operator may have deregistered the service. It is then registered again.
-    if (known?.registration.instance === undefined) {
-      this.#declared.set(id, { registration: await this.#registry.register(input), input });
-      return 'added';
-    }
-    if (isDeepStrictEqual(known.input, input)) return undefined;
-    await known.registration.update(this.#changeTo(input, known.input));
-    this.#declared.set(id, { ...known, input });
-    return 'changed';
-  }
-
-  /**
-   * Contains every property that can change, so that those no longer configured return to their
-   * defaults.
-   */
-  #changeTo(input: ServiceInput, before: ServiceInput): ServiceChange {
-    const { service: _service, id: _id, mode, ...given } = input;
-    return {
-      ...changeableDefaults,
-      zone: this.#zone,
-      ...given,
-      // The mode changes only if its configuration did, so that a service stays in maintenance when
-      // an operator has put it there.
-      ...(mode !== before.mode && { mode: mode ?? 'serving' }),
-    };
-  }
-}
+export type DeclaringRegistry = Pick<ServiceRegistry, 'register' | 'registrations'> & {
+  readonly own: Pick<ServiceRegistry['own'], 'saved' | 'check' | 'putCheck' | 'removeCheck'>;
+};
 
 interface Declared {
   readonly registration: Registration;
   readonly input: ServiceInput;
 }
 
-function refusal(id: string, cause: unknown): Error {
-  const reason = cause instanceof Error ? cause.message : String(cause);
-  return configError(`services: ${id}`, reason, cause);
+export class DeclaredServices {
+  readonly #registry: DeclaringRegistry;
+  readonly #zone: string;
+  readonly #services = new Map<string, Declared>();
+  readonly #nodeChecks = new Map<string, NamedCheck>();
+  /** What {@link follow} is working towards. */
+  #next: Declarations | undefined;
+
+  /** `zone`: the zone that the registry was opened with. */
+  constructor(registry: DeclaringRegistry, zone: string) {
+    this.#registry = registry;
+    this.#zone = zone;
+  }
+
+  /** What is registered because it is declared. */
+  get present(): Declarations {
+    const { registrations } = this.#registry;
+    const live = [...this.#services.values()].filter(
+      ({ registration }) => registrations.get(registration.id) === registration,
+    );
+    const { services = [], nodeChecks = [] } = this.#next ?? {};
+    // A registration is saved before `register` has returned it.
+    const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
+    return {
+      services: [...inputs.values()],
+      nodeChecks: [...this.#nodeChecks.values(), ...nodeChecks],
+    };
+  }
+
+  /** Notes what was restored as it is declared, so that {@link follow} leaves it alone. */
+  adopt({ services, nodeChecks }: Declarations): void {
+    for (const [id, input] of byId(services)) {
+      const registration = this.#registry.registrations.get(id);
+      if (registration !== undefined) this.#services.set(id, { registration, input });
+    }
+    for (const check of nodeChecks) this.#nodeChecks.set(check.name, check);
+  }
+
+  /**
+   * Registers, updates and deregisters services and checks until they match the configuration. What
+   * clients have registered stays, unless the configuration has its id. If one is refused, the
+   * others are still processed.
+   *
+   * @throws FolkmootError `ERR_OPTION`, naming the first one that was refused, and why.
+   */
+  async follow(declarations: Declarations): Promise<ChangedIds> {
+    this.#next = declarations;
+    try {
+      return await this.#follow(declarations);
+    } finally {
+      this.#next = undefined;
+    }
+  }
+
+  async #follow({ services, nodeChecks }: Declarations): Promise<ChangedIds> {
+    const wanted = byId(services);
+    const changes: ChangedIds = {
+      added: [],
+      removed: await this.#remove(wanted, nodeChecks),
+      changed: [],
+    };
+    const refusals: Error[] = [];
+    const attempt = async (where: string, id: string, follow: () => Promise<Change>) => {
+      try {
+        const what = await follow();
+        if (what !== undefined) changes[what].push(id);
+      } catch (cause) {
+        refusals.push(configError(`${where}: ${id}`, inKeys(errorMessage(cause)), cause));
+      }
+    };
+    for (const check of nodeChecks) {
+      await attempt('checks', check.name, () => this.#followCheck(check));
+    }
+    for (const [id, input] of wanted) {
+      await attempt('services', id, () => this.#followService(id, input));
+    }
+    if (refusals[0] !== undefined) throw refusals[0];
+    return changes;
+  }
+
+  async #remove(
+    services: ReadonlyMap<string, ServiceInput>,
+    nodeChecks: readonly NamedCheck[],
+  ): Promise<string[]> {
+    const removed: string[] = [];
+    for (const [id, { registration, input }] of this.#services) {
+      // The same id with another service name is a different service.
+      if (services.get(id)?.service === input.service) continue;
+      this.#services.delete(id);
+      await registration.deregister();
+      removed.push(id);
+    }
+    for (const name of this.#nodeChecks.keys()) {
+      if (nodeChecks.some((check) => check.name === name)) continue;
+      await this.#registry.own.removeCheck(name);
+      this.#nodeChecks.delete(name);
+      removed.push(name);
+    }
+    return removed;
+  }
+
+  async #followCheck(check: NamedCheck): Promise<Change> {
+    const { own } = this.#registry;
+    // A client may have deregistered it.
+    const known = own.check(check.name) && this.#nodeChecks.get(check.name);
+    if (isDeepStrictEqual(known, check)) return undefined;
+    await own.putCheck('', check);
+    this.#nodeChecks.set(check.name, check);
+    return known === undefined ? 'added' : 'changed';
+  }
+
+  async #followService(id: string, input: ServiceInput): Promise<Change> {
+    const registry = this.#registry;
+    const registration = registry.registrations.get(id);
+    const known = this.#services.get(id);
+    // A check or a client may have deregistered the service, and a client may have taken its id.
+    if (known === undefined || known.registration !== registration) {
+      this.#services.set(id, { registration: await replace(registry, input, this.#zone), input });
+      return 'added';
+    }
+    if (isDeepStrictEqual(known.input, input)) return undefined;
+    const saved = registry.own.saved().find((one) => one.input.id === id);
+    await known.registration.update({
+      ...changeTo(saved === undefined ? input : withAddedChecks(input, saved), this.#zone),
+      // The mode changes only if its configuration did, so that a service stays in maintenance when
+      // an operator has put it there.
+      ...(input.mode !== known.input.mode && { mode: input.mode ?? 'serving' }),
+    });
+    this.#services.set(id, { ...known, input });
+    return 'changed';
+  }
+}
+
+type Change = 'added' | 'changed' | undefined;
+
+/** Registers a service in place of any with its id. One of the same name is updated, so that readers never miss it. */
+export async function replace(
+  registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,
+  input: ServiceInput,
+  zone: string,
+): Promise<Registration> {
+  const { service, id = service, mode } = input;
+  const known = registry.registrations.get(id);
+  if (known?.service !== service) {
+    await known?.deregister();
+    return registry.register(input);
+  }
+  await known.update({ ...changeTo(input, zone), ...(mode !== undefined && { mode }) });
+  return known;
+}
+
+/** Contains every property but the mode, so that those which `input` lacks return to their defaults. */
+function changeTo(input: ServiceInput, zone: string): ServiceChange {
+  // `warningWeight` has no default of its own. `null` resets it.
+  const all = { ...serviceDefaults, warningWeight: null, zone, ...input };
+  const { service: _service, id: _id, mode: _mode, ...change } = all;
+  return change as ServiceChange;
 }

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
+import { errorMessage } from '../../model/error-message.ts';
 import type { Tags } from '../../model/member.ts';
 import { withoutConsulTags } from '../../node/consul-option.ts';
 import { registryTag } from '../../registry/index.ts';
@@ -28,7 +29,7 @@ export async function reload(
     try {
       await change();
     } catch (error) {
-      complain(`${what}: ${error instanceof Error ? error.message : String(error)}`);
+      complain(`${what}: ${errorMessage(error)}`);
     }
   };
   agent.log.setLevel(resolved.log.level);
@@ -63,11 +64,11 @@ async function reservice(
   { registry }: ResolvedAgent,
   complain: (text: string) => void,
 ): Promise<void> {
-  const wanted = registry?.services ?? [];
+  const wanted = registry ?? { services: [], nodeChecks: [] };
   if (services !== undefined) {
-    const text = changesText(await services.follow(wanted));
+    const text = changesText(await services.declared.follow(wanted));
     if (text !== '') log.logger.info({ component: 'agent' }, `services: ${text}`);
-  } else if (wanted.length > 0) {
+  } else if (wanted.services.length + wanted.nodeChecks.length > 0) {
     complain('Services were added, but this agent runs without a registry. Restart it.');
   }
 }

@@ -3,8 +3,9 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { parseJson } from '../../system/parse-json.ts';
-import { readTextFile, reasonOf } from '../../system/read-text.ts';
+import { readTextFile } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
 import type { Tags } from '../../model/member.ts';
 import { registryTag } from '../../registry/index.ts';
@@ -54,7 +55,7 @@ export function saveTagsFile(path: string, tags: Tags): void {
     replaceFile(path, JSON.stringify(Object.fromEntries(sorted), null, 2));
   } catch (cause) {
     const remedy = 'The folder has to be writable too: a new file takes the place of the old.';
-    throw bad(path, `it cannot be written (${reasonOf(cause)}). ${remedy}`, cause);
+    throw bad(path, `it cannot be written (${errorMessage(cause)}). ${remedy}`, cause);
   }
 }
 
@@ -64,7 +65,7 @@ export function tagsFileWarning(path: string): string | undefined {
     accessSync(dirname(path), constants.W_OK);
     return undefined;
   } catch (cause) {
-    return `The tags file ${path} cannot be written (${reasonOf(cause)}): tags that are set will be refused. Make its folder, and let this user write there.`;
+    return `The tags file ${path} cannot be written (${errorMessage(cause)}): tags that are set will be refused. Make its folder, and let this user write there.`;
   }
 }
 
@@ -83,7 +84,7 @@ function read(path: string): string | undefined {
     return readTextFile(path, tagsFileBytesMax);
   } catch (cause) {
     if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return undefined;
-    throw bad(path, `it cannot be read (${reasonOf(cause)})`, cause);
+    throw bad(path, `it cannot be read (${errorMessage(cause)})`, cause);
   }
 }
 
@@ -91,7 +92,7 @@ function parse(text: string, path: string): unknown {
   try {
     return parseJson(text);
   } catch (fault) {
-    throw bad(path, `it is no JSON (${reasonOf(fault)}); write { "role": "web" }`);
+    throw bad(path, `it is no JSON (${errorMessage(fault)}); write { "role": "web" }`);
   }
 }
 

@@ -2,6 +2,7 @@
 
 import type { Buffer } from 'node:buffer';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { scriptFault } from '../../system/script-fault.ts';
 import type { AgentEvent } from '../../rpc/backend.ts';
 import { matchesEvent } from '../../rpc/event-filter.ts';
@@ -169,7 +170,7 @@ class ScriptHandlers implements EventHandlers {
     try {
       await query.respond(output);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       this.#log('warn', `Failed to respond to query '${eventText(query)}': ${reason}`);
     }
   }

@@ -8,6 +8,7 @@ import type { ChildProcessByStdio } from 'node:child_process';
 import { Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 
+import { errorMessage } from '../../model/error-message.ts';
 import type { HandlerLimits } from './handler-limits.ts';
 import { OutputTail } from './output-tail.ts';
 
@@ -61,7 +62,7 @@ export class RunningScript {
       this.#start();
     } catch (error) {
       // `spawn` throws if the environment contains a NUL or is too large for the system.
-      this.#end(textOf(error));
+      this.#end(errorMessage(error));
     }
   }
 
@@ -150,8 +151,4 @@ export class RunningScript {
 function failureText(code: number | null, signal: NodeJS.Signals | null): string | undefined {
   if (signal !== null) return `signal: ${signal}`;
   return code === 0 ? undefined : `exit status ${code}`;
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { rpcLimits } from '../limits.ts';
 import { decodeValue, encodeValues, valueOf } from '../messages.ts';
@@ -85,7 +86,7 @@ function encodeBody<T>(command: string, shape: ValueShape<T>, body: T): Uint8Arr
   try {
     return encodeValues(valueOf(shape, body));
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     const text = `The request ${command} cannot be sent: ${reason}. Check its numbers and texts.`;
     throw new FolkmootError('ERR_OPTION', text, { option: command, value: body }, { cause });
   }
@@ -224,7 +225,7 @@ export class RpcConnection {
         this.#take(value);
       }
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = errorMessage(cause);
       this.#lose(`what it sent cannot be read (${reason})`, cause);
       this.#socket.destroy();
     }

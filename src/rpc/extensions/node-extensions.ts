@@ -12,6 +12,7 @@ import { readyCommand } from './readiness.ts';
 import { refusalsCommand } from './refusals-command.ts';
 import type { RefusalCounters } from './refusals-command.ts';
 import { registryCommands } from './registry-commands.ts';
+import type { Register } from './registry-commands.ts';
 import { topCommand } from './top-command.ts';
 import { whyCommand } from './why-command.ts';
 
@@ -21,6 +22,8 @@ export interface ExtensionContext extends RefusalCounters {
   readonly withoutRegistry: string;
   /** Whether the process runs nothing but the node, so that all of its memory and CPU time are the node's. */
   readonly isAgent?: boolean;
+  /** Registers the service of a client, in place of the registry's own method. */
+  readonly register?: Register | undefined;
   /** Rewords a text that may name options of the node. */
   readonly reword?: (text: string) => string;
 }
@@ -34,7 +37,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   // members, and ends with the node.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
-    ...registryCommands(registry, withoutRegistry),
+    ...registryCommands(registry, withoutRegistry, context.register),
     ['folkmoot-ready', readyCommand(node, registry)],
     ['folkmoot-why', whyCommand(node, context.reword)],
     ['folkmoot-observe', observeCommand(node, registry)],

@@ -45,17 +45,21 @@ export interface RegisteredAnswer {
  * the RPC port, which on loopback is every user of the machine, could run commands as the agent's
  * user.
  */
-const checkKinds = ['http', 'tcp', 'grpc', 'ttlMs'] as const;
+const checkKinds = ['http', 'tcp', 'grpc', 'ttlMs', 'alias'] as const;
+
+export type Register = (input: ServiceInput) => Promise<Registration>;
 
 export function registryCommands(
   registry: () => ServiceRegistry | undefined,
   withoutRegistry: string,
+  registerService?: Register,
 ): readonly (readonly [ExtensionName, RpcExtension])[] {
   const open = (): ServiceRegistry => {
     const opened = registry();
     if (opened !== undefined) return opened;
     throw new FolkmootError('ERR_STATE', withoutRegistry, { state: 'off' });
   };
+  const offer = registerService ?? ((input) => open().register(input));
   const ready = (): Promise<ServiceRegistry> => demandReady(open());
   return [
     ['folkmoot-services', { ask: async () => Array.from((await ready()).services.values()) }],
@@ -64,7 +68,7 @@ export function registryCommands(
     ['folkmoot-instances', { ask: async (body) => listInstances(await ready(), fieldsOf(body)) }],
     ['folkmoot-outputs', { ask: async (body) => outputs(open(), fieldsOf(body)) }],
     ['folkmoot-changes', { follow: () => changes(open()), isState: true }],
-    ['folkmoot-register', { ask: (body) => register(open, body) }],
+    ['folkmoot-register', { ask: (body) => register(offer, body) }],
     ['folkmoot-update', { ask: (body) => update(open, body) }],
     ['folkmoot-deregister', { ask: (body) => deregister(open, body) }],
     ['folkmoot-report', { ask: (body) => report(open, body) }],
@@ -106,11 +110,11 @@ function changes(registry: ServiceRegistry): Observable<number> {
   return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));
 }
 
-async function register(open: () => Registry, body: unknown): Promise<RegisteredAnswer> {
+async function register(offer: Register, body: unknown): Promise<RegisteredAnswer> {
   const input = fieldsOf(body);
   demandChecks(input);
   // The registry validates everything else.
-  const { service, id } = await open().register(input as unknown as ServiceInput);
+  const { service, id } = await offer(input as unknown as ServiceInput);
   return { service, id };
 }
 

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 
 import { BehaviorSubject, first } from 'rxjs';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { rpcLimits } from '../limits.ts';
 import { ValueReader } from '../value-reader.ts';
 import { ClientOutput } from './client-output.ts';
@@ -119,7 +120,7 @@ export class ClientConnection implements Holder {
         else if (this.#isBehind) await this.#drained();
       }
     } catch (error) {
-      this.#refuse(error instanceof Error ? error.message : String(error));
+      this.#refuse(errorMessage(error));
     }
     this.#isWorking = false;
     if (this.#isOver) return;

@@ -95,6 +95,7 @@ const samples = {
   tags: { a: 'b' },
   mdns: { interface: 'eth0', disable_ipv4: true },
   services: [{ service: 'api', port: 80 }],
+  checks: [{ name: 'disk', ttl: '1m' }],
 };
 
 const fullConfig = Object.fromEntries(

@@ -85,6 +85,21 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     expect(await page.evaluate('window.isSame')).toBe(true);
   });
 
+  it('shows a wide record under one name for all spellings, and why a node is in maintenance', async () => {
+    const taggedAddresses = { wan: { address: 'example.com', port: 443 } };
+    await using _upper = await services.register('Node_Exporter', { id: 'x', taggedAddresses });
+    await using _lower = await services.register('node_exporter', { id: 'y', port: 9_100 });
+    await expectSeen(page, 'Node_Exporter', '2 of 2');
+    await services.maintenance(true, 'new disks');
+    await page.goto(`${base}/ui/#/services/NODE_EXPORTER`);
+    await expectSeen(page, 'new disks', 'wan: example.com:443', '127.0.0.1:9100');
+    await page.goto(`${base}/ui/#/nodes/n2`);
+    await expectSeen(page, 'Checks of the node', 'It is in maintenance: new disks');
+    await services.maintenance(false);
+    await expectSoon(async () => expect(await textOf(page)).not.toContain('Checks of the node'));
+    await page.goto(`${base}/ui/#/services`);
+  });
+
   it('finds services by name, tag and status', async () => {
     await services.register({ service: 'shop', port: 80, tags: ['v2'] });
     await expectSeen(page, 'ill', 'shop');

@@ -79,3 +79,7 @@ describe('what is said of a fault in JSON', () => {
     expect(() => parseJson(text)).toThrow(reason);
   });
 });
+
+it('a pipe or a device is not read beyond the limit, although its size is 0', async () => {
+  await expect(readConfigFiles(['/dev/zero'])).rejects.toThrow('more than the 1048576 bytes');
+});

@@ -198,6 +198,14 @@ describe('the environment', () => {
     expect(unknownVariables({ FOLKMOOT_PORT: '7946' })).toHaveLength(1);
   });
 
+  it('does not split a source of seeds at its commas', () => {
+    const k8s = 'provider=k8s label_selector="a=b,c=d"';
+    const [{ config } = { config: {} }] = readEnvironment({
+      FOLKMOOT_RETRY_JOIN: `10.0.0.1, a.example, ${k8s}\nexec=peers a,b`,
+    });
+    expect(config).toEqual({ retryJoin: ['10.0.0.1', 'a.example', k8s, 'exec=peers a,b'] });
+  });
+
   it('warns of quotes and blanks that Docker leaves around texts, and shows no secret', () => {
     const variables = {
       FOLKMOOT_RPC_AUTH: '"hunter2"',

@@ -19,6 +19,7 @@ describe('a file of configuration', () => {
       tags: { role: 'web', __proto__x: 'y' },
       mdns: { interface: 'eth0', disable_ipv4: true, DISABLE_IPV6: false },
       services: [{ service: 'log', port: 80 }],
+      checks: [],
     };
     const decoded = {
       ...samples,
@@ -75,9 +76,10 @@ describe('a file of configuration', () => {
     [{ retry_interval: 'abc' }, /"abc" is no duration\. Write it as 30s/],
     [{ retry_interval: 30 }, /30 is not a duration such as "30s"/],
     [{ start_join: 'a' }, /"a" is not a list of texts/],
+    [{ retry_join: 'exec=peers --token x' }, /retry_join: this is not a list of texts/],
     [{ tags: { a: 1 } }, /tags\.a: 1 is not a text/],
     [{ mdns: { ipv4: true } }, /unknown key ipv4\. There are interface/],
-    [{ services: { service: 'web' } }, /is not a list of services/],
+    [{ services: ['web'] }, /is not a list of services/],
     [[], /a configuration is one JSON object/],
   ])('with %j says what is wrong', (values, text) => {
     expect(() => decode(values)).toThrow(text);

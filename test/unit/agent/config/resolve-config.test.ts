@@ -24,7 +24,10 @@ it('reads every key that there is', async () => {
       },
     },
   );
-  await resolveConfig({ config, origin: String }, { hostName: 'host-1', network });
+  await resolveConfig(
+    { config, origin: String, originOf: String },
+    { hostName: 'host-1', network },
+  );
   expect(Object.keys(configKeys).filter((name) => !read.has(name))).toEqual([]);
 });
 

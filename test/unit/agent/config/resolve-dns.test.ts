@@ -14,7 +14,7 @@ it.each<[AgentConfig, object]>([
     { domains: ['consul', 'fleet.example'], datacenter: 'dc2', ttl: 2 },
   ],
 ])('DNS by %o', (config, zone) => {
-  const merged = { config, origin: () => 'a.json' };
+  const merged = { config, origin: () => 'a.json', originOf: String };
   expect(resolveDns(merged, listen)).toEqual({ listen, zone });
   expect(resolveDns(merged, undefined)).toBeUndefined();
 });

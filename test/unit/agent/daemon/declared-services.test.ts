@@ -3,11 +3,13 @@
 import { describe, expect, it } from 'vitest';
 
 import { DeclaredServices } from '../../../../src/agent/daemon/declared-services.ts';
-import type { Registration, Registry, ServiceInput } from '../../../../src/registry/api.ts';
+import type { DeclaringRegistry } from '../../../../src/agent/daemon/declared-services.ts';
+import type { Registration, ServiceInput } from '../../../../src/registry/api.ts';
 
-class FakeRegistry implements Pick<Registry, 'register'> {
+class FakeRegistry implements DeclaringRegistry {
+  readonly registrations = new Map<string, Registration>();
+  readonly own = { saved: () => [] } as unknown as DeclaringRegistry['own'];
   readonly calls: unknown[] = [];
-  readonly live = new Map<string, ServiceInput>();
   refused = '';
 
   // The typed form is not of interest here.
@@ -15,24 +17,25 @@ class FakeRegistry implements Pick<Registry, 'register'> {
     const id = input.id ?? input.service;
     this.calls.push(['register', id]);
     if (id === this.refused) throw new Error('no room');
-    this.live.set(id, input);
-    const { live, calls } = this;
-    return {
+    const { registrations, calls } = this;
+    const registration = {
       service: input.service,
       id,
-      get instance() {
-        return live.get(id) as Registration['instance'];
-      },
       update: async (change: unknown) => {
         calls.push(['update', id, change]);
       },
       deregister: async () => {
         calls.push(['deregister', id]);
-        live.delete(id);
+        registrations.delete(id);
       },
     } as unknown as Registration;
-  }) as Registry['register'];
+    registrations.set(id, registration);
+    return registration;
+  }) as DeclaringRegistry['register'];
 }
+
+const follow = (declared: DeclaredServices, services: readonly ServiceInput[]) =>
+  declared.follow({ services, nodeChecks: [] });
 
 const log = { service: 'log', port: 80 };
 const web = { service: 'web', id: 'web-1', port: 81, tags: ['v1'] };
@@ -42,18 +45,29 @@ describe('declared services', () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, 'z');
     const none = { added: [], removed: [], changed: [] };
-    expect(await services.follow([log, web])).toEqual({ ...none, added: ['log', 'web-1'] });
-    expect(await services.follow([{ ...web }, { ...log }])).toEqual(none);
+    expect(await follow(services, [log, web])).toEqual({ ...none, added: ['log', 'web-1'] });
+    expect(await follow(services, [{ ...web }, { ...log }])).toEqual(none);
     expect(registry.calls).toHaveLength(2);
   });
 
   it('that are declared no more are removed, and those that changed are changed', async () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, 'z');
-    await services.follow([log, web]);
-    const changes = await services.follow([{ service: 'web', id: 'web-1', port: 82 }]);
+    await follow(services, [log, web]);
+    const changes = await follow(services, [{ service: 'web', id: 'web-1', port: 82 }]);
     expect(changes).toEqual({ added: [], removed: ['log'], changed: ['web-1'] });
-    const defaults = { address: '', tags: [], meta: {}, weight: 1, zone: 'z', checks: [] };
+    const defaults = {
+      address: '',
+      tags: [],
+      meta: {},
+      weight: 1,
+      zone: 'z',
+      checks: [],
+      taggedAddresses: {},
+      warningWeight: null,
+      restartGraceMs: 0,
+      enableTagOverride: false,
+    };
     expect(registry.calls.slice(2)).toEqual([
       ['deregister', 'log'],
       ['update', 'web-1', { ...defaults, port: 82 }],
@@ -63,9 +77,9 @@ describe('declared services', () => {
   it('keep the mode that an operator gave them, unless the configuration changes it', async () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, '');
-    await services.follow([{ ...log, mode: 'draining' }]);
-    await services.follow([{ ...log, mode: 'draining', port: 81 }]);
-    await services.follow([{ ...log, port: 81 }]);
+    await follow(services, [{ ...log, mode: 'draining' }]);
+    await follow(services, [{ ...log, mode: 'draining', port: 81 }]);
+    await follow(services, [{ ...log, port: 81 }]);
     const [, first, second] = registry.calls;
     expect(first).not.toHaveProperty('[2].mode');
     expect(second).toHaveProperty('[2].mode', 'serving');
@@ -75,30 +89,40 @@ describe('declared services', () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, '');
     registry.refused = 'log';
-    await expect(services.follow([log, web])).rejects.toThrow('services: log: no room');
-    expect([...registry.live.keys()]).toEqual(['web-1']);
+    await expect(follow(services, [log, web])).rejects.toThrow('services: log: no room');
+    expect([...registry.registrations.keys()]).toEqual(['web-1']);
     registry.refused = '';
-    expect(await services.follow([log, web])).toMatchObject({ added: ['log'] });
+    expect(await follow(services, [log, web])).toMatchObject({ added: ['log'] });
   });
 
   it('that went away by themselves come back at the next reload', async () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, '');
-    await services.follow([log]);
-    registry.live.clear();
-    expect(await services.follow([log])).toMatchObject({ added: ['log'] });
+    await follow(services, [log]);
+    registry.registrations.clear();
+    expect(await follow(services, [log])).toMatchObject({ added: ['log'] });
   });
 
   it('become another service under the same id', async () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, '');
-    await services.follow([web]);
-    const changes = await services.follow([{ service: 'log', id: 'web-1', port: 80 }]);
+    await follow(services, [web]);
+    const changes = await follow(services, [{ service: 'log', id: 'web-1', port: 80 }]);
     expect(changes).toEqual({ added: ['web-1'], removed: ['web-1'], changed: [] });
+  });
+
+  it('take over a service that a client has registered with their id', async () => {
+    const registry = new FakeRegistry();
+    await registry.register({ service: 'log', port: 1 });
+    const services = new DeclaredServices(registry, '');
+    expect(services.present.services).toEqual([]);
+    await follow(services, [log]);
+    expect(registry.calls.slice(1)).toMatchObject([['update', 'log', { port: 80 }]]);
+    expect(services.present.services).toEqual([log]);
   });
 
   it('are not two of one id', async () => {
     const services = new DeclaredServices(new FakeRegistry(), '');
-    await expect(services.follow([log, log])).rejects.toThrow("two of the id 'log'");
+    await expect(follow(services, [log, log])).rejects.toThrow("two of the id 'log'");
   });
 });

@@ -1,0 +1,47 @@
+/** Reads services and checks as Consul's configuration files define them. */
+
+import { checkOfDefinition } from '../../consul-http/check-body.ts';
+import { serviceOfDefinition } from '../../consul-http/service-body.ts';
+import { errorMessage } from '../../model/error-message.ts';
+import type { ServiceInput } from '../../registry/api.ts';
+import { isObject } from '../../registry/service-values.ts';
+import type { DeclaredCheck } from './agent-config.ts';
+import { configError } from './config-error.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Whoever can write the configuration can run commands anyway, by event handlers. */
+const rules = { scriptChecks: true };
+
+/** A service in Folkmoot's form has its name in `service`; any other is read as Consul's. */
+export function declaredService(fields: Fields, where: string): ServiceInput {
+  // It is validated once the whole configuration is known.
+  if ('service' in fields) return fields as unknown as ServiceInput;
+  return converted(fields, where, (value) => serviceOfDefinition(value, rules));
+}
+
+export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
+  return converted(fields, where, (value) => checkOfDefinition(value, rules));
+}
+
+function converted<T>(fields: Fields, where: string, convert: (value: Fields) => T): T {
+  try {
+    return convert(withoutBlockLists(fields));
+  } catch (cause) {
+    const reason = errorMessage(cause).replace(/^Request decode failed: (?:json: )?/, '');
+    const name = [fields['id'], fields['name']].find((text) => typeof text === 'string');
+    throw configError(name === undefined ? where : `${where}: ${name}`, reason, cause);
+  }
+}
+
+/** Converters from HCL write each block as a list of one object, and Consul takes that. */
+function withoutBlockLists(fields: Fields): Fields {
+  const entries = Object.entries(fields).map(([name, value]) => {
+    if (isObject(value)) return [name, withoutBlockLists(value)];
+    if (!Array.isArray(value) || !value.every(isObject)) return [name, value];
+    const blocks = value.map(withoutBlockLists);
+    if (name === 'check' && blocks.length > 1 && !('checks' in fields)) return ['checks', blocks];
+    return [name, blocks.length === 1 && name.toLowerCase() !== 'checks' ? blocks[0] : blocks];
+  });
+  return Object.fromEntries(entries) as Fields;
+}

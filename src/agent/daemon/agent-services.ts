@@ -1,0 +1,171 @@
+/** The services of an agent: those of its configuration, and those of clients, which outlast a restart. */
+
+import { uptime } from 'node:os';
+
+import { filter } from 'rxjs';
+
+import { errorMessage } from '../../model/error-message.ts';
+import { nodeRecordService } from '../../model/service.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import type { Registration, ServiceInput, ServiceInstance } from '../../registry/api.ts';
+import { createRegistry } from '../../registry/create-registry.ts';
+import type { SavedService } from '../../registry/saved-service.ts';
+import type { ServiceChanges } from '../../registry/service-index.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import type { RegistryPlan } from '../config/resolve-registry.ts';
+import type { Closers } from './closers.ts';
+import { DeclaredServices, replace } from './declared-services.ts';
+import { isOfClient, keptServices, restorationOf } from './kept-services.ts';
+import type { KeptService } from './kept-services.ts';
+import { RegistrationsFile } from './registrations-file.ts';
+import { Saver } from './saver.ts';
+
+export { RegistrationsFile };
+
+/** How long other members keep the services of an agent that has ended without a leave, and will restore them. */
+const restartGraceMs = 5_000;
+
+export interface ServicesSetting {
+  readonly node: FolkmootNode;
+  readonly plan: RegistryPlan;
+  /** `undefined`: nothing is kept. */
+  readonly file: RegistrationsFile | undefined;
+  readonly log: NodeLogger;
+  readonly closers: Closers;
+}
+
+export class AgentServices {
+  readonly registry: ServiceRegistry;
+  readonly declared: DeclaredServices;
+  readonly #setting: ServicesSetting;
+  /** The services of clients that were restored, and have not been registered again since. */
+  readonly #restored = new WeakSet<Registration>();
+
+  /**
+   * Opens the registry, which closes together with its node, and registers all services.
+   *
+   * @throws FolkmootError `ERR_OPTION` if a service of the configuration is refused.
+   */
+  static async open(setting: ServicesSetting): Promise<AgentServices> {
+    const { node, plan, file } = setting;
+    const registry = await createRegistry(node, { zone: plan.zone, limits: plan.limits });
+    const services = new AgentServices(registry as ServiceRegistry, setting); // All registries are.
+    if (file === undefined) {
+      await services.declared.follow(plan);
+      services.#warnOfForgetting();
+    } else {
+      await services.#restore(file);
+      services.#keepIn(file);
+    }
+    return services;
+  }
+
+  private constructor(registry: ServiceRegistry, setting: ServicesSetting) {
+    this.registry = registry;
+    this.declared = new DeclaredServices(registry, setting.plan.zone);
+    this.#setting = setting;
+  }
+
+  /**
+   * Registers the service of an RPC client. It may replace a restored one, because scripts that were
+   * written for agents without a memory register their services again after each restart.
+   */
+  async register(input: ServiceInput): Promise<Registration> {
+    const { registry } = this;
+    const known = registry.registrations.get(input.id ?? input.service);
+    if (known === undefined || !this.#restored.has(known)) return registry.register(input);
+    registry.judge(input);
+    this.#restored.delete(known);
+    return replace(registry, input, this.#setting.plan.zone);
+  }
+
+  async #restore(file: RegistrationsFile): Promise<void> {
+    const { plan, log } = this.#setting;
+    const { savedAt, services } = file.take();
+    const { declared, registered, scripts } = restorationOf(services, {
+      declarations: plan,
+      scriptChecks: plan.scriptChecks,
+      hasRebooted: savedAt < Date.now() - uptime() * 1_000,
+    });
+    for (const name of scripts) {
+      log.warn({ check: name }, 'a script check is not restored: enable_script_checks is not set');
+    }
+    this.registry.own.restartGraceMs = restartGraceMs;
+    const first = await this.#resume(declared);
+    const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
+    this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
+    // The configuration comes first, so that a limit never refuses it because of a client's service.
+    await this.declared.follow(plan);
+    const others = await this.#resume(registered);
+    for (const registration of others) this.#restored.add(registration);
+    if (others.length > 0) log.info({}, `Restored ${others.length} service(s) from ${file.path}`);
+    if (first.length + others.length < declared.length + registered.length) file.keepCopy();
+  }
+
+  /** Resolves to those that were not refused. */
+  async #resume(services: readonly SavedService[]): Promise<readonly Registration[]> {
+    const refused = new Map<string, string[]>();
+    const resumed = services.map((saved) =>
+      this.registry.own.resume(saved).catch((error: unknown) => {
+        const reason = errorMessage(error);
+        refused.set(reason, [...(refused.get(reason) ?? []), saved.input.id]);
+      }),
+    );
+    const registrations = await Promise.all(resumed);
+    for (const [reason, [id, ...more]] of refused) {
+      const fields = { id, ...(more.length > 0 && { more: more.length }), reason };
+      this.#setting.log.warn(fields, 'a service is not restored');
+    }
+    return registrations.filter((registration) => registration !== undefined);
+  }
+
+  #keepIn(file: RegistrationsFile): void {
+    const { node, log, closers } = this.#setting;
+    let kept = this.#kept();
+    const write = (): void => {
+      // A node that leaves loses the verdicts of its checks, but a client may still deregister.
+      const present = this.#kept();
+      const ids = new Set(present.map(({ input }) => input.id));
+      kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
+      file.save(kept);
+    };
+    const saver = new Saver(file.path, write, log);
+    this.registry.own.onChange = async (isRenewal) => (isRenewal ? saver.soon() : saver.now());
+    const verdicts = this.registry.changed$
+      .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
+      .subscribe(() => void saver.now()); // Never rejects.
+    // What was left out at the start must not come back at the next one.
+    if (file.exists || kept.length > 0) saver.soon();
+    closers.add(() => {
+      verdicts.unsubscribe();
+      saver.close();
+    });
+  }
+
+  #warnOfForgetting(): void {
+    const { own } = this.registry;
+    own.onChange = async (isRenewal) => {
+      if (isRenewal || !this.#kept().some(isOfClient)) return;
+      own.onChange = undefined;
+      const text = 'what clients register is lost when this agent restarts: give it -data-dir';
+      this.#setting.log.warn({}, text);
+    };
+  }
+
+  #kept(): readonly KeptService[] {
+    return keptServices(this.registry.own.saved(), this.declared.present);
+  }
+}
+
+/** Whether a check of this node has another status. */
+function hasNewVerdict(services: ServiceChanges, self: string): boolean {
+  const statuses = ({ checks }: ServiceInstance): string =>
+    checks.map(({ status }) => status).join();
+  return [...services.values()].some((changes) =>
+    changes.some(
+      ({ before, now }) =>
+        now?.node === self && before !== undefined && statuses(before) !== statuses(now),
+    ),
+  );
+}

@@ -1,0 +1,108 @@
+/** Decides what of an agent's registrations is kept over a restart, and what is restored from that. Pure. */
+
+import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
+import type { ServiceMode } from '../../model/service.ts';
+import type { ServiceInput } from '../../registry/api.ts';
+import type { CheckInput } from '../../registry/check-input.ts';
+import type { SavedService } from '../../registry/saved-service.ts';
+import { byId } from '../config/judge-services.ts';
+import type { Declarations } from '../config/judge-services.ts';
+
+export interface KeptService extends SavedService {
+  /**
+   * Present for a service of the configuration and for the node's own record, with the mode that the
+   * configuration gave. Then `input` has only the checks that clients have added.
+   */
+  readonly declaredMode?: ServiceMode;
+}
+
+/** The registrations without what the configuration says, which is read again at the next start. */
+export function keptServices(
+  saved: readonly SavedService[],
+  declarations: Declarations,
+): readonly KeptService[] {
+  const declared = declaredInputs(declarations);
+  return saved.map((one) => {
+    const { service, id } = one.input;
+    const input = declared.get(id);
+    if (input === undefined) return one;
+    const checks = addedChecks(input, one);
+    const added = checks.map(({ name = '' }) => name);
+    return { ...one, input: { service, id, checks }, added, declaredMode: input.mode ?? 'serving' };
+  });
+}
+
+/** Whether a client has had a part in it. */
+export function isOfClient({ declaredMode, added, maintenance }: KeptService): boolean {
+  if (declaredMode === undefined || added.length > 0) return true;
+  return maintenance !== undefined && declaredMode !== 'maintenance';
+}
+
+export interface RestoreRules {
+  readonly declarations: Declarations;
+  /** Whether checks that clients have registered may run scripts. */
+  readonly scriptChecks: boolean;
+  /** Whether the machine has rebooted, so that the last results of checks say nothing. */
+  readonly hasRebooted: boolean;
+}
+
+export interface Restoration {
+  /** The services of the configuration, and the node's own record, in the state that they had. */
+  readonly declared: readonly SavedService[];
+  /** The services of clients. */
+  readonly registered: readonly SavedService[];
+  /** The names of the script checks that are left out. */
+  readonly scripts: readonly string[];
+}
+
+export function restorationOf(kept: readonly KeptService[], rules: RestoreRules): Restoration {
+  const inputs = declaredInputs(rules.declarations);
+  const declared: SavedService[] = [];
+  const registered: SavedService[] = [];
+  const scripts: string[] = [];
+  for (const { declaredMode, maintenance, statuses = [], ...one } of kept) {
+    const { service, id, checks = [] } = one.input;
+    const input = inputs.get(id);
+    // The configuration no longer has it, or has given its id to another service.
+    if (input === undefined ? declaredMode !== undefined : input.service !== service) continue;
+    const refused: readonly CheckInput[] = rules.scriptChecks
+      ? []
+      : checks.filter((check) => 'script' in check);
+    scripts.push(...refused.map(({ name = 'script' }) => name));
+    // As at a reload, a changed mode in the configuration ends a maintenance.
+    const hasOtherMode = (input?.mode ?? 'serving') !== (declaredMode ?? 'serving');
+    const saved = {
+      ...one,
+      input: { ...one.input, checks: checks.filter((check) => !refused.includes(check)) },
+      ...(maintenance !== undefined && !hasOtherMode && { maintenance }),
+      statuses: rules.hasRebooted ? [] : statuses,
+    };
+    if (input === undefined) registered.push(saved);
+    else declared.push({ ...saved, input: { ...withAddedChecks(input, saved), id } });
+  }
+  return { declared: declared.filter((one) => !isEmptyNodeRecord(one)), registered, scripts };
+}
+
+/** A declared service, with the checks that clients have added to it. */
+export function withAddedChecks(declared: ServiceInput, saved: SavedService): ServiceInput {
+  return { ...declared, checks: [...(declared.checks ?? []), ...addedChecks(declared, saved)] };
+}
+
+/** Of two checks with one name, that of the configuration counts. */
+function addedChecks(
+  { checks: declared }: ServiceInput,
+  { input, added }: SavedService,
+): readonly CheckInput[] {
+  return (input.checks ?? []).filter(
+    ({ name = '' }) => added.includes(name) && !declared?.some((check) => check.name === name),
+  );
+}
+
+function declaredInputs({ services, nodeChecks }: Declarations): ReadonlyMap<string, ServiceInput> {
+  return byId([{ service: nodeRecordService, id: nodeRecordId, checks: nodeChecks }, ...services]);
+}
+
+function isEmptyNodeRecord({ input, maintenance }: SavedService): boolean {
+  const { service, checks = [] } = input;
+  return service === nodeRecordService && checks.length === 0 && maintenance === undefined;
+}

@@ -1,0 +1,180 @@
+/** The file in which an agent keeps what clients have registered: its format, and its guards. */
+
+import {
+  accessSync,
+  chmodSync,
+  constants,
+  copyFileSync,
+  mkdirSync,
+  renameSync,
+  statSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+
+import { errorMessage } from '../../model/error-message.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import { checkStatuses } from '../../registry/check-options.ts';
+import { isObject, isText } from '../../registry/service-values.ts';
+import { parseJson } from '../../system/parse-json.ts';
+import { readTextFile, TextFault } from '../../system/read-text.ts';
+import { replaceFile } from '../../system/replace-file.ts';
+import { configError } from '../config/config-error.ts';
+import type { StatePlace } from '../config/resolve-registry.ts';
+import type { KeptService } from './kept-services.ts';
+
+/** Tells this file from any other JSON. */
+const format = 'folkmoot-registrations';
+
+/** Version 1 came with release 0.3.0. */
+const version = 1;
+
+/** Maximum size of the file. A larger one must be something else. */
+export const registrationsFileBytesMax = 128 * 1024 * 1024;
+
+export interface Kept {
+  /** When the file was written, in milliseconds since the Unix epoch. */
+  readonly savedAt: number;
+  readonly services: readonly KeptService[];
+}
+
+const nothing: Kept = { savedAt: 0, services: [] };
+
+export class RegistrationsFile {
+  readonly path: string;
+  /** Whether there was a usable file at the start. */
+  readonly exists: boolean;
+  readonly #log: NodeLogger;
+  #kept: Kept;
+
+  /**
+   * Opens the file that the configuration names; `undefined` if nothing can be kept. One that is
+   * damaged, or of a later release, is set aside with an error in the log.
+   *
+   * @throws FolkmootError `ERR_OPTION` if the data folder cannot be written, or the file cannot be read.
+   */
+  static open(place: StatePlace | undefined, log: NodeLogger): RegistrationsFile | undefined {
+    if (place === undefined) return undefined;
+    const { path, dataDirOrigin } = place;
+    try {
+      if (dataDirOrigin !== undefined) mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+      accessSync(dirname(path), constants.W_OK);
+      return new RegistrationsFile(path, read(path, log), log);
+    } catch (cause) {
+      const text = `registrations cannot be kept in ${path} (${errorMessage(cause)}).`;
+      if (dataDirOrigin !== undefined) {
+        const remedy = 'Give a folder that this user can write to, and whose files it can read.';
+        throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
+      }
+      // Agents before 0.3.0 ran with such a snapshot.
+      log.warn({}, `${text} Give -data-dir.`);
+      return undefined;
+    }
+  }
+
+  private constructor(path: string, kept: Kept, log: NodeLogger) {
+    this.path = path;
+    this.exists = kept !== nothing;
+    this.#kept = kept;
+    this.#log = log;
+  }
+
+  /** What the file had at the start. Only the first call gets it, so that its memory is freed. */
+  take(): Kept {
+    const kept = this.#kept;
+    this.#kept = nothing;
+    return kept;
+  }
+
+  /** Replaces the file, and returns when it is on the disk. Throws the errors of the file system. */
+  save(services: readonly KeptService[]): void {
+    const text = `${JSON.stringify({ format, version, savedAt: Date.now(), services })}\n`;
+    if (Buffer.byteLength(text) > registrationsFileBytesMax) {
+      throw new Error(`it would have more than ${registrationsFileBytesMax} bytes`);
+    }
+    replaceFile(this.path, text);
+  }
+
+  /** Copies the file before it is saved without services that were refused. */
+  keepCopy(): void {
+    const copy = `${this.path}.refused`;
+    try {
+      copyFileSync(this.path, copy);
+      this.#log.warn({}, `The services that are not restored are still in ${copy}`);
+    } catch (error) {
+      this.#log.warn({}, `${copy} cannot be written (${errorMessage(error)})`);
+    }
+  }
+}
+
+function read(path: string, log: NodeLogger): Kept {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return nothing;
+  if (!stats.isFile()) throw new Error('it is not a regular file');
+  try {
+    const kept = parseKept(readTextFile(path, registrationsFileBytesMax));
+    // Checks may hold credentials. Kubernetes and backups open files to their group.
+    if ((stats.mode & 0o077) !== 0) closeToOthers(path, log);
+    return kept;
+  } catch (error) {
+    if (!(error instanceof TextFault)) throw error;
+    const aside = `${path}.damaged-${Date.now()}`;
+    renameSync(path, aside);
+    const text = `${path} cannot be used: ${error.message}. It is set aside as ${aside}, and the services in it have to be registered again.`;
+    log.error({}, text);
+    return nothing;
+  }
+}
+
+function closeToOthers(path: string, log: NodeLogger): void {
+  try {
+    chmodSync(path, 0o600);
+  } catch (error) {
+    log.warn({}, `Other users can read ${path} (${errorMessage(error)}). Give it the mode 0600.`);
+  }
+}
+
+/** @throws TextFault */
+function parseKept(text: string): Kept {
+  let value: unknown;
+  try {
+    value = parseJson(text);
+  } catch (fault) {
+    throw new TextFault(`it is damaged (${errorMessage(fault)})`);
+  }
+  if (!isObject(value) || value['format'] !== format) {
+    throw new TextFault('it is damaged, or not a file of registrations');
+  }
+  const { version: found, savedAt, services } = value;
+  if (typeof found === 'number' && found > version) {
+    throw new TextFault(`it has version ${found}, of a later release; this one reads ${version}`);
+  }
+  if (found !== version || typeof savedAt !== 'number' || !isListOf(services, isKeptService)) {
+    throw new TextFault('it is damaged (a field is missing, or has the wrong type)');
+  }
+  return { savedAt, services };
+}
+
+function isListOf<T>(value: unknown, is: (item: unknown) => item is T): value is readonly T[] {
+  return Array.isArray(value) && value.every(is);
+}
+
+/** The registry validates the input, as that of any client. */
+function isKeptService(value: unknown): value is KeptService {
+  if (!isObject(value) || !isObject(value['input'])) return false;
+  const { id, checks = [] } = value['input'];
+  const { added, maintenance = '', reports, statuses = [] } = value;
+  return (
+    isText(id) &&
+    isListOf(checks, isObject) &&
+    isListOf(added, isText) &&
+    typeof maintenance === 'string' &&
+    isListOf(statuses, isStatus) &&
+    isListOf(reports, isStatus) &&
+    reports.every(({ output, at }) => typeof output === 'string' && Number.isFinite(at))
+  );
+}
+
+function isStatus(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (!isObject(value)) return false;
+  return isText(value['check']) && checkStatuses.some((status) => status === value['status']);
+}

@@ -1,0 +1,78 @@
+/** Decides when a file is written: at once for a change, at most once a second for what repeats or has failed. */
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { errorMessage } from '../../model/error-message.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+
+const lazyWriteMs = 1_000;
+
+export class Saver {
+  readonly #path: string;
+  readonly #write: () => void;
+  readonly #log: NodeLogger;
+  #next: Promise<void> | undefined;
+  /** Runs for a second after each write. */
+  #rest: NodeJS.Timeout | undefined;
+  #isDirty = false;
+  #isClosed = false;
+  #failures = 0;
+
+  /** `write` writes the present state to the file at `path`, and throws if it cannot. */
+  constructor(path: string, write: () => void, log: NodeLogger) {
+    this.#path = path;
+    this.#write = write;
+    this.#log = log;
+  }
+
+  /**
+   * Resolves when the present state is written. Changes in one turn of the event loop share a write.
+   * Never rejects: a full disk is no reason to refuse a service.
+   */
+  now(): Promise<void> {
+    this.#isDirty = true;
+    this.#next ??= nextTurn().then(() => {
+      this.#next = undefined;
+      this.#flush();
+    });
+    return this.#next;
+  }
+
+  /** Has the present state written within a second. */
+  soon(): void {
+    this.#isDirty = true;
+    if (this.#rest === undefined) void this.now();
+  }
+
+  /** Writes what is due, and nothing after that. */
+  close(): void {
+    this.#flush();
+    this.#isClosed = true;
+    clearTimeout(this.#rest);
+  }
+
+  #flush(): void {
+    if (!this.#isDirty || this.#isClosed) return;
+    this.#isDirty = !this.#tryWrite();
+    clearTimeout(this.#rest);
+    this.#rest = setTimeout(() => {
+      this.#rest = undefined;
+      this.#flush();
+    }, lazyWriteMs).unref();
+  }
+
+  #tryWrite(): boolean {
+    try {
+      this.#write();
+    } catch (error) {
+      this.#failures += 1;
+      const text = `${this.#path} cannot be written (${errorMessage(error)}). Until it can, a restart loses what clients register.`;
+      if (this.#failures === 1) this.#log.error({}, text);
+      return false;
+    }
+    const failures = this.#failures;
+    if (failures > 0) this.#log.info({ failures }, `${this.#path} is written again`);
+    this.#failures = 0;
+    return true;
+  }
+}

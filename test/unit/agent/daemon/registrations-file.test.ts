@@ -1,0 +1,97 @@
+/** The file of registrations, and what is done with one that cannot be used. */
+
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import {
+  RegistrationsFile,
+  registrationsFileBytesMax,
+} from '../../../../src/agent/daemon/registrations-file.ts';
+
+/** As release 0.3.0 writes it. */
+const version1 =
+  '{"format":"folkmoot-registrations","version":1,"savedAt":5,"services":[{"input":{"service":"web","id":"web","checks":[{"name":"ttl","ttlMs":9}]},"added":[],"reports":[{"check":"ttl","status":"passing","output":"","at":4}]}]}\n';
+const { services } = JSON.parse(version1) as { services: [] };
+
+const log = {
+  debug: vi.fn<() => void>(),
+  info: vi.fn<() => void>(),
+  warn: vi.fn<() => void>(),
+  error: vi.fn<() => void>(),
+};
+let folder = '';
+let path = '';
+
+beforeEach(() => {
+  vi.clearAllMocks();
+  folder = mkdtempSync(join(tmpdir(), 'folkmoot-data-'));
+  path = join(folder, 'registrations');
+});
+
+afterEach(() => {
+  rmSync(folder, { recursive: true });
+});
+
+const open = (at = path) => RegistrationsFile.open({ path: at, dataDirOrigin: '-data-dir' }, log);
+const modeOf = (at: string) => statSync(at).mode & 0o777;
+
+it('is made with its folder, for the owner only, and gives back what was saved', () => {
+  const deep = join(folder, 'a', 'b', 'registrations');
+  open(deep)?.save(services);
+  expect([modeOf(join(deep, '..')), modeOf(deep)]).toEqual([0o700, 0o600]);
+  expect(open(deep)?.take().services).toEqual(services);
+});
+
+it('is read as an editor saves it, and closed to others again', () => {
+  writeFileSync(
+    path,
+    `\uFEFF${JSON.stringify(JSON.parse(version1), null, 2).replaceAll('\n', '\r\n')}`,
+  );
+  chmodSync(path, 0o664);
+  expect(open()?.take()).toEqual({ savedAt: 5, services });
+  expect(modeOf(path)).toBe(0o600);
+});
+
+it.each([
+  ['empty', '', 'it is empty'],
+  ['cut off', version1.slice(0, 100), 'it is damaged'],
+  ['not text', Buffer.from([0xc3, 0x28]), 'UTF-8'],
+  ['of another program', '{"services":[]}', 'not a file of registrations'],
+  ['of a later release', version1.replace('"version":1', '"version":2'), 'it has version 2'],
+  ['wrong in one field', version1.replace('"passing"', '7'), 'wrong type'],
+])('is set aside with a message if it is %s', (_, content, reason) => {
+  writeFileSync(path, content);
+  expect(open()?.take().services).toEqual([]);
+  const [aside = '', ...others] = readdirSync(folder);
+  expect(others).toEqual([]);
+  expect(readFileSync(join(folder, aside))).toEqual(Buffer.from(content));
+  expect(log.error).toHaveBeenCalledExactlyOnceWith({}, expect.stringContaining(reason));
+  expect(log.error).toHaveBeenCalledWith({}, expect.stringContaining(join(folder, aside)));
+});
+
+it('is set aside unread if it is too large', () => {
+  writeFileSync(path, '');
+  truncateSync(path, registrationsFileBytesMax + 1);
+  open();
+  expect(readdirSync(folder)).toEqual([expect.stringMatching(/^registrations\.damaged-/)]);
+});
+
+it('stops the start if the data folder cannot have it, but only warns beside a snapshot', () => {
+  mkdirSync(path);
+  expect(() => open()).toThrow(/^-data-dir: registrations cannot be kept in .*not a regular file/);
+  expect(RegistrationsFile.open({ path, dataDirOrigin: undefined }, log)).toBeUndefined();
+  expect(log.warn).toHaveBeenCalledWith({}, expect.stringContaining('Give -data-dir'));
+});
