@@ -15,7 +15,7 @@ export function releasedPeers() {
   return Object.entries(commits).map(([id, commit]) => releasedPeer(id, commit));
 }
 
-export function releasedPeer(id = 'released', commit = commits.released) {
+function releasedPeer(id, commit) {
   const directory = join(root, '.cache', id);
   const stamp = join(directory, 'commit');
   const peer = { id, version: commit, binary: join(directory, 'dist/agent/main.js') };

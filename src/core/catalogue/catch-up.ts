@@ -16,6 +16,12 @@ const failuresMax = 3;
 /** Releases before 0.3.0 do not say whom they cannot speak for. So many of their answers are taken for all. */
 const olderAnswersWanted = 2;
 
+/**
+ * After this time, or that of one stream if it is longer, pushes and digests have brought what a peer had.
+ * So it also bounds the wait for a peer that hangs.
+ */
+const settleMsMin = 10_000;
+
 /** A peer whose services are not known yet. */
 interface Unknown {
   readonly since: number;
@@ -56,11 +62,12 @@ export class CatalogueCatchUp {
     this.#unknown.delete(peer);
   }
 
-  /** After the time that a stream may take, pushes and digests have brought what a peer had. */
   isKnown(peer: string): boolean {
     const { now, options } = this.#state.ctx;
     const unknown = this.#unknown.get(peer);
-    return unknown === undefined || now - unknown.since >= options.streamTimeoutMs;
+    return (
+      unknown === undefined || now - unknown.since >= Math.max(options.streamTimeoutMs, settleMsMin)
+    );
   }
 
   /** Answers the command when the services of all present peers are known, or cannot be had. */

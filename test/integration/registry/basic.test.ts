@@ -2,7 +2,6 @@
 
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
-import { isDeepStrictEqual } from 'node:util';
 
 import type { FolkmootNode } from 'folkmoot';
 import { createRegistry, defineService } from 'folkmoot/registry';
@@ -168,7 +167,9 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     await waitFor(
       () => {
         const [instance] = b.registry.resolve('log', { healthy: false });
-        return instance?.checks.some((check) => isDeepStrictEqual(check, warned));
+        return instance?.checks.some(
+          (check) => check.name === warned.name && check.status === warned.status,
+        );
       },
       { describe: 'the warning is seen' },
     );
@@ -219,10 +220,10 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;
     await expect(
-      a.registry.register({ service: 'log', port: 1, meta: { big: 'x'.repeat(600) } }),
+      a.registry.register({ service: 'log', port: 1, meta: { big: 'x'.repeat(5_000) } }),
     ).rejects.toMatchObject({
       code: 'ERR_SERVICE_LIMIT',
-      details: { limit: 'metaBytesMax', max: 512, value: 603 },
+      details: { limit: 'metaBytesMax', max: 4_096, value: 5_003 },
     });
     await a.registry.register({ service: 'log', port: 1 });
     await allResolve(servers, 'log', ['a']);

@@ -16,13 +16,14 @@ async function cluster(crew: Crew, count: number): Promise<readonly RegistryHost
 }
 
 describe('the registry of a process', () => {
-  it('keeps the services of most members when they are killed at once, marked and last, and then lets go', async () => {
+  it('keeps the services of most members when they fall silent at once, marked and last, and then lets go', async () => {
     await using crew = new Crew();
     const hosts = await cluster(crew, 6);
     const [staying, dying] = [hosts.slice(0, 2), hosts.slice(2)];
     for (const host of hosts) await host.register({ service: 'web', port: 80 });
     await Promise.all(staying.map((host) => expectOffered(host, { fresh: hosts, stale: [] })));
-    await Promise.all(dying.map((host) => host.kill()));
+    // A killed process would be proven gone. One that stands still looks like a cut in the network.
+    for (const host of dying) host.pause();
     const through = async (host: RegistryHost): Promise<void> => {
       await expectOffered(host, { fresh: staying, stale: dying });
       expect(await host.freeze()).toMatchObject({ isFrozen: true, reason: 'mass-failure' });
@@ -30,6 +31,21 @@ describe('the registry of a process', () => {
       expect(await host.freeze()).toEqual({ isFrozen: false });
     };
     await Promise.all(staying.map(through));
+  });
+
+  it('lets go at once of members that are proven gone, however many they are', async () => {
+    await using crew = new Crew();
+    const hosts = await cluster(crew, 5);
+    const [staying, dying] = [hosts.slice(0, 2), hosts.slice(2)];
+    for (const host of hosts) await host.register({ service: 'web', port: 80 });
+    await Promise.all(staying.map((host) => expectOffered(host, { fresh: hosts, stale: [] })));
+    for (const [index, host] of dying.entries()) {
+      await host.kill();
+      const fresh = [...staying, ...dying.slice(index + 1)];
+      await Promise.all(staying.map((one) => expectOffered(one, { fresh, stale: [] })));
+    }
+    for (const host of staying)
+      expect(await host.freeze()).not.toMatchObject({ reason: 'mass-failure' });
   });
 
   it('mistrusts itself for a while when it did not run, and says for how long that was', async () => {
