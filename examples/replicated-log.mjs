@@ -5,7 +5,7 @@
 //   curl -d hello 127.0.0.1:8001/records; curl '127.0.0.1:8002/records?from=0'
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, request as send } from 'node:http';
 import { json, text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, formatAddress, readinessOf, stopOnSignals } from 'folkmoot';
@@ -43,11 +43,14 @@ async function replicate({ node, address, port }, signal) {
   for (;;) {
     while (copy.length === log.length) await once(changes, 'change', { signal });
     const batch = log.slice(copy.length);
-    const response = await fetch(url, { method: 'POST', body: JSON.stringify(batch), signal });
-    if (response.status !== 204) throw new Error(`${node} answers ${await response.text()}`);
+    const { statusCode } = await new Promise((resolve, reject) => {
+      const request = send(url, { method: 'POST', signal }, (reply) => resolve(reply.resume()));
+      request.on('error', reject).end(JSON.stringify(batch));
+    });
+    if (statusCode !== 204) throw new Error(`${node} answers ${statusCode}`);
     copy.length += batch.length;
     changes.emit('change');
-    await pause(50 * copies.size, undefined, { signal }); // At most 20 batches a second in all.
+    await pause(100 * copies.size, undefined, { signal }); // At most 10 batches a second in all.
   }
 }
 
