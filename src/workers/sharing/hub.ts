@@ -23,11 +23,17 @@ import { identityOf, processOf } from './protocol.ts';
 import type { Hello } from './protocol.ts';
 import { SecondaryServer } from './secondary-server.ts';
 import type { Attachment, SecondaryLink } from './secondary-server.ts';
+import { markTakeover } from './takeover-mark.ts';
 
 /** How long a new primary keeps the services of processes that have not connected to it yet. */
 const reattachMs = 3_000;
 
 type Started = Extract<ToHost, { readonly kind: 'started' }>;
+
+interface Leave {
+  readonly id: number;
+  readonly command: Command;
+}
 
 interface Sharer {
   readonly process: string;
@@ -43,6 +49,7 @@ const hasLeft: CommandResult = { ok: true, value: { kind: 'leave', complete: tru
 export class Hub implements EngineAudience {
   readonly #base: EngineClientOptions;
   readonly #runtime: RuntimeOptions;
+  readonly #path: string;
   readonly #routes: CommandRoutes;
   readonly #server: SecondaryServer;
   readonly #primary: Sharer;
@@ -55,8 +62,8 @@ export class Hub implements EngineAudience {
   #started: Started | undefined;
   #keys: readonly Uint8Array[];
   #limits: CatalogueLimits | undefined;
-  /** The id of the primary's leave, while that waits for the expected processes. */
-  #waitingLeave: number | undefined;
+  /** The primary's leave, while that waits for the expected processes. */
+  #waitingLeave: Leave | undefined;
   #isEnding = false;
 
   /** `base` describes the main thread of this process. */
@@ -68,6 +75,7 @@ export class Hub implements EngineAudience {
     const { catalogue } = runtime.engine;
     this.#base = base;
     this.#runtime = runtime;
+    this.#path = path;
     this.#keys = runtime.keys;
     this.#limits = catalogue?.limits;
     this.#expected = new Set(successors);
@@ -88,6 +96,7 @@ export class Hub implements EngineAudience {
   async started(message: Started): Promise<void> {
     this.#started = message;
     await this.#server.open();
+    markTakeover(this.#path, false);
     this.#base.post(message);
     this.#processesChanged();
     this.#expectedTimer = setTimeout(() => {
@@ -143,6 +152,7 @@ export class Hub implements EngineAudience {
   async close(): Promise<void> {
     this.#isEnding = true;
     clearTimeout(this.#expectedTimer);
+    if (this.#links.size > 0) markTakeover(this.#path, true);
     this.#server.close();
     const sharers = new Set([this.#primary, ...this.#sharers.values()]);
     await Promise.all([...sharers].map(({ client }) => client.close()));
@@ -232,7 +242,7 @@ export class Hub implements EngineAudience {
   #command(sharer: Sharer, id: number, command: Command): void {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
-    else if (sharer === this.#primary) this.#leaveAsPrimary(id);
+    else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
     // Otherwise the secondary asks the next primary, so that the last process is never lost without a leave.
     else if (!this.#isEnding) {
       this.#remove(sharer);
@@ -241,12 +251,12 @@ export class Hub implements EngineAudience {
   }
 
   /** The node leaves the cluster only with its last process. */
-  #leaveAsPrimary(id: number): void {
+  #leaveAsPrimary({ id, command }: Leave): void {
     const { client } = this.#primary;
-    this.#waitingLeave = id;
+    this.#waitingLeave = { id, command };
     if (this.#expected.size > 0) return;
     this.#isEnding = true;
-    if (this.#links.size === 0) this.#routes.send({ kind: 'leave' }, { client, id });
+    if (this.#links.size === 0) this.#routes.send(command, { client, id });
     else client.answered(id, hasLeft);
   }
 

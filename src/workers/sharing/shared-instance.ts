@@ -6,6 +6,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { resumeVersionSkip } from '../../catalogue/order.ts';
 import { processNow } from '../../system/process-now.ts';
 import { lossOf } from '../engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.ts';
@@ -16,6 +17,7 @@ import { connectToPrimary } from './message-socket.ts';
 import { identityOf } from './protocol.ts';
 import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
+import { isTakeoverMarked, markTakeover, takeoverMsMax } from './takeover-mark.ts';
 
 /** Each successor leaves the one before it this long to take over, so that they do not all start a thread. */
 const precedenceMs = 500;
@@ -49,6 +51,10 @@ export class SharedInstance implements EngineInstance {
       });
   }
 
+  get isSecondary(): boolean {
+    return this.#inner instanceof SecondaryInstance;
+  }
+
   post(message: ToEngine): void {
     this.#inner?.post(message);
   }
@@ -75,15 +81,22 @@ export class SharedInstance implements EngineInstance {
 
   /** Resolves when the engine is lost, or none can be had. */
   async #run(): Promise<Loss | undefined> {
-    const { path, process, successors } = this.#options.sharing;
-    let bindAt = performance.now() + Math.max(0, successors.indexOf(process)) * precedenceMs;
+    const { sharing, runtime } = this.#options;
+    const { path } = sharing;
+    const isNew = runtime.engine.resume === undefined;
+    const beganAt = performance.now();
+    const isOthersTurn = (): boolean =>
+      isNew && performance.now() < beganAt + takeoverMsMax && isTakeoverMarked(path);
+    let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
       if (this.#isClosed) return void socket?.destroy();
+      // A primary that was killed has left no mark.
+      if (socket === undefined && !isNew) markTakeover(path, true);
       if (socket !== undefined) {
         const loss = await this.#runAsSecondary(socket);
         if (this.#hasStarted || loss.error !== undefined) return loss;
-      } else if (performance.now() >= bindAt) {
+      } else if (performance.now() >= bindAt && !isOthersTurn()) {
         const loss = await this.#runAsPrimary();
         binds += 1;
         if (loss.error?.code !== 'ERR_BIND' || binds === bindsMax) return loss;
@@ -112,7 +125,8 @@ export class SharedInstance implements EngineInstance {
     const { runtime, sharing } = this.#options;
     const thread = this.#options.createThread();
     this.#thread = thread;
-    const loss = await this.#follow((inner) => thread.launch({ ...runtime, sharing }, inner));
+    const options = { ...pastPredecessors(runtime, predecessorsOf(sharing)), sharing };
+    const loss = await this.#follow((inner) => thread.launch(options, inner));
     await thread.end();
     return loss;
   }
@@ -132,4 +146,23 @@ export class SharedInstance implements EngineInstance {
       if (!this.#isReferenced) this.#inner.unref();
     });
   }
+}
+
+/** How many processes were to take over before this one. */
+function predecessorsOf({ process, successors }: Sharing): number {
+  return Math.max(0, successors.indexOf(process));
+}
+
+/**
+ * Raises the version of the node's services above those of the predecessors. Each may have been the primary
+ * without this process hearing of it, and has skipped versions twice: on its main thread and in its engine.
+ */
+function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
+  const { catalogue, name } = runtime.engine;
+  if (catalogue?.resume === undefined) return runtime;
+  const skip = 3 * resumeVersionSkip * predecessors;
+  const resume = catalogue.resume.map((delta) =>
+    delta.owner === name ? { ...delta, to: delta.to + skip } : delta,
+  );
+  return { ...runtime, engine: { ...runtime.engine, catalogue: { ...catalogue, resume } } };
 }

@@ -35,36 +35,37 @@ export async function startShared(
   const successors = (processes: readonly string[]): void => {
     known = { ...sharing, successors: processes };
   };
+  let instance: SharedInstance | undefined;
   const runtime = new SharedRuntime({
     runtime: options,
     listener,
     launch: (resumed, instanceListener) =>
-      new SharedInstance({
+      (instance = new SharedInstance({
         runtime: resumed,
         sharing: known,
         listener: { ...instanceListener, successors },
         createThread: () => new Thread(createPool(code)),
-      }),
+      })),
     // The port has to stay free for the next primary.
     placeholder: { keep: () => undefined, release: () => Promise.resolve() },
     release: () => Promise.resolve(),
     supervision,
   });
   await runtime.started;
-  return runtime;
+  return Object.assign(runtime, { isSecondary: () => instance?.isSecondary === true });
 }
 
 class SharedRuntime extends SupervisedRuntime {
   override command(command: Command, listener?: CommandListener): Promise<CommandValue> {
-    return command.kind === 'leave' ? this.#leave() : super.command(command, listener);
+    return command.kind === 'leave' ? this.#leave(command) : super.command(command, listener);
   }
 
   /** Asks one primary after another, because all processes often leave at once. */
-  async #leave(): Promise<CommandValue> {
+  async #leave(command: Command): Promise<CommandValue> {
     for (;;) {
       await this.running();
       try {
-        const value = await super.command({ kind: 'leave' });
+        const value = await super.command(command);
         // A process that has left must neither stay the primary nor become it.
         await this.close();
         return value;

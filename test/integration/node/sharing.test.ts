@@ -60,6 +60,44 @@ describe.concurrent('processes that share a node', () => {
     expect(events).toEqual(['member-join host', 'member-leave host']);
   });
 
+  it('leave a takeover to those that know the node, and not to one that has just started', async () => {
+    await using host = await startHost();
+    const events = heard(host.outside);
+    const primary = await host.share();
+    const next = host.spawn();
+    await host.offering(1);
+    next.signal('SIGSTOP');
+    await primary.stop();
+    const starting = host.share();
+    // As long as it would take to bind the port, had it not seen that another is to take over.
+    await (await embed('unrelated')).shutdown();
+    next.signal('SIGCONT');
+    const node = await starting;
+    expect([...node.members.keys()].sort()).toEqual(['host', 'outside']);
+    await (await createRegistry(node)).register('mine', { port: 1 });
+    await host.registry.waitFor('mine');
+    expect(await host.offering(1)).toEqual([next.process.pid]);
+    expect(events).toEqual(['member-join host']);
+  });
+
+  it('take over unnoticed after they have missed the whole term of another', async () => {
+    await using host = await startHost();
+    const events = heard(host.outside);
+    const [first, second] = [await host.share(), await host.share()];
+    const registry = await createRegistry(second);
+    const last = host.spawn();
+    await host.offering(1);
+    last.signal('SIGSTOP');
+    await first.shutdown();
+    await registry.register('brief', { port: 1 });
+    await host.registry.waitFor('brief');
+    await second.shutdown();
+    last.signal('SIGCONT');
+    await waitFor(() => host.registry.resolve('brief').length === 0);
+    expect(await host.offering(1)).toEqual([last.process.pid]);
+    expect(events).toEqual(['member-join host']);
+  });
+
   it('go on while main threads are blocked, whose checks say so, and take over in their place', async () => {
     await using host = await startHost();
     const primary = host.spawn();
