@@ -1,9 +1,11 @@
 /** The examples of the README, as they stand there: pasted into files, and run as it says. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
@@ -15,7 +17,13 @@ const [hello = '', web = '', follow = '', machine = '', ...others] = [
   ...text.matchAll(/^```js\n(?<code>.*?)^```$/gms),
 ].map((match) => match.groups?.['code'] ?? '');
 
-describe('the README', () => {
+const asProcessOne = ['unshare', '--map-root-user', '--pid', '--fork', '--kill-child'];
+const canBeProcessOne = spawnSync('unshare', [...asProcessOne.slice(1), 'true']).status === 0;
+
+const folder = join(root, '.cache', 'readme');
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe.concurrent('the README', () => {
   it('has two servers find each other, and tells who dies, comes back and leaves', async () => {
     const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
     await using one = paste('hello.mjs', `${hello}\n${follow}`, first);
@@ -49,6 +57,33 @@ describe('the README', () => {
     expect(two.lines.slice(heard + 1)).not.toContain(`hello from web-${first}`);
   });
 
+  it.skipIf(!canBeProcessOne)('leaves and ends at SIGTERM as process 1', async () => {
+    const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
+    await using one = paste('hello.mjs', hello, first);
+    await expectLine(one, `here are server-${first}`);
+    const args = [fileOf('hello.mjs', hello), `${second}`, `${first}`];
+    await using pod = new Child({ command: process.execPath, args, prefix: asProcessOne });
+    await expectLine(one, `member-join server-${second}`);
+    await waitFor(() => pod.text().includes('here are'));
+    const { pid } = pod.process;
+    process.kill(Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')), 'SIGTERM');
+    await expectLine(one, `member-leave server-${second}`);
+    await pod.ended;
+    expect(pod.process.exitCode).toBe(0);
+  });
+
+  it('goes on calling beside a server that hangs', async () => {
+    const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
+    const eager = web.replace('1_000', '50');
+    await using one = paste('eager.mjs', eager, first);
+    await using two = paste('eager.mjs', eager, second, first);
+    await expectLine(one, `hello from web-${second}`);
+    two.signal('SIGSTOP');
+    await expectLine(one, 'no answer: ERR_INSTANCE_LOST');
+    const heard = one.lines.length;
+    await waitFor(() => one.lines.slice(heard).includes(`hello from web-${first}`));
+  });
+
   it('runs a machine', async () => {
     await using program = paste('machine.mjs', machine);
     await program.ended;
@@ -72,12 +107,15 @@ describe('the README', () => {
 });
 
 /** In a folder of this package, which finds itself by its name there, as it would be found when installed. */
-function paste(name: string, code: string, ...args: readonly number[]): Child {
-  const folder = join(root, '.cache', 'readme');
+function fileOf(name: string, code: string): string {
   mkdirSync(folder, { recursive: true });
-  const file = join(folder, name);
+  const file = join(folder, `${randomUUID()}-${name}`);
   writeFileSync(file, code);
-  return new Child({ command: process.execPath, args: [file, ...args.map(String)] });
+  return file;
+}
+
+function paste(name: string, code: string, ...args: readonly number[]): Child {
+  return new Child({ command: process.execPath, args: [fileOf(name, code), ...args.map(String)] });
 }
 
 async function expectLine(child: Child, line: string): Promise<void> {

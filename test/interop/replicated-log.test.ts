@@ -1,0 +1,100 @@
+/** examples/replicated-log.mjs as its reader runs it: copied out of the repository, on gossip and on etcd. */
+
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { createNode, formatAddress } from 'folkmoot';
+import { connectEtcd } from 'folkmoot/etcd';
+import { createRegistry } from 'folkmoot/registry';
+import type { Registry } from 'folkmoot/registry';
+import { afterAll, describe, expect, it } from 'vitest';
+
+import { certificates } from '../support/certificates.ts';
+import { Child } from '../support/child.ts';
+import { Crew } from '../support/crew.ts';
+import { etcdLogin, etcdPeer, EtcdServer } from '../support/etcd-server.ts';
+import { SteadyRequests } from '../support/steady-requests.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const source = readFileSync(join(root, 'examples', 'replicated-log.mjs'), 'utf8');
+const folder = mkdtempSync(join(tmpdir(), 'folkmoot-replicated-'));
+mkdirSync(join(folder, 'node_modules'));
+symlinkSync(root, join(folder, 'node_modules', 'folkmoot'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe.concurrent('the replicated log', () => {
+  it('has at most 80 lines', () => {
+    expect(source.trimEnd().split('\n').length).toBeLessThanOrEqual(80);
+  });
+
+  it('loses no request and no record while all its servers are replaced', async () => {
+    const node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });
+    await using crew = new Crew();
+    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    const env = { SEEDS: `127.0.0.1:1;${formatAddress(node.address)}`, BIND: '127.0.0.1:0' };
+    await expectReplaced(await createRegistry(node), 'gossip.mjs', source, env);
+  });
+
+  it.skipIf(etcdPeer?.status !== 'ready')('does so on etcd, with one line changed', async () => {
+    await using etcd = await EtcdServer.start();
+    const url = `https://127.0.0.1:${etcd.port}`;
+    const options = { url, ...etcdLogin, tls: { ca: certificates.ca } };
+    await using registry = await connectEtcd(options);
+    const line = /On etcd instead: (?<call>.*connectEtcd)\(/.exec(source)?.groups?.['call'];
+    const changed = source.replace(
+      /^const registry = .*$/m,
+      () => `const registry = ${line}(${JSON.stringify(options)});`,
+    );
+    await expectReplaced(registry, 'etcd.mjs', changed, {});
+  });
+});
+
+async function expectReplaced(registry: Registry, file: string, code: string, env: object) {
+  writeFileSync(join(folder, file), code);
+  await using crew = new Crew();
+  const start = (NAME: string): Child => {
+    const args = [join(folder, file)];
+    return crew.add(
+      new Child({ command: process.execPath, args, env: { ...env, NAME, PORT: '0' } }),
+    );
+  };
+  const follow = (count: number, children: readonly Child[]) =>
+    waitFor(() =>
+      children.every((child) => {
+        expect(new Set(child.lines.filter(isFollowing)).size, child.text()).toBe(count);
+        return true;
+      }),
+    );
+  const old = ['a', 'b'].map(start);
+  await Promise.all([follow(1, old), registry.waitFor('log', { min: 2 })]);
+  const requests = new SteadyRequests(registry, 'http://log.service.folkmoot/records', 8);
+  await requests.more(40);
+  const fresh = ['c', 'd'].map(start);
+  await Promise.all([follow(3, old), registry.waitFor('log', { min: 4 })]);
+  for (const child of old) child.signal('SIGTERM');
+  await Promise.all(old.map(({ ended }) => ended));
+  await requests.more(40);
+  const { answers, failures } = await requests.end();
+  expect(failures).toEqual([]);
+  expect(old.map((child) => child.process.exitCode)).toEqual([0, 0]);
+
+  const wanted = answers.map((answer) => (JSON.parse(answer) as { id: string }).id).sort();
+  const instances = await registry.waitFor('log', { min: fresh.length });
+  expect(instances).toHaveLength(fresh.length);
+  for (const { port } of instances) {
+    expect((await fetch(`http://127.0.0.1:${port}/ready`)).status).toBe(200);
+    await waitFor(async () => {
+      const response = await fetch(`http://127.0.0.1:${port}/records`);
+      const records = (await response.json()) as { id: string }[];
+      expect(records.map(({ id }) => id).sort()).toEqual(wanted);
+      return true;
+    });
+  }
+}
+
+function isFollowing(line: string): boolean {
+  return line.startsWith('following ');
+}
