@@ -7,6 +7,7 @@ import type { ErrorRecord } from '../model/error.ts';
 import type { Tags } from '../model/member.ts';
 import { metaBytesMax } from '../model/message-bounds.ts';
 import type { Context } from './context.ts';
+import { isLive } from './context.ts';
 import { handleLeaveIntent } from './members.ts';
 import { announceSelf } from './nodes.ts';
 import type { CommandResult, CommandValue } from './output.ts';
@@ -27,6 +28,10 @@ export class Announcements {
     ctx.memberClock.increment();
     const intent = { kind: 'leave-intent', time, node, prune } as const;
     handleLeaveIntent(ctx, intent, { kind: 'command', command: 'force-leave' });
+    // As in Serf, nothing is sent if the only other live member is the target. It is told at the next reap.
+    if (!prune && !ctx.isSelf(node) && ctx.liveNodes === 2 && isLive(ctx.members.get(node))) {
+      return finish(ctx, command, { ok: true, value: { kind: 'force-leave', known } });
+    }
     const done = this.#wait(ctx, command, { kind: 'force-leave', known });
     if (done !== undefined) ctx.intentBroadcasts.add(ctx.codec.encodeSerf(intent), undefined, done);
   }

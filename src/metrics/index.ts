@@ -1,6 +1,7 @@
 /** The public exports of `folkmoot/metrics`: the metrics of a node for Prometheus. */
 
 import type { FolkmootNode } from '../node/api.ts';
+import { internalsOf } from '../node/internals.ts';
 import { optionError } from '../node/option-values.ts';
 import { acceptedFormat } from './accepted-format.ts';
 import { metricsOf } from './node-metrics.ts';
@@ -34,7 +35,7 @@ export function registerMetrics(node: FolkmootNode, register: PromRegistry): voi
   if (typeof register?.registerMetric !== 'function') {
     throw optionError('register', register, 'Give a Registry of prom-client.');
   }
-  collectInto(register, metricsOf(node));
+  collectInto(register, metricsOf(node), internalsOf(node).idSuffix !== undefined);
 }
 
 export type { PromRegistry };

@@ -4,6 +4,7 @@ import { flatSamples } from './flat-samples.ts';
 import type { MetricDescription, MetricValues } from './metric.ts';
 import type { NodeMetrics } from './node-metrics.ts';
 import { metrics } from './table.ts';
+import type { Metric } from './table.ts';
 
 /** A `Registry` of prom-client. Its metrics are classes with private members, so their type is left open. */
 export interface PromRegistry {
@@ -17,11 +18,13 @@ class Collector {
   readonly help: string;
   readonly type: MetricDescription['type'];
   /** How prom-client combines the processes of a Node.js cluster. */
-  readonly aggregator = 'sum';
+  readonly aggregator: 'sum' | 'max';
   readonly #own: string;
   readonly #source: NodeMetrics;
 
-  constructor({ name, help, type }: MetricDescription, source: NodeMetrics) {
+  constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
+    // Each process sees the whole cluster, and those that share a node all report its counters.
+    this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;
     this.type = type;
@@ -53,7 +56,8 @@ class Collector {
   }
 }
 
-export function collectInto(register: PromRegistry, source: NodeMetrics): void {
+export function collectInto(register: PromRegistry, source: NodeMetrics, isShared: boolean): void {
   // The registry uses only what a Collector has.
-  for (const metric of metrics) register.registerMetric(new Collector(metric, source) as never);
+  for (const metric of metrics)
+    register.registerMetric(new Collector(metric, source, isShared) as never);
 }

@@ -10,6 +10,8 @@ import type { MetricDescription, Sample } from './metric.ts';
 import type { Reading, Services } from './reading.ts';
 
 export interface Metric extends MetricDescription {
+  /** Whether each process counts it for itself, even if several share a node. */
+  readonly isOfProcess?: true;
   /** The present values; none if what the metric is about does not exist. */
   readonly read: (reading: Reading) => readonly Sample[];
 }
@@ -49,6 +51,7 @@ export const metrics: readonly Metric[] = [
   },
   {
     name: 'folkmoot_seed_lookups_total',
+    isOfProcess: true,
     type: 'counter',
     help: 'Look-ups of a source of seeds, by ok and failed',
     labels: ['source', 'result'],
@@ -57,6 +60,7 @@ export const metrics: readonly Metric[] = [
   },
   {
     name: 'folkmoot_seed_joins_total',
+    isOfProcess: true,
     type: 'counter',
     help: 'Attempts to join an address of a source of seeds, by ok and failed',
     labels: ['source', 'result'],
@@ -171,6 +175,7 @@ export const metrics: readonly Metric[] = [
   ),
   {
     name: 'folkmoot_event_loop_lag_seconds',
+    isOfProcess: true,
     type: 'histogram',
     help: 'Delays of the main thread, measured while metrics are read',
     labels: [],
@@ -200,6 +205,7 @@ export const metrics: readonly Metric[] = [
   },
   {
     name: 'folkmoot_http_requests_total',
+    isOfProcess: true,
     type: 'counter',
     help: 'Answered HTTP requests by status code',
     labels: ['code'],
@@ -207,6 +213,7 @@ export const metrics: readonly Metric[] = [
   },
   {
     name: 'folkmoot_http_requests_waiting',
+    isOfProcess: true,
     type: 'gauge',
     help: 'HTTP requests that wait for a change',
     labels: [],
@@ -215,6 +222,7 @@ export const metrics: readonly Metric[] = [
   },
   {
     name: 'folkmoot_dns_queries_total',
+    isOfProcess: true,
     type: 'counter',
     help: 'Answered DNS queries by response code',
     labels: ['rcode'],

@@ -19,12 +19,13 @@ export function refuseUnknown(group: string, input: object, known: readonly stri
 }
 
 /**
- * For options that are passed on to other software, which knows further names: only throws for
- * names that are almost one of the known ones.
+ * Only throws for names that are almost one of the known ones. It is for options that are passed on to other
+ * software, and for calls that took anything in the first release, such as `leave` as a signal handler.
  */
-export function refuseMistyped(input: object, known: readonly string[]): void {
+export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
+  if (typeof input !== 'object') return;
   for (const key of Object.keys(input).filter((name) => !known.includes(name))) {
-    if (nearestText(key, known) !== undefined) refuseUnknown('', { [key]: undefined }, known);
+    if (nearestText(key, known) !== undefined) refuseUnknown(group, { [key]: undefined }, known);
   }
 }
 

@@ -51,8 +51,8 @@ const fixedTags = {
   vsn: '2',
   vsn_min: '2',
   vsn_max: '3',
-  // `consul members` shows it. It is no version number: servers would take that for a version of Consul.
-  build: 'folkmoot',
+  // From Consul 1.16.1 on, a member without a version number in this tag never enters the catalog.
+  build: '1.8.0-folkmoot',
 };
 
 const tagNames: ReadonlySet<string> = new Set([...Object.keys(fixedTags), 'dc', 'segment', 'id']);

@@ -6,7 +6,9 @@ import type { CoordinateView } from '../coordinates/proximity.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Member } from '../model/member.ts';
 import type { Runtime } from '../workers/runtime.ts';
-import { optionError, refuseUnknown } from './option-values.ts';
+import { checkLeniently } from './lenient-options.ts';
+import type { NodeLogger } from './logger.ts';
+import { optionError } from './option-values.ts';
 
 /** A member, and its estimated round-trip time. */
 export interface NearMember {
@@ -49,6 +51,7 @@ export interface CoordinateLookupOptions {
   readonly isOn: boolean;
   readonly members: ReadonlyMap<string, Member>;
   readonly runtime: Pick<Runtime, 'coordinates'>;
+  readonly log: NodeLogger;
   /** Rejects unless the node can take commands. */
   admit(what: string): Promise<void>;
 }
@@ -68,7 +71,7 @@ export class CoordinateLookup implements CoordinateApi {
     names?: Iterable<string>,
     options: NearestOptions = {},
   ): Promise<readonly NearMember[]> {
-    refuseUnknown('nearest', options, ['from']);
+    checkLeniently('nearest', options, ['from'], this.#options.log);
     const { from = this.#options.name } = options;
     // A text is an iterable too: of its characters.
     if (typeof names === 'string') throw optionError('names', names, 'Give a list of names.');

@@ -62,6 +62,7 @@ function coordinatesIn({ options, projection, runtime, commands }: NodeParts): C
     isOn,
     members,
     runtime,
+    log: options.logger,
     admit: (what) => commands.admit(what, undefined),
   });
 }

@@ -8,7 +8,8 @@ import { FolkmootError } from '../model/error.ts';
 import type { Member } from '../model/member.ts';
 import { historyOf, membersAt } from './history.ts';
 import type { HistoryOptions } from './history.ts';
-import { parseChoice, refuseUnknown } from './option-values.ts';
+import { checkLeniently } from './lenient-options.ts';
+import { parseChoice } from './option-values.ts';
 import type { NodeParts } from './node-parts.ts';
 import { explain } from './why.ts';
 import type { Explanation } from './why.ts';
@@ -61,7 +62,7 @@ export function observingOf({ options, projection, runtime }: NodeParts): Observ
     at: (time) => membersAt(journal, time),
     why: (name) => explain(journal, name, options.runtime.engine.name),
     async recording(recordingOptions = {}) {
-      refuseUnknown('recording', recordingOptions, ['of']);
+      checkLeniently('recording', recordingOptions, ['of'], options.logger);
       const { of = 'present' } = recordingOptions;
       parseChoice('of', of, ['present', 'lost']);
       if (options.runtime.recorder === undefined) {

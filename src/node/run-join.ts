@@ -7,7 +7,8 @@ import type { Resolution } from './address-resolver.ts';
 import type { FailedAddress, JoinOptions, JoinResult } from './api.ts';
 import { describeFailure, failedAddress, joinError, portToJoin, unknownAddress } from './join.ts';
 import type { NodeParts } from './node-parts.ts';
-import { parseBoolean, refuseUnknown } from './option-values.ts';
+import { checkLeniently } from './lenient-options.ts';
+import { parseBoolean } from './option-values.ts';
 import { ownAddresses } from './own-addresses.ts';
 
 export async function runJoin(
@@ -15,7 +16,7 @@ export async function runJoin(
   addresses: readonly string[],
   given: JoinOptions,
 ): Promise<JoinResult> {
-  refuseUnknown('join', given, ['ignoreOld', 'signal']);
+  checkLeniently('join', given, ['ignoreOld', 'signal'], options.logger);
   const { signal } = given;
   const ignoreOld = parseBoolean('ignoreOld', given.ignoreOld ?? false);
   await commands.admit('join', signal);

@@ -43,6 +43,7 @@ import type { Messaging } from './messaging.ts';
 import type { NodeParts } from './node-parts.ts';
 import { observingOf } from './observing.ts';
 import type { ObservingApi } from './observing.ts';
+import { checkLeniently } from './lenient-options.ts';
 import type { TagsInput } from './option-values.ts';
 import { optionError, parseBoolean, parseTags, refuseUnknown } from './option-values.ts';
 import type { ResolvedOptions } from './options.ts';
@@ -225,7 +226,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async leave(options: WaitOptions = {}): Promise<LeaveResult> {
-    refuseUnknown('leave', options, ['signal']);
+    checkLeniently('leave', options, ['signal'], this.#options.logger);
     const { signal } = options;
     admitSignal(signal);
     return abortable(this.#leaveOnce({ kind: 'leave' }), signal);
@@ -246,7 +247,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     name: string,
     options: ForceLeaveOptions = {},
   ): Promise<{ readonly known: boolean }> {
-    refuseUnknown('forceLeave', options, ['prune', 'signal']);
+    checkLeniently('forceLeave', options, ['prune', 'signal'], this.#options.logger);
     const { signal } = options;
     const prune = parseBoolean('prune', options.prune ?? false);
     await this.#commands.admit('force a leave', signal);
@@ -259,7 +260,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async setTags(tags: TagsInput, options: WaitOptions = {}): Promise<void> {
-    refuseUnknown('setTags', options, ['signal']);
+    checkLeniently('setTags', options, ['signal'], this.#options.logger);
     const { signal } = options;
     await this.#commands.admit('set tags', signal);
     const command = { kind: 'set-tags', tags: this.#withOwnTags(tags) } as const;

@@ -47,13 +47,12 @@ export class LogFile {
     return this.#bytes;
   }
 
-  /** Reads up to `bytesMax` bytes from the start of the file, in chunks. */
-  async read(bytesMax: number, take: (chunk: Uint8Array) => void): Promise<void> {
+  /** Reads the file from its start in chunks, for as long as `take` returns `true`. */
+  async read(take: (chunk: Uint8Array, position: number) => boolean): Promise<void> {
     const buffer = new Uint8Array(chunkBytes);
-    for (let position = 0; position < bytesMax;) {
+    for (let position = 0; ;) {
       const bytes = await this.#file.read(buffer, position);
-      if (bytes === 0) return;
-      take(buffer.subarray(0, bytes));
+      if (bytes === 0 || !take(buffer.subarray(0, bytes), position)) return;
       position += bytes;
     }
   }

@@ -6,6 +6,7 @@
 
 import type { Note } from '../core/output.ts';
 import { FolkmootError } from '../model/error.ts';
+import { errorMessage } from '../model/error-message.ts';
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
 import { Sampler } from '../model/samples.ts';
@@ -33,7 +34,7 @@ const bytesPerNode = 128;
  */
 export const recoveryIntervalMs = 30_000;
 
-/** Nothing is read or appended beyond this size, which no real snapshot reaches. */
+/** Nothing is appended beyond this size, which no real snapshot reaches, and a larger file is refused. */
 export const snapshotBytesMax = 1024 * 1024 * 1024;
 
 /**
@@ -72,22 +73,25 @@ export interface SnapshotStats {
   readonly compactMs: Samples;
 }
 
-/** Opens and replays the file. Rejects with `ERR_OPTION` if it cannot be opened. */
+/** Opens and replays the file. Rejects with `ERR_OPTION` if it cannot be opened, or is no snapshot. */
 export async function openSnapshot(options: SnapshotFileOptions): Promise<SnapshotFile> {
   const { path } = options;
-  try {
-    const log = await LogFile.open(options, fileMode);
-    const replay = new SnapshotReplay(options);
-    const file = { log, replay, readError: await read(log, replay) };
-    return new SnapshotFile(options, file);
-  } catch (error) {
-    throw new FolkmootError(
-      'ERR_OPTION',
-      `the snapshot file ${path} cannot be opened (${reasonOf(error)}); it has to be a plain file that this process may read and write`,
-      { option: 'snapshot.path', value: path },
-      { cause: error },
-    );
-  }
+  const details = { option: 'snapshot.path', value: path };
+  const log = await LogFile.open(options, fileMode).catch((cause: unknown) => {
+    const message = `the snapshot file ${path} cannot be opened (${errorMessage(cause)}); it has to be a plain file that this process may read and write`;
+    throw new FolkmootError('ERR_OPTION', message, details, { cause });
+  });
+  const replay = new SnapshotReplay(options);
+  const readError = await read(log, replay);
+  if (!isForeign(replay)) return new SnapshotFile(options, { log, replay, readError });
+  await log.close();
+  const message = `the file ${path} is no snapshot, and was left as it is: a snapshot has lines such as 'alive: NAME ADDRESS', in UTF-8 and with LF or CR LF, and less than 1 GiB. Give another path, or remove the file`;
+  throw new FolkmootError('ERR_OPTION', message, details);
+}
+
+function isForeign(replay: SnapshotReplay): boolean {
+  const { wholeBytes, tornBytes } = replay.state;
+  return replay.isForeign || wholeBytes + tornBytes > snapshotBytesMax;
 }
 
 /** Call {@link expire} after each step of the engine, and at {@link deadline} at the latest. */
@@ -330,17 +334,14 @@ export class SnapshotFile {
     }
     if (warnings.size > 0 || tornBytes > 0) {
       const faults = { ...Object.fromEntries(warnings), tornBytes };
-      this.#note(
-        warnings.size > 0 ? 'warn' : 'debug',
-        'parts of the snapshot file are not valid and were ignored',
-        faults,
-      );
+      const what = warnings.size > 0 ? 'are not valid' : 'lack their line break';
+      this.#note('warn', `parts of the snapshot file ${what} and were ignored`, faults);
     }
   }
 
   #failed(text: string, error: unknown): void {
     this.#errors += 1;
-    this.#note('warn', text, error === undefined ? {} : { reason: reasonOf(error) });
+    this.#note('warn', text, error === undefined ? {} : { reason: errorMessage(error) });
   }
 
   #note(level: Note['level'], text: string, fields: Note['fields']): void {
@@ -348,16 +349,18 @@ export class SnapshotFile {
   }
 }
 
+/** How much of a file is read before it may be taken for something else. */
+const sniffedBytes = 1024 * 1024;
+
 /** Reads the file. After a read error, the part read before counts, as in Serf. */
 async function read(log: LogFile, replay: SnapshotReplay): Promise<unknown> {
   try {
-    await log.read(snapshotBytesMax, (chunk) => replay.push(chunk));
+    await log.read((chunk, position) => {
+      replay.push(chunk);
+      return position < sniffedBytes || !isForeign(replay);
+    });
     return undefined;
   } catch (error) {
     return error;
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -4,7 +4,7 @@ import type { Address } from '../model/address.ts';
 import { SnapshotFold } from './snapshot-fold.ts';
 import type { FoldOptions, SnapshotClocks } from './snapshot-fold.ts';
 import { lineBytesMax, parseLine } from './snapshot-line.ts';
-import type { LineFault, TextCodec } from './snapshot-line.ts';
+import type { LineFault, ParsedLine, TextCodec } from './snapshot-line.ts';
 
 /** Why a part of the file was ignored. */
 export type SnapshotWarning = LineFault | 'line-too-long' | 'too-many-nodes';
@@ -47,6 +47,12 @@ export class SnapshotReplay {
   #isSkipping = false;
   #wholeBytes = 0;
   #tornBytes = 0;
+  /** The start of the file. */
+  #head = '';
+  #records = 0;
+  #faults = 0;
+  /** Whether an editor has left CR or blanks at the ends of lines. */
+  #isPadded = false;
 
   constructor(options: SnapshotReplayOptions) {
     this.#options = options;
@@ -68,7 +74,23 @@ export class SnapshotReplay {
     };
   }
 
+  /** Whether what was pushed is something else than a snapshot, even a damaged one. */
+  get isForeign(): boolean {
+    if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
+    if (this.#faults > 0 || this.#tornBytes > tornFileBytesMax) return true;
+    if (this.#wholeBytes > 0) return false;
+    // A crash may leave a part of the first line, or zeros.
+    const head = this.#head.replace(/\0+$/, '');
+    const isLineStart = lineStarts.some(
+      (start) => start.startsWith(head) || head.startsWith(start),
+    );
+    return !isLineStart || lineStarts.some((start) => head.includes(`\r${start}`));
+  }
+
   push(chunk: Uint8Array): void {
+    if (this.#head.length < headBytes) {
+      this.#head += String.fromCodePoint(...chunk.subarray(0, headBytes - this.#head.length));
+    }
     let start = 0;
     for (let end = chunk.indexOf(lineEnd); end >= 0; end = chunk.indexOf(lineEnd, start)) {
       this.#line(chunk.subarray(start, end));
@@ -91,11 +113,23 @@ export class SnapshotReplay {
     }
     const line = this.#rest.length === 0 ? end : joined(this.#rest, end);
     this.#rest = new Uint8Array(0);
-    // A file edited on Windows ends its lines with CR LF.
-    const bytes = line.at(-1) === carriageReturn ? line.subarray(0, -1) : line;
-    const parsed = parseLine(this.#options.text.decode(bytes));
+    const parsed = this.#parse(this.#options.text.decode(line));
     if (parsed.kind === 'faulty') this.#warn(parsed.fault);
-    else if (parsed.kind !== 'ignored' && !this.#fold.apply(parsed)) this.#warn('too-many-nodes');
+    else if (parsed.kind !== 'ignored') {
+      this.#records += 1;
+      if (!this.#fold.apply(parsed)) this.#warn('too-many-nodes');
+    }
+  }
+
+  /** Forgives what editors add, such as CR LF. A name may end with white space, so that counts unless other lines have it too. */
+  #parse(line: string): ParsedLine {
+    const exact = parseLine(line);
+    if (exact.kind !== 'faulty' && !this.#isPadded) return exact;
+    const trimmed = line.replace(/^\uFEFF/, '').trimEnd();
+    if (trimmed === '') return { kind: 'ignored' };
+    const parsed = parseLine(trimmed);
+    this.#isPadded ||= parsed.kind !== 'faulty' && !line.endsWith(trimmed);
+    return parsed;
   }
 
   #skip(): void {
@@ -104,12 +138,29 @@ export class SnapshotReplay {
   }
 
   #warn(warning: SnapshotWarning): void {
+    if (warning !== 'too-many-nodes') this.#faults += 1;
     this.#warnings.set(warning, (this.#warnings.get(warning) ?? 0) + 1);
   }
 }
 
+/** A file with more unreadable lines than this for each readable one is no snapshot. */
+const faultsPerRecordMax = 100;
+
+/** A file that has no line at all is no snapshot if it is larger: a crash leaves less. */
+const tornFileBytesMax = 1024 * 1024;
+
+const headBytes = 256;
+const lineStarts = [
+  'alive: ',
+  'not-alive: ',
+  'clock: ',
+  'event-clock: ',
+  'query-clock: ',
+  'leave',
+  '# failed: ',
+];
+
 const lineEnd = 0x0a;
-const carriageReturn = 0x0d;
 
 function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(first.length + second.length);

@@ -10,6 +10,7 @@ import type { DropReason } from '../core/codec.ts';
 import type { Verdict } from '../core/delegate-request.ts';
 import type { Engine } from '../core/engine.ts';
 import type { Command, Input } from '../core/input.ts';
+import { LogThrottle } from '../core/log-throttle.ts';
 import type { Checkpoint, Clocks } from '../core/options.ts';
 import type { CommandResult, Note, Output } from '../core/output.ts';
 import type { Address } from '../model/address.ts';
@@ -103,6 +104,7 @@ export class Driver {
   readonly #tethers = new TetherKeeper((closed) => this.#step(closed));
   readonly #tally = new DriverTally();
   readonly #drops: WireDrops;
+  readonly #pauseThrottle = new LogThrottle();
   /** Inputs that arose while outputs were carried out; they are processed next. */
   readonly #inputs: Input[] = [];
   #engine: DrivenEngine | undefined;
@@ -298,11 +300,7 @@ export class Driver {
   /** Called when everything received so far was processed, so that deadlines up to now can be checked. */
   #judge(pausedMs: number): number {
     if (pausedMs > 0) {
-      this.#listener.note({
-        level: 'warn',
-        text: 'this process did not run for a while; silent members get more time to answer',
-        fields: { pausedMs: Math.round(pausedMs) },
-      });
+      this.#notePause(pausedMs);
       this.#step({ kind: 'paused', forMs: pausedMs });
     }
     const now = this.#tick();
@@ -311,6 +309,17 @@ export class Driver {
     this.#options.snapshot?.expire(now);
     if ((this.#engine?.deadline ?? Infinity) <= now) this.#step({ kind: 'timer' });
     return this.#deadline;
+  }
+
+  /** A process with a CPU quota is paused again and again, so this is logged once a minute. */
+  #notePause(pausedMs: number): void {
+    const unsaid = this.#pauseThrottle.suppressed('paused', this.#tick());
+    if (unsaid === undefined) return;
+    this.#listener.note({
+      level: 'warn',
+      text: 'this process did not run for a while; silent members get more time to answer',
+      fields: { pausedMs: Math.round(pausedMs), ...(unsaid > 0 && { unsaid }) },
+    });
   }
 
   get #deadline(): number {

@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 25bf86d89d8f597e",
-        "seed 20260801: 7fbf785fd182c5b9",
-        "seed 4294967295: cf2f8b9187f3bff8",
+        "seed 1: 853289c8d400a620",
+        "seed 20260801: a55e21372ee56d7e",
+        "seed 4294967295: d93c7a1b64e900bf",
       ]
     `);
   });

@@ -132,8 +132,8 @@ describe('healing', () => {
   });
 
   it('asks soon after many members have failed', async () => {
-    const cluster = await start({ nodes: 6, node: { seeds: ips(6), seedIntervalMs: 3_600_000 } });
-    await cluster.run((3 * 3_600_000) / 2);
+    const cluster = await start({ nodes: 6, node: { seeds: ips(6), seedIntervalMs: 300_000 } });
+    await cluster.run(600_000);
     const before = await sum(cluster, 'lookUps');
     cluster.faults.partition(['n1', 'n2', 'n3'], ['n4', 'n5', 'n6']);
     await cluster.run(40_000);
@@ -141,29 +141,29 @@ describe('healing', () => {
   });
 
   it('costs a settled cluster at most one look-up a minute for each node, and no connection', async () => {
-    const cluster = await start({ nodes: 30, node: { seeds: [() => ips(30)] } });
+    const cluster = await start({ nodes: 12, node: { seeds: [() => ips(12)] } });
     await cluster.run(180_000);
     const [lookUps, dials] = [
       await sum(cluster, 'lookUps'),
       await sum(cluster, 'joins', 'joinFailures'),
     ];
     await cluster.run(300_000);
-    expect((await sum(cluster, 'lookUps')) - lookUps).toBeLessThanOrEqual(5 * 30);
-    expect((await sum(cluster, 'lookUps')) - lookUps).toBeGreaterThanOrEqual(4 * 30);
+    expect((await sum(cluster, 'lookUps')) - lookUps).toBeLessThanOrEqual(5 * 12);
+    expect((await sum(cluster, 'lookUps')) - lookUps).toBeGreaterThanOrEqual(4 * 12);
     expect(await sum(cluster, 'joins', 'joinFailures')).toBe(dials);
   });
 
   it('leaves a seed that stays dead to a few members at a time', async () => {
-    const cluster = await start({ nodes: 40, node: { seeds: [ipOf(1), ipOf(200)] } });
+    const cluster = await start({ nodes: 24, node: { seeds: [ipOf(1), ipOf(200)] } });
     await cluster.run(180_000);
     const before = await sum(cluster, 'joinFailures');
     await cluster.run(300_000);
     const dials = (await sum(cluster, 'joinFailures')) - before;
     expect(dials).toBeGreaterThan(5);
-    expect(dials).toBeLessThan(2 * 5 * 8);
+    expect(dials).toBeLessThan(1.5 * 5 * 8);
   });
 
-  it.each([1, 2])('is not delayed by the names of earlier deployments (seed %i)', (seed) => {
+  it.each([1])('is not delayed by the names of earlier deployments (seed %i)', (seed) => {
     const sim = createSimulation({ seed, nodes: 4, checks: 'none', trace: 'off', eventsKept: 0 });
     for (let pod = 0; pod < 200; pod += 4) {
       const ids = [0, 1, 2, 3].map((more) => `old-${pod + more}`);

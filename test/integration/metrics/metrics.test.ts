@@ -7,7 +7,7 @@ import { serveConsulHttp } from 'folkmoot/consul-http';
 import { serveDns } from 'folkmoot/dns';
 import { metricsText, registerMetrics } from 'folkmoot/metrics';
 import { createRegistry } from 'folkmoot/registry';
-import { Counter, Registry } from 'prom-client';
+import { AggregatorRegistry, Counter, Registry } from 'prom-client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { risingIn, valuesIn } from '../../support/metric-lines.ts';
 import { startHost } from '../../support/our-host.ts';
@@ -103,6 +103,23 @@ describe('a registry of prom-client', () => {
       expect(mergedValues.get('folkmoot_members{status="alive"}')).toBe(1);
     },
   );
+
+  it('shows the numbers of the cluster once over all workers, and sums their requests', async () => {
+    const register = new Registry();
+    registerMetrics(node, register);
+    await fetch(`${base}/v1/status/leader`);
+    const ofWorker = await register.getMetricsAsJSON();
+    const [one, three] = await Promise.all(
+      [[ofWorker], [ofWorker, ofWorker, ofWorker]].map(async (all) =>
+        valuesIn(await AggregatorRegistry.aggregate(all).metrics()),
+      ),
+    );
+    expect(three?.get('folkmoot_members{status="alive"}')).toBe(1);
+    const requests = [...(one ?? [])].find(([name]) =>
+      name.startsWith('folkmoot_http_requests_total'),
+    );
+    expect(three?.get(requests?.[0] ?? '')).toBe(3 * (requests?.[1] ?? 0));
+  });
 
   it('is demanded', () => {
     expect(() => registerMetrics(node, {} as never)).toThrow(/register/);

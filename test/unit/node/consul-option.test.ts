@@ -23,7 +23,7 @@ describe('a member of the pool of Consul', () => {
       vsn: '2',
       vsn_min: '2',
       vsn_max: '3',
-      build: 'folkmoot',
+      build: '1.8.0-folkmoot',
     });
     expect(runtime.bind.port).toBe(8_301);
     expect(runtime.engine.consulPool).toEqual({ datacenter: 'dc1', segment: '' });

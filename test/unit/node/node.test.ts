@@ -79,9 +79,6 @@ describe('options of a call', () => {
     ['join', (node) => node.join(['b'], { ignoreOld: 'false' } as never), 'ignoreOld'],
     ['join', (node) => node.join(['b'], { ignoreold: true } as never), 'join.ignoreold'],
     ['forceLeave', (node) => node.forceLeave('b', { prune: 'false' } as never), 'prune'],
-    ['leave', (node) => node.leave({ timeoutMs: 5 } as never), 'leave.timeoutMs'],
-    ['setTags', (node) => node.setTags({}, { merge: true } as never), 'setTags.merge'],
-    ['nearest', (node) => node.nearest([], { to: 'b' } as never), 'nearest.to'],
     ['nearest', (node) => node.nearest('web'), 'names'],
     ['recording', (node) => node.recording({ off: 'lost' } as never), 'recording.off'],
   ])('are refused by name where they have no effect: %s', async (_name, call, option) => {
@@ -89,6 +86,22 @@ describe('options of a call', () => {
     expect(await rejection(call(node))).toMatchObject({ code: 'ERR_OPTION', details: { option } });
     expect(node.state).toBe('alive');
   });
+
+  it.each<[string, (node: FolkmootNode) => Promise<unknown>, string]>([
+    ['leave', (node) => node.leave({ timeoutMs: 5 } as never), 'timeoutMs'],
+    ['setTags', (node) => node.setTags({}, { merge: true } as never), 'merge'],
+    ['nearest', (node) => node.nearest([], { to: 'b' } as never), 'to'],
+  ])(
+    'are named in a warning where the first release ignored them: %s',
+    async (call, run, option) => {
+      const [warn, nothing] = [vi.fn<NodeLogger['warn']>(), (): void => undefined];
+      const { node } = await fakeNode({
+        logger: { debug: nothing, info: nothing, warn, error: nothing },
+      });
+      await run(node);
+      expect(warn.mock.calls).toMatchObject([[{ call, ignored: [option] }, expect.any(String)]]);
+    },
+  );
 });
 
 describe('a join', () => {

@@ -133,7 +133,7 @@ describe('the keys of a recorded node', () => {
     expect(replay(node.engine.recording()).mismatchAt).toBeUndefined();
   });
 
-  it('may be many and of any size, without slowing it down or being found where they are not', () => {
+  it('are in none when there are more than it remembers, of any size', () => {
     const node = new RecordedNode({ keys: [own] });
     node.hear('b', alive('b'));
     for (let time = 1; time <= 600; time += 1) {

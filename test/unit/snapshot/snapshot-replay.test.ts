@@ -90,7 +90,7 @@ describe('replay', () => {
 
   it('counts what it cannot read, and reads on', () => {
     const { nodes, eventTime, warnings } = replaySnapshot(
-      lines('event-clock: 5', 'event-clock: x', 'alive: b', '?', '', 'alive: c 10.0.0.1:1'),
+      lines('event-clock: 5', 'event-clock: x', 'alive: b', '?', '', '!', 'alive: c 10.0.0.1:1'),
       replayOptions,
     );
     expect(addresses(nodes)).toEqual({ c: '10.0.0.1:1' });

@@ -35,7 +35,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   recorder: ['model', 'core', 'wire'],
   snapshot: ['model', 'core', 'journal'],
   streams: ['model', 'machines', 'core', 'journal'],
-  checks: ['system', 'model', 'machines', 'wire', 'types:core'],
+  checks: ['system', 'model', 'machines', 'wire', 'seeds', 'types:core'],
   workers: [...protocol, 'system', 'recorder', 'journal', 'snapshot', 'checks'],
   seeds: ['model', 'system'],
   node: [...onTop, 'seeds'],

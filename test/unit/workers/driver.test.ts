@@ -338,6 +338,21 @@ describe('the driver', () => {
     expect(a.driver.stats().pausedMsMax).toBe(Math.round(forMs));
   });
 
+  it('logs repeated pauses once', async () => {
+    const a = await node();
+    a.engine.react = (input) => {
+      if (input.kind === 'timer') a.engine.deadline = Infinity;
+      return [];
+    };
+    for (const pauses of [1, 2]) {
+      a.engine.deadline = processNow() + 10;
+      perform(a, []);
+      blockFor(400);
+      await waitFor(() => a.engine.inputs('paused').length >= pauses);
+    }
+    expect(a.heard.filter((line) => line.includes('did not run for a while'))).toHaveLength(1);
+  });
+
   it('lets the time never fall', async () => {
     const transport = network.transport();
     const engine = new FakeEngine();

@@ -66,7 +66,7 @@ describe('the snapshot of an instance', () => {
   });
 
   it('keeps its notes until there is somebody to tell', async () => {
-    const { keeper, notes } = keep(new MemoryDisk({ [path]: 'nonsense\n' }));
+    const { keeper, notes } = keep(new MemoryDisk({ [path]: `${remembered}nonsense\n` }));
     await keeper.open();
     expect(notes).toEqual([]);
     keeper.begin();

@@ -25,10 +25,11 @@ import {
 describe('digests', () => {
   it('are not answered when all is the same', () => {
     const node = withPeer();
-    node.advance(1_000);
-    const [digest] = catalogueSent(node, 'catalogue-digest');
+    node.advance(60_000, () => catalogueSent(node, 'catalogue-digest').length > 0);
+    const digests = catalogueSent(node, 'catalogue-digest');
+    expect(digests).toHaveLength(1);
     node.clear();
-    if (digest !== undefined) node.hearSerf('b', digest);
+    for (const digest of digests) node.hearSerf('b', digest);
     expect(node.outputs).toEqual([]);
   });
 
