@@ -161,6 +161,8 @@ export interface Runtime {
   readonly advertised: Address;
   /** The members in the snapshot file at the start, in the order in which to try them. */
   readonly remembered?: readonly JoinTarget[] | undefined;
+  /** Whether another process that shares the node runs the engine now. */
+  isSecondary?(): boolean;
   /** Runs a command. Resolves after all facts that it caused were delivered. Rejects with a `FolkmootError`. */
   command(command: Command, listener?: CommandListener): Promise<CommandValue>;
   stats(): Promise<RuntimeStats>;

@@ -28,6 +28,8 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
+  /** Whether another process asks for this node, which they share. */
+  readonly isLeftToOthers: () => boolean;
   /** Called when a member has answered at an address of this source. */
   readonly joined: (source: string, target: JoinTarget) => void;
   /** Called when a look-up has ended. */
@@ -128,7 +130,10 @@ export class SeedSearch {
     clearTimeout(this.#timer);
     if (delayMs === Infinity || this.#isClosed) return;
     this.#timer = setTimeout(() => {
-      if (intervalMs > 0 || live.isAlone) this.start();
+      if (this.#setting.isLeftToOthers()) {
+        this.#lookUps += 1;
+        this.#schedule();
+      } else if (intervalMs > 0 || live.isAlone) this.start();
     }, delayMs).unref();
   }
 

@@ -134,6 +134,7 @@ export class Seeder implements NodeSeeder {
         if (value.kind === 'join') return value;
         throw new Error(`the runtime answered join with ${value.kind}`);
       },
+      isLeftToOthers: () => this.#release === undefined && runtime.isSecondary?.() === true,
       joined: (source, target) => this.#noteJoin(source, target),
       answered: () => this.#consider(),
       dialledNew: () => {
