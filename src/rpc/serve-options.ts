@@ -2,6 +2,7 @@
 
 import type { Address } from '../model/address.ts';
 import { rpcPort } from '../model/default-ports.ts';
+import { refuseMistyped } from '../model/known-options.ts';
 import {
   parseBoolean,
   parseInteger,
@@ -39,13 +40,18 @@ const anywhere = { ip: '127.0.0.1', port: rpcPort };
 const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
- * @throws FolkmootError `ERR_OPTION`, also for unknown options: a misspelt `authKey` would leave
- * the port open.
+ * @throws FolkmootError `ERR_OPTION`, also for a misspelt option, and for an unknown one that looks
+ * like a secret in place of `authKey`: the port would be open.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,
 ): RpcServerOptions & NodeBackendOptions {
-  refuseUnknown('', options, names);
+  // The first release ignored unknown options, and programs may pass their whole configuration.
+  refuseMistyped(options, names);
+  if (!options.authKey) {
+    const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));
+    refuseUnknown('', Object.fromEntries(secrets.map((name) => [name, undefined])), names);
+  }
   const {
     listen = anywhere,
     authKey,

@@ -4,7 +4,7 @@ import { checkOfDefinition } from '../../consul-http/check-body.ts';
 import { serviceOfDefinition } from '../../consul-http/service-body.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import { isObject } from '../../registry/service-values.ts';
+import { isObject, isText } from '../../registry/service-values.ts';
 import type { DeclaredCheck } from './agent-config.ts';
 import { configError } from './config-error.ts';
 
@@ -28,9 +28,15 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
   try {
     return convert(withoutBlockLists(fields));
   } catch (cause) {
-    const reason = errorMessage(cause).replace(/^Request decode failed: (?:json: )?/, '');
-    const name = [fields['id'], fields['name']].find((text) => typeof text === 'string');
-    throw configError(name === undefined ? where : `${where}: ${name}`, reason, cause);
+    // The parsers word their errors for clients of the HTTP API, as Consul does.
+    const reason = errorMessage(cause)
+      .replace(/^Request decode failed: (?:json: )?/, '')
+      .replace(
+        /^cannot unmarshal (\w+) into Go struct field \.(\w+) of type /,
+        '$2 has the type $1, and has to be ',
+      );
+    const name = [fields['id'], fields['name']].find((text) => isText(text) && text !== '');
+    throw configError(isText(name) ? `${where}: ${name}` : where, reason, cause);
   }
 }
 

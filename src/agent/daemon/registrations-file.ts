@@ -44,6 +44,8 @@ export class RegistrationsFile {
   /** Whether there was a usable file at the start. */
   readonly exists: boolean;
   readonly #log: NodeLogger;
+  /** Encoding a thousand services takes longer than writing them, and most are as in the last write. */
+  readonly #lines = new WeakMap<KeptService, string>();
   #kept: Kept;
 
   /**
@@ -87,7 +89,13 @@ export class RegistrationsFile {
 
   /** Replaces the file, and returns when it is on the disk. Throws the errors of the file system. */
   save(services: readonly KeptService[]): void {
-    const text = `${JSON.stringify({ format, version, savedAt: Date.now(), services })}\n`;
+    const lines = services.map((service) => {
+      const line = this.#lines.get(service) ?? JSON.stringify(service);
+      this.#lines.set(service, line);
+      return line;
+    });
+    const head = `"format":"${format}","version":${version},"savedAt":${Date.now()}`;
+    const text = `{${head},"services":[\n${lines.join(',\n')}\n]}\n`;
     if (Buffer.byteLength(text) > registrationsFileBytesMax) {
       throw new Error(`it would have more than ${registrationsFileBytesMax} bytes`);
     }

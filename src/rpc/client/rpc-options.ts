@@ -2,9 +2,10 @@
 
 import { rpcPort, portMax } from '../../model/default-ports.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { refuseMistyped } from '../../model/known-options.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { isPartOfAddress } from '../../node/host-port.ts';
-import { optionError, parseBoolean, refuseUnknown } from '../../node/option-values.ts';
+import { optionError, parseBoolean } from '../../node/option-values.ts';
 import type { RpcAddress } from './dial.ts';
 
 export interface RpcClientOptions {
@@ -37,7 +38,8 @@ export interface ResolvedRpcOptions {
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
-  refuseUnknown('', options, optionNames);
+  // The first release ignored unknown options, and programs may pass their whole configuration.
+  refuseMistyped(options, optionNames);
   const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
   const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;
   return {

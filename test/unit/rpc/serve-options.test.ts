@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
+import { parseRpcOptions } from '../../../src/rpc/client/rpc-options.ts';
 import { resolveServeOptions } from '../../../src/rpc/serve-options.ts';
 import type { ServeRpcOptions } from '../../../src/rpc/serve-options.ts';
 
@@ -22,6 +23,7 @@ describe('the address of the RPC port', () => {
 
 it.each([
   [{ authkey: 'secret' }, "There is no option authkey. Did you mean 'authKey'?"],
+  [{ password: 'secret' }, 'There is no option password.'],
   [{ authKey: 5 }, "Option authKey is not valid: '(hidden)'"],
   [{ authKey: null }, "Option authKey is not valid: '(hidden)'"],
   [{ allowUnauthenticated: 'false' }, "Option allowUnauthenticated is not valid: 'false'"],
@@ -30,4 +32,10 @@ it.each([
 ])('%j is refused by its name', (options, text) => {
   // As a program without types gives them.
   expect(() => resolveServeOptions(options as unknown as ServeRpcOptions)).toThrow(text);
+});
+
+it('ignores other unknown options at both ends, as the first release did', () => {
+  const shared = { authKey: 'secret', encryptKey: 'other', environment: 'staging' };
+  expect(resolveServeOptions(shared).authKey).toBe('secret');
+  expect(parseRpcOptions(shared).authKey).toBe('secret');
 });
