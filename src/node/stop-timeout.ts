@@ -1,12 +1,14 @@
 /** Checks the options of a stop. */
 
+import { refuseMistyped } from '../model/known-options.ts';
 import { timerMsMax } from '../model/timer.ts';
-import { parseInteger, refuseUnknown } from './option-values.ts';
+import { parseInteger } from './option-values.ts';
 import { stopTimeoutMsDefault } from './stopping.ts';
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  refuseUnknown('stop', options, ['timeoutMs']);
+  // As a signal handler, `stop` gets the name of the signal.
+  refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });
 }

@@ -23,7 +23,6 @@ import { identityOf, processOf } from './protocol.ts';
 import type { Hello } from './protocol.ts';
 import { SecondaryServer } from './secondary-server.ts';
 import type { Attachment, SecondaryLink } from './secondary-server.ts';
-import { markTakeover } from './takeover-mark.ts';
 
 /** How long a new primary keeps the services of processes that have not connected to it yet. */
 const reattachMs = 3_000;
@@ -49,7 +48,6 @@ const hasLeft: CommandResult = { ok: true, value: { kind: 'leave', complete: tru
 export class Hub implements EngineAudience {
   readonly #base: EngineClientOptions;
   readonly #runtime: RuntimeOptions;
-  readonly #path: string;
   readonly #routes: CommandRoutes;
   readonly #server: SecondaryServer;
   readonly #primary: Sharer;
@@ -75,7 +73,6 @@ export class Hub implements EngineAudience {
     const { catalogue } = runtime.engine;
     this.#base = base;
     this.#runtime = runtime;
-    this.#path = path;
     this.#keys = runtime.keys;
     this.#limits = catalogue?.limits;
     this.#expected = new Set(successors);
@@ -96,7 +93,6 @@ export class Hub implements EngineAudience {
   async started(message: Started): Promise<void> {
     this.#started = message;
     await this.#server.open();
-    markTakeover(this.#path, false);
     this.#base.post(message);
     this.#processesChanged();
     this.#expectedTimer = setTimeout(() => {
@@ -152,7 +148,6 @@ export class Hub implements EngineAudience {
   async close(): Promise<void> {
     this.#isEnding = true;
     clearTimeout(this.#expectedTimer);
-    if (this.#links.size > 0) markTakeover(this.#path, true);
     this.#server.close();
     const sharers = new Set([this.#primary, ...this.#sharers.values()]);
     await Promise.all([...sharers].map(({ client }) => client.close()));

@@ -1,8 +1,6 @@
 /** The primary's socket: admits secondaries, and passes on their requests. */
 
-import { once } from 'node:events';
-import { chmodSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 import { BeatWriter } from '../../checks/main-beat.ts';
@@ -11,6 +9,7 @@ import { FolkmootError } from '../../model/error.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { ClientRequest } from '../engine-client.ts';
 import { Receipts } from '../receipts.ts';
+import { KeptSocket } from './kept-socket.ts';
 import { connectToPrimary, MessageSocket } from './message-socket.ts';
 import type { Hello, NodeIdentity, ToPrimary, ToSecondary } from './protocol.ts';
 
@@ -37,13 +36,12 @@ export interface SecondaryServerOptions {
 
 export class SecondaryServer {
   readonly #options: SecondaryServerOptions;
-  readonly #server = createServer((socket) => this.#serve(socket));
+  readonly #server: KeptSocket;
   readonly #sockets = new Set<Socket>();
 
   constructor(options: SecondaryServerOptions) {
     this.#options = options;
-    // A connection that could not be accepted is made again.
-    this.#server.on('error', () => undefined);
+    this.#server = new KeptSocket(options.path, (socket) => this.#serve(socket));
   }
 
   /**
@@ -61,9 +59,9 @@ export class SecondaryServer {
     }
     try {
       rmSync(path, { force: true });
-      await once(this.#server.listen({ path, exclusive: true }), 'listening');
-      chmodSync(path, 0o600);
+      await this.#server.open();
     } catch (error) {
+      this.#server.close();
       const remedy = `Give a path in a folder that exists and that this user may write to (${reasonOf(error)}).`;
       throw optionError('sharedSocket', path, remedy);
     }

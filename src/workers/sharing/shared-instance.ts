@@ -7,17 +7,19 @@ import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { resumeVersionSkip } from '../../catalogue/order.ts';
+import { FolkmootError } from '../../model/error.ts';
 import { processNow } from '../../system/process-now.ts';
 import { lossOf } from '../engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.ts';
 import type { ToEngine } from '../port-protocol.ts';
 import type { RuntimeOptions, Sharing } from '../runtime.ts';
 import type { Thread } from '../worker-host.ts';
+import { restoreFolderOf } from './kept-socket.ts';
 import { connectToPrimary } from './message-socket.ts';
+import { presentProcesses } from './presence.ts';
 import { identityOf } from './protocol.ts';
 import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
-import { isTakeoverMarked, markTakeover, takeoverMsMax } from './takeover-mark.ts';
 
 /** Each successor leaves the one before it this long to take over, so that they do not all start a thread. */
 const precedenceMs = 500;
@@ -26,6 +28,11 @@ const connectEveryMs = 20;
 
 /** Attempts to bind the port. If no primary appears meanwhile, another program has it. */
 const bindsMax = 4;
+
+/** How long a new process waits for one that is present to take over, before its start fails. */
+const takeoverMsMax = 20_000;
+
+const presenceEveryMs = 200;
 
 export interface SharedInstanceOptions {
   readonly runtime: RuntimeOptions;
@@ -85,18 +92,22 @@ export class SharedInstance implements EngineInstance {
     const { path } = sharing;
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
-    const isOthersTurn = (): boolean =>
-      isNew && performance.now() < beganAt + takeoverMsMax && isTakeoverMarked(path);
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
       if (this.#isClosed) return void socket?.destroy();
-      // A primary that was killed has left no mark.
-      if (socket === undefined && !isNew) markTakeover(path, true);
       if (socket !== undefined) {
         const loss = await this.#runAsSecondary(socket);
         if (this.#hasStarted || loss.error !== undefined) return loss;
-      } else if (performance.now() >= bindAt && !isOthersTurn()) {
+      } else if (performance.now() >= bindAt) {
+        const present = isNew ? await presentProcesses(path) : [];
+        if (this.#isClosed) return undefined;
+        if (present.length > 0) {
+          if (performance.now() > beganAt + takeoverMsMax) throw noTakeover(present);
+          bindAt = performance.now() + presenceEveryMs;
+          continue;
+        }
+        if (!isNew) restoreFolderOf(path);
         const loss = await this.#runAsPrimary();
         binds += 1;
         if (loss.error?.code !== 'ERR_BIND' || binds === bindsMax) return loss;
@@ -146,6 +157,11 @@ export class SharedInstance implements EngineInstance {
       if (!this.#isReferenced) this.#inner.unref();
     });
   }
+}
+
+function noTakeover(present: readonly string[]): FolkmootError {
+  const message = `Other processes share this node, and none has taken it over within ${takeoverMsMax / 1_000} s: they are blocked or stopped. Let them run, or end them; they listen on ${present.join(', ')}.`;
+  return new FolkmootError('ERR_TIMEOUT', message, { timeoutMs: takeoverMsMax });
 }
 
 /** How many processes were to take over before this one. */

@@ -15,6 +15,7 @@ import { SupervisedRuntime } from '../supervised-runtime.ts';
 import { threadCode } from '../thread-code.ts';
 import { createPool } from '../thread-pool.ts';
 import { Thread } from '../worker-host.ts';
+import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
 /** A rolling restart ends one primary after another, so losses are common, and nobody waits after one. */
@@ -36,6 +37,7 @@ export async function startShared(
     known = { ...sharing, successors: processes };
   };
   let instance: SharedInstance | undefined;
+  let presence: Promise<() => void> | undefined;
   const runtime = new SharedRuntime({
     runtime: options,
     listener,
@@ -48,10 +50,12 @@ export async function startShared(
       })),
     // The port has to stay free for the next primary.
     placeholder: { keep: () => undefined, release: () => Promise.resolve() },
-    release: () => Promise.resolve(),
+    release: async () => (await presence)?.(),
     supervision,
   });
   await runtime.started;
+  presence = showPresence(sharing);
+  await presence;
   return Object.assign(runtime, { isSecondary: () => instance?.isSecondary === true });
 }
 

@@ -1,12 +1,13 @@
 /** Several processes as one member: each has the whole interface, and others do not notice when one ends. */
 
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { profiles } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { firstValueFrom } from 'rxjs';
@@ -20,6 +21,9 @@ import { at, embed, heard } from './embedded.ts';
 import { listening } from './snapshot-place.ts';
 
 const program = fileURLToPath(new URL('sharing-program.mjs', import.meta.url));
+
+/** For tests that keep the node without a primary: on a busy machine that must not count as a failure. */
+const patient = { profile: { ...profiles.lan, suspicionMult: 30 } };
 
 describe.concurrent('processes that share a node', () => {
   it('are one member, which outlives each of them, and lose only their own services', async () => {
@@ -60,14 +64,21 @@ describe.concurrent('processes that share a node', () => {
     expect(events).toEqual(['member-join host', 'member-leave host']);
   });
 
-  it('leave a takeover to those that know the node, and not to one that has just started', async () => {
-    await using host = await startHost();
+  it("leave a takeover to those that have the node's members and keys, and not to one that has just started", async () => {
+    const [key, nextKey] = [1, 2].map((byte) => Buffer.alloc(16, byte).toString('base64')) as [
+      string,
+      string,
+    ];
+    await using host = await startHost({ ...patient, encryptKey: key });
     const events = heard(host.outside);
     const primary = await host.share();
     const next = host.spawn();
     await host.offering(1);
+    await primary.keys.install(nextKey);
+    await primary.keys.use(nextKey);
+    await primary.keys.remove(key);
     next.signal('SIGSTOP');
-    await primary.stop();
+    await primary.shutdown();
     const starting = host.share();
     // As long as it would take to bind the port, had it not seen that another is to take over.
     await (await embed('unrelated')).shutdown();
@@ -81,7 +92,7 @@ describe.concurrent('processes that share a node', () => {
   });
 
   it('take over unnoticed after they have missed the whole term of another', async () => {
-    await using host = await startHost();
+    await using host = await startHost(patient);
     const events = heard(host.outside);
     const [first, second] = [await host.share(), await host.share()];
     const registry = await createRegistry(second);
@@ -96,6 +107,44 @@ describe.concurrent('processes that share a node', () => {
     await waitFor(() => host.registry.resolve('brief').length === 0);
     expect(await host.offering(1)).toEqual([last.process.pid]);
     expect(events).toEqual(['member-join host']);
+  });
+
+  it('go on, admit others and take over when their sockets and folder are removed, and leave no socket', async () => {
+    await using host = await startHost();
+    const events = heard(host.outside);
+    const folder = dirname(host.sharedSocket);
+    const [first, second] = [await host.share(), await host.share()];
+    await first.join([at(host.outside)]);
+    await rm(folder, { recursive: true, maxRetries: 3 });
+    const third = await host.share();
+    expect(third.members.size).toBe(2);
+    await rm(folder, { recursive: true, maxRetries: 3 });
+    await first.shutdown();
+    await waitFor(async () => (await third.stats()).restarts === 1 && third.state === 'alive');
+    await second.stop();
+    await third.stop();
+    await waitFor(() => events.length === 2);
+    expect(events).toEqual(['member-join host', 'member-leave host']);
+    expect((await readdir(folder)).filter((name) => name.startsWith('node.sock'))).toEqual([]);
+  });
+
+  it('ask their seeds only in the process that runs the protocol, once they are ready', async () => {
+    await using host = await startHost();
+    const asked = { first: 0, second: 0 };
+    const share = (name: keyof typeof asked) => {
+      const seed = () => {
+        asked[name] += 1;
+        return [at(host.outside)];
+      };
+      return host.share({ seeds: [seed], seedIntervalMs: 50 });
+    };
+    const [first, second] = [await share('first'), await share('second')];
+    await second.ready();
+    const before = { ...asked };
+    await waitFor(() => asked.first > before.first + 5);
+    expect(asked.second).toBe(before.second);
+    await first.stop();
+    await waitFor(() => asked.second > before.second);
   });
 
   it('go on while main threads are blocked, whose checks say so, and take over in their place', async () => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { profiles } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { afterAll, describe, expect, it } from 'vitest';
 
@@ -46,7 +47,7 @@ describe.concurrent('a process that stops on signals', () => {
   });
 
   it('as workers of node:cluster are replaced one by one without a lost request or a member event', async () => {
-    await using caller = await embed('caller', { profile: 'lan' });
+    await using caller = await embed('caller', { profile: { ...profiles.lan, suspicionMult: 30 } });
     const registry = await createRegistry(caller);
     const events = heard(caller);
     const options = {
