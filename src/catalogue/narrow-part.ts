@@ -4,6 +4,7 @@
  * beyond these limits as _wide_, and they travel where those releases do not look.
  */
 
+import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry } from '../model/catalogue-message.ts';
 import type { NarrowLimits } from './settings.ts';
 
@@ -14,33 +15,37 @@ export const narrowDefaults: NarrowLimits = {
   nodeBytesMax: 64 * 1024,
 };
 
-/** What matters of a service for its place. */
-type Placed = Pick<CatalogueEntry, 'id' | 'body' | 'isWide'>;
+/** The size of the narrow part of one owner's services. */
+export class NarrowPart {
+  #services = 0;
+  #bytes = 0;
 
-/**
- * The ids of the services that have to be wide. Those that are narrow now stay so if they can.
- * `hasNotice`: whether the owner has been wide before in this epoch; the notice that says so takes
- * the place of one service, and one byte.
- */
-export function wideIds(
-  services: readonly Placed[],
-  limits: NarrowLimits,
-  hasNotice: boolean,
-): ReadonlySet<string> {
-  const wide = new Set<string>();
-  let count = Number(hasNotice);
-  let bytes = Number(hasNotice);
-  for (const wasWide of [false, true]) {
-    for (const { id, body, isWide = false } of services) {
-      if (body === null || isWide !== wasWide) continue;
-      const fits =
-        body.length <= limits.recordBytesMax &&
-        count < limits.servicesPerNodeMax &&
-        bytes + body.length <= limits.nodeBytesMax;
-      count += Number(fits);
-      bytes += fits ? body.length : 0;
-      if (!fits) wide.add(id);
-    }
+  /** Counts an entry in (1) or out (-1), if it is a narrow service. */
+  count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
+    if (!isNarrow(entry)) return;
+    this.#services += by;
+    this.#bytes += by * entry.body.length;
   }
-  return wide.size > 0 && !hasNotice ? wideIds(services, limits, true) : wide;
+
+  /**
+   * Whether it is within the limits at this version of the owner, also with a further record of
+   * `addedBytes`. The notice of wide entries takes the place of one service, and one byte.
+   */
+  fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
+    const notice = Number(version >= wideVersion);
+    const services = this.#services + notice + Number(addedBytes !== undefined);
+    const bytes = addedBytes ?? 0;
+    return (
+      bytes <= limits.recordBytesMax &&
+      services <= limits.servicesPerNodeMax &&
+      this.#bytes + notice + bytes <= limits.nodeBytesMax
+    );
+  }
+}
+
+/** Whether an entry is a service that every release gets. */
+export function isNarrow(
+  entry: CatalogueEntry | undefined,
+): entry is CatalogueEntry & { readonly body: Uint8Array } {
+  return entry !== undefined && entry.body !== null && entry.isWide !== true;
 }

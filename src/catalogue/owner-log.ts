@@ -10,7 +10,7 @@ import type { CatalogueEntry, OwnerDelta, OwnerHead } from '../model/catalogue-m
 import { nodeRecordId } from '../model/service.ts';
 import { ownerKey } from './bucket-digest.ts';
 import type { OwnerKey } from './bucket-digest.ts';
-import { narrowDefaults, wideIds } from './narrow-part.ts';
+import { isNarrow, narrowDefaults, NarrowPart } from './narrow-part.ts';
 import { isAhead } from './order.ts';
 import type { CatalogueVersion } from './order.ts';
 import type { NarrowLimits } from './settings.ts';
@@ -61,6 +61,7 @@ export class OwnerLog {
   #floor = 0;
   /** In order of version: a changed entry moves to the end. */
   #entries = noEntries;
+  #narrow = new NarrowPart();
   #records = 0;
   #services = 0;
   #bytes = 0;
@@ -222,17 +223,20 @@ export class OwnerLog {
    * effect are skipped.
    */
   change(changes: readonly OwnChange[], at: ChangeContext): void {
-    const { owner, epoch, version: from } = this.#head;
-    let version = from;
+    const { time, now: receivedAt, narrow: limits = narrowDefaults } = at;
+    const wasWide = this.#head.version >= wideVersion;
+    let hasFreed = false;
     for (const { id, body } of changes) {
-      const { body: before = null, isWide = false } = this.#entries.get(id) ?? {};
+      const known = this.#entries.get(id);
+      const before = known?.body ?? null;
       if (body === null ? before === null : before !== null && sameBytes(before, body)) continue;
-      version += 1;
-      const entry = { id, version, time: at.time, body, receivedAt: at.now };
-      this.#put(isWide && body !== null ? { ...entry, isWide } : entry);
+      hasFreed ||= isNarrow(known);
+      this.#narrow.count(known, -1);
+      const isWide = body !== null && !this.#narrow.fits(limits, this.#head.version, body.length);
+      this.#narrow.count(known, 1);
+      this.#append({ id, time, body, receivedAt, isWide });
     }
-    this.#head = { owner, epoch, version };
-    if (version > from) this.#divide(at.narrow ?? narrowDefaults);
+    if (this.#head.version >= wideVersion && (hasFreed || !wasWide)) this.#rebalance(limits);
   }
 
   /**
@@ -278,25 +282,33 @@ export class OwnerLog {
     }
   }
 
-  /** Moves services into or out of the narrow part. Each move is a change of its own. */
-  #divide(limits: NarrowLimits): void {
-    const { owner, epoch } = this.#head;
-    let { version } = this.#head;
-    const entries = [...this.#entries.values()];
-    const wide = wideIds(entries, limits, version >= wideVersion);
-    if (wide.size > 0) version = Math.max(version, wideVersion);
-    for (const entry of entries) {
-      const isWide = wide.has(entry.id);
-      if (isWide === (entry.isWide ?? false)) continue;
-      version += 1;
-      this.#put({ ...entry, version, isWide });
-    }
+  /** Writes a change of the owner itself, at its next version. */
+  #append(entry: Omit<KeptEntry, 'version'>): void {
+    const { owner, epoch, version: last } = this.#head;
+    const version = Math.max(last, entry.isWide === true ? wideVersion : 0) + 1;
+    this.#put({ ...entry, version });
     this.#head = { owner, epoch, version };
+  }
+
+  /** Makes room in the narrow part for the notice, and gives room that is free to wide services. */
+  #rebalance(limits: NarrowLimits): void {
+    const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);
+    for (const entry of this.#entries.values()) {
+      if (fits()) break;
+      if (isNarrow(entry)) this.#append({ ...entry, isWide: true });
+    }
+    for (const entry of this.#entries.values()) {
+      if (!fits(0)) break;
+      if (entry.isWide === true && fits(entry.body?.length))
+        this.#append({ ...entry, isWide: false });
+    }
   }
 
   #put(entry: KeptEntry): void {
     const known = this.#entries.get(entry.id);
     const before = known?.body ?? null;
+    this.#narrow.count(known, -1);
+    this.#narrow.count(entry, 1);
     this.#records += Number(entry.body !== null) - Number(before !== null);
     this.#services += countOf(entry.id, entry.body) - countOf(entry.id, before);
     this.#bytes += (entry.body?.length ?? 0) - (before?.length ?? 0);
@@ -308,6 +320,7 @@ export class OwnerLog {
 
   #clear(): void {
     this.#entries = noEntries;
+    this.#narrow = new NarrowPart();
     this.#records = 0;
     this.#services = 0;
     this.#bytes = 0;
