@@ -6,7 +6,10 @@ import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 
 const remedies: ReadonlyMap<string, string> = new Map([
-  ['EADDRINUSE', 'another process listens there, or an earlier node of this one (after a hot reload: keep the node in globalThis); choose another port, or 0 for a free one'],
+  [
+    'EADDRINUSE',
+    'another process listens there, or an earlier node of this one (after a hot reload: keep the node in globalThis); choose another port, or 0 for a free one',
+  ],
   ['EACCES', 'this user may not listen there; choose a port of 1024 or more'],
   ['EADDRNOTAVAIL', 'no interface of this host has that address; choose one that has'],
   ['EINVAL', 'that address cannot be listened on; choose one of this host'],

@@ -21,7 +21,10 @@ export function declaredService(fields: Fields, where: string): ServiceInput {
 }
 
 export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
-  return converted(fields, where, (value) => checkOfDefinition(value, rules));
+  // Unlike its HTTP API, Consul's files need no name beside an id.
+  const hasName = Object.keys(fields).some((key) => key.toLowerCase() === 'name');
+  const named = hasName ? fields : { ...fields, name: fields['id'] ?? '' };
+  return converted(named, where, (value) => checkOfDefinition(value, rules));
 }
 
 function converted<T>(fields: Fields, where: string, convert: (value: Fields) => T): T {
@@ -34,7 +37,8 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
       .replace(
         /^cannot unmarshal (\w+) into Go struct field \.(\w+) of type /,
         '$2 has the type $1, and has to be ',
-      );
+      )
+      .replace(/\[\]string$/, 'a list');
     const name = [fields['id'], fields['name']].find((text) => isText(text) && text !== '');
     throw configError(isText(name) ? `${where}: ${name}` : where, reason, cause);
   }

@@ -24,7 +24,7 @@ const tcp = { tcp: 'localhost:80', interval: '5s' };
 describe("Consul's files", () => {
   it('are read under all four keys, beside services in Folkmoot’s own form', async () => {
     const plan = await declared({
-      'a.json': { check: { name: 'alive', service_id: 'web', ttl: '1m' } },
+      'a.json': { check: { id: 'alive', service_id: 'web', ttl: '1m' } },
       'b.json': {
         service: { name: 'web', port: 80, tags: ['v1'], enable_tag_override: true, check: tcp },
         services: [
