@@ -9,7 +9,10 @@ import type { CheckSummary, ServiceRecord } from './service.ts';
 const nodeCheck = 'node';
 
 /** The checks of a record as they are written. */
-export function writtenChecks({ checks, nodeHealth }: ServiceRecord): readonly CheckSummary[] {
+export function writtenChecks({
+  checks,
+  nodeHealth,
+}: Pick<ServiceRecord, 'checks' | 'nodeHealth'>): readonly CheckSummary[] {
   if (nodeHealth === undefined) return checks;
   // A service may have a check of this name itself.
   let name: string = nodeCheck;

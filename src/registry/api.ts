@@ -175,7 +175,7 @@ export interface Registration extends AsyncDisposable {
   update(change: ServiceChange): Promise<void>;
   /**
    * Turns maintenance on or off. While it is on, `resolve` does not return the service on any node. Its
-   * checks continue.
+   * checks continue, and all nodes see the reason.
    */
   maintenance(isOn: boolean, reason?: string): Promise<void>;
   /**

@@ -61,8 +61,7 @@ export interface ServiceInput {
   /** `'serving'`, `'maintenance'` or `'draining'`, in which it begins. Default `'serving'`. */
   readonly mode?: ServiceMode;
   /**
-   * For a service that runs in another process than its node: how long other nodes keep it while the node
-   * restarts. Default 0. More: docs/REGISTRY.md#when-a-node-restarts.
+   * How long other nodes keep it while the process of its node restarts. Default 0. More: docs/REGISTRY.md#when-a-node-restarts.
    */
   readonly restartGraceMs?: number;
   /** Consul's field of this name. It is shown on all nodes, and has no effect. Default `false`. */
