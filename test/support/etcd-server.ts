@@ -1,4 +1,4 @@
-/** A real etcd with TLS and access control: one member, on free ports of loopback. */
+/** A real etcd with TLS and access control: one member, on free ports of loopback. `TEST_ETCD` names another program. */
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -50,13 +50,21 @@ export class EtcdServer implements AsyncDisposable {
     return etcd;
   }
 
-  /** Starts it with nothing in it, and resolves when it has its users. */
-  async start(): Promise<void> {
-    await rm(this.#folder, { recursive: true, force: true });
+  get child(): Child | undefined {
+    return this.#child;
+  }
+
+  get dataFolder(): string {
+    return this.#folder;
+  }
+
+  /** Starts it with nothing in it, unless `keepData`, and resolves when it has its users. */
+  async start({ keepData = false } = {}): Promise<void> {
+    if (!keepData) await rm(this.#folder, { recursive: true, force: true });
     const client = `https://${ip}:${this.port}`;
     const peer = `http://${ip}:${this.#peerPort}`;
     const child = new Child({
-      command: etcdPeer?.binary ?? 'etcd',
+      command: process.env['TEST_ETCD'] ?? etcdPeer?.binary ?? 'etcd',
       args: Object.entries({
         'data-dir': this.#folder,
         'log-level': 'error',
@@ -77,11 +85,21 @@ export class EtcdServer implements AsyncDisposable {
     await waitFor(
       async () => {
         if (child.hasEnded) throw new Error(`etcd ended\n${child.text()}`);
+        if (keepData) {
+          await this.logIn();
+          return this.#token !== '';
+        }
         return (await this.ask('kv/range', { key: base64('x') })).status === 200;
       },
       { describe: 'etcd has a leader', deadlineMs: 60_000 },
     );
-    await this.#addUsers();
+    if (!keepData) await this.#addUsers();
+  }
+
+  /** Gets a new token of root. */
+  async logIn(): Promise<void> {
+    this.#token = '';
+    this.#token = (await this.ask('auth/authenticate', root)).json.token ?? '';
   }
 
   /** Ends it at once. */
@@ -156,7 +174,7 @@ export class EtcdServer implements AsyncDisposable {
       const { status, json } = await this.ask(method, body);
       if (status !== 200) throw new Error(`${method}: ${JSON.stringify(json)}`);
     }
-    this.#token = (await this.ask('auth/authenticate', root)).json.token ?? '';
+    await this.logIn();
   }
 }
 

@@ -15,8 +15,9 @@ import { waitFor } from './wait-for.ts';
 const ip = '127.0.0.1';
 const java = '/usr/bin/java';
 const jar = '/usr/share/java/zookeeper.jar';
-/** For TLS it needs a part of Netty that Debian's archive does not name. */
-const classPath = `${jar}:/usr/share/java/netty-codec.jar`;
+/** For TLS it needs a part of Netty that Debian's archive does not name. The variable names another release. */
+const classPath =
+  process.env['TEST_ZOOKEEPER_CLASSPATH'] ?? `${jar}:/usr/share/java/netty-codec.jar`;
 
 /** Whether Debian's packages of ZooKeeper and Java are installed. */
 export const hasZooKeeper = existsSync(java) && existsSync(jar);
@@ -40,10 +41,18 @@ export class ZooKeeperServer implements AsyncDisposable {
     return zooKeeper;
   }
 
-  /** Starts it with nothing in it, and resolves when it serves. */
-  async start(): Promise<void> {
-    const data = join(this.folder, 'data');
-    await rm(data, { recursive: true, force: true });
+  get child(): Child | undefined {
+    return this.#child;
+  }
+
+  get dataFolder(): string {
+    return join(this.folder, 'data');
+  }
+
+  /** Starts it with nothing in it, unless `keepData`, and resolves when it serves. */
+  async start({ keepData = false } = {}): Promise<void> {
+    const data = this.dataFolder;
+    if (!keepData) await rm(data, { recursive: true, force: true });
     const pem = join(this.folder, 'server.pem');
     // ZooKeeper reads keys in PKCS #8 only.
     const key = createPrivateKey(certificates.server.key).export({ type: 'pkcs8', format: 'pem' });
