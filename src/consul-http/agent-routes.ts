@@ -70,7 +70,7 @@ function read(answer: (cluster: ConsulCluster) => unknown): AgentRoute {
 
 async function refuseExternal(): Promise<never> {
   const text =
-    'Folkmoot lists what its members offer: register at the agent beside the service (agent/service/register)';
+    'Folkmoot lists what its members offer. To offer a service outside the cluster, register it at any agent with its Address, its Port and a Check: PUT /v1/agent/service/register';
   throw new ConsulError(501, text);
 }
 

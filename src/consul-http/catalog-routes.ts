@@ -8,7 +8,7 @@ import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
 import type { ReadRoute, Routes } from './route.ts';
-import { catalogServiceShape, nodeServiceShape, nodeShape } from './shapes.ts';
+import { catalogServiceShape, metaOf, nodeServiceShape, nodeShape } from './shapes.ts';
 
 export const catalogRoutes: Routes<ReadRoute> = {
   'catalog/nodes': (_, query, cluster) => {
@@ -96,6 +96,6 @@ export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
 export function hasMeta(tags: ReadonlyMap<string, string>, query: URLSearchParams): boolean {
   return query.getAll('node-meta').every((pair) => {
     const [key = '', ...value] = pair.split(':');
-    return tags.get(key) === value.join(':');
+    return metaOf(tags)[key] === value.join(':');
   });
 }

@@ -46,8 +46,6 @@ export function nodeRecordChecks(node: string, context: ShapeContext): readonly 
   return checks.map((check) => checkShape(check, context.index(`node/${node}`)));
 }
 
-export const nodeMaintenance = nodeRecordChecks;
-
 /** The checks of an instance, and one more while it is draining or in maintenance. */
 export function serviceChecks(
   instance: ServiceInstance,

@@ -40,19 +40,19 @@ export function waitOf(query: URLSearchParams): Wait | undefined {
   const after = wholeOf(query.get('index') ?? '');
   if (after === undefined) throw new ConsulError(400, 'Invalid index');
   const waitMs = waitMsOf(query);
-  return after === 0 || waitMs === 0 ? undefined : { after, waitMs };
+  return after === 0 ? undefined : { after, waitMs };
 }
 
 /**
- * How long to wait at most.
+ * How long to wait at most. As in Consul, zero stands for the default: a client that sends it would else ask in a loop.
  *
  * @throws ConsulError 400
  */
 export function waitMsOf(query: URLSearchParams): number {
   const wait = query.get('wait') ?? '';
-  const waitMs = wait === '' ? waitMsDefault : parseGoDuration(wait);
+  const waitMs = wait === '' ? 0 : parseGoDuration(wait);
   if (waitMs === undefined || waitMs < 0) throw new ConsulError(400, 'Invalid wait time');
-  return Math.min(waitMs, waitMsMax);
+  return waitMs === 0 ? waitMsDefault : Math.min(waitMs, waitMsMax);
 }
 
 function wholeOf(text: string): number | undefined {
@@ -80,6 +80,9 @@ export function consistencyOf(query: URLSearchParams): 'leader' | 'stale' | 'con
   const [isStale, isConsistent] = [query.has('stale'), query.has('consistent')];
   if (isStale && isConsistent) {
     throw new ConsulError(400, 'Cannot specify ?stale with ?consistent, conflicting semantics.');
+  }
+  if (isConsistent && query.has('cached')) {
+    throw new ConsulError(400, 'Cannot specify ?cached with ?consistent, conflicting semantics.');
   }
   if (isStale) return 'stale';
   return isConsistent ? 'consistent' : 'leader';

@@ -41,6 +41,11 @@ export interface ZoneSource {
 
 /** How many CNAME records are followed for one query. */
 const aliasesMax = 4;
+const followedTypes: ReadonlySet<number> = new Set([
+  recordTypes.A,
+  recordTypes.AAAA,
+  recordTypes.ANY,
+]);
 
 /** How many answers about services are kept, and the size of their records. Beyond that all are dropped. */
 const keptMax = 1_024;
@@ -108,7 +113,7 @@ export class Zone {
 
   /** Appends the records to which a CNAME leads within the own domains: stub resolvers do not ask again. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
-    if (type !== recordTypes.A && type !== recordTypes.AAAA) return records;
+    if (!followedTypes.has(type)) return records;
     const chain = [...records];
     for (let count = 0; count < aliasesMax; count += 1) {
       const last = chain.at(-1);

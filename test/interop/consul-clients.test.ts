@@ -110,6 +110,23 @@ describe.skipIf(consul === '')('the consul command', () => {
     for (const [line, shown] of lines) expect(await run(agent, line)).toMatch(shown);
   });
 
+  it('runs the handler of a watch once for each event', async () => {
+    const args = ['watch', '-type=event', '-name=rollout', 'cat'];
+    const env = { CONSUL_HTTP_ADDR: addressOf('Folkmoot') };
+    await using watch = new Child({ command: consul, args, env });
+    const handled = () =>
+      watch.lines
+        .filter((line) => line.startsWith('['))
+        .flatMap((line) => JSON.parse(line) as readonly { readonly Payload: string }[])
+        .map(({ Payload }) => atob(Payload));
+    const versions = ['v1', 'v2', 'v3', 'v4', 'v5', 'v6'];
+    for (const body of versions) {
+      await fetch(`http://${addressOf('Folkmoot')}/v1/event/fire/rollout`, { method: 'PUT', body });
+      await waitFor(() => handled().includes(body));
+    }
+    expect(handled()).toEqual(versions);
+  });
+
   it('hears from ours what it does not have', async () => {
     expect(await run('Folkmoot', 'kv get x')).toMatch(/501/);
     expect(await run('Folkmoot', 'operator raft list-peers')).toMatch(/no servers to operate/);

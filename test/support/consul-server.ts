@@ -63,6 +63,10 @@ export class ConsulServer implements AsyncDisposable {
     return `http://${ip}:${this.port}`;
   }
 
+  get child(): Child | undefined {
+    return this.#child;
+  }
+
   /** Resolves when it has a leader. */
   async start(): Promise<void> {
     const child = new Child({ command: consulPeer?.binary ?? 'consul', args: this.#args });

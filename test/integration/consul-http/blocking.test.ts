@@ -79,7 +79,7 @@ const changes: readonly (readonly [string, string, () => Promise<void>, boolean]
   ['catalog/service/b', 'another port', () => register('b', { Port: 2 }), true],
   [
     'catalog/service/b',
-    'another weight that only this node knows',
+    'another warning weight',
     () => register('b', { Port: 2, Weights: { Passing: 1, Warning: 5 } }),
     true,
   ],
@@ -140,5 +140,31 @@ describe('who waits', () => {
     for (let port = 1; port <= 100; port += 1) await register('fast', { Port: port });
     await watching;
     expect(seen).toEqual(seen.toSorted((a, b) => a - b));
+  });
+});
+
+describe('the index of event/list', () => {
+  const fire = (name: string) => fetch(`${base}/v1/event/fire/${name}`, { method: 'PUT' });
+
+  /** As Go's client derives it from the ID of an event. */
+  function folded(id: string): number {
+    const digits = id.replaceAll('-', '');
+    return Number(BigInt(`0x${digits.slice(0, 16)}`) ^ BigInt(`0x${digits.slice(16)}`));
+  }
+
+  it('names the last event, and rises with each', async () => {
+    let { index } = await ask('event/list?name=deploy');
+    expect(index).toBe(1);
+    for (let count = 1; count <= 10; count += 1) {
+      const waiting = ask(`event/list?name=deploy&index=${index}`);
+      await fire('other');
+      await fire('deploy');
+      const answer = await waiting;
+      const events = answer.json as readonly { readonly ID: string }[];
+      expect(events).toHaveLength(count);
+      expect(answer.index).toBe(folded(events.at(-1)?.ID ?? ''));
+      expect(answer.index).toBeGreaterThan(index);
+      ({ index } = answer);
+    }
   });
 });

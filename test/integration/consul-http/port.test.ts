@@ -1,7 +1,9 @@
 /** The port of Consul's HTTP: its certificates, and what it refuses quickly. */
 
+import { once } from 'node:events';
 import { writeFile, mkdtemp, rm } from 'node:fs/promises';
 import { Agent as HttpAgent, request as httpRequest } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -109,4 +111,21 @@ describe('a port without TLS', () => {
     const headers = { Expect: '100-continue', 'Content-Length': '1000000' };
     expect(await ask({ agent: false, method: 'PUT', headers })).toBe(413);
   });
+});
+
+it('takes a token from the query under any host name, and does not log it', async () => {
+  const port = await freePort('127.0.0.1');
+  const config = { http_addr: `127.0.0.1:${port}`, http_write_token: 'made-up' };
+  await using agent = await startOurAgent({ config });
+  const put = async (query: string, body: string): Promise<number | undefined> => {
+    const path = `/v1/agent/service/register?${query}`;
+    const headers = { Host: 'consul:8500' };
+    const asked = httpRequest({ host: '127.0.0.1', port, method: 'PUT', path, headers });
+    const [response] = (await once(asked.end(body), 'response')) as [IncomingMessage];
+    return response.resume().statusCode;
+  };
+  expect(await put('token=other', '{"Name":"web"}')).toBe(403);
+  expect(await put('token=made-up', '{')).toBe(400);
+  expect(await put('token=made-up', '{"Name":"web"}')).toBe(200);
+  expect(agent.text).not.toContain('made-up');
 });

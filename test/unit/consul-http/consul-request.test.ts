@@ -10,6 +10,7 @@ describe('a question with an index', () => {
   it.each([
     ['index=7', 300_000],
     ['index=7&wait=', 300_000],
+    ['index=7&wait=0s', 300_000],
     ['index=7&wait=1m30s', 90_000],
     ['index=7&wait=10m', 600_000],
     ['index=7&wait=1000h', 600_000],

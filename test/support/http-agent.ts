@@ -1,0 +1,70 @@
+/** An agent in place of a Consul agent: with HTTP, DNS for `consul`, and a data directory. */
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { startOurAgent } from './our-agent.ts';
+import type { OurAgent } from './our-agent.ts';
+import { freePort } from './ports.ts';
+import { waitFor } from './wait-for.ts';
+
+const ip = '127.0.0.1';
+
+export interface Ports {
+  readonly httpPort: number;
+  readonly dnsPort: number;
+}
+
+export interface HttpAgent extends Ports, AsyncDisposable {
+  readonly process: OurAgent;
+  /** Ends it by a signal, starts it again, and resolves when it is ready. */
+  restart(signal?: NodeJS.Signals): Promise<void>;
+}
+
+export interface HttpAgentOptions {
+  readonly name: string;
+  readonly seed?: HttpAgent;
+  readonly config?: Readonly<Record<string, unknown>>;
+}
+
+/** Resolves when it is ready. */
+export async function startHttpAgent({
+  name,
+  seed,
+  config = {},
+}: HttpAgentOptions): Promise<HttpAgent> {
+  const [httpPort, dnsPort] = [await freePort(ip), await freePort(ip)];
+  const data = await mkdtemp(join(tmpdir(), 'folkmoot-data-'));
+  const flags = [
+    `-http-addr=${ip}:${httpPort}`,
+    `-dns-addr=${ip}:${dnsPort}`,
+    '-dns-domain=consul',
+    `-data-dir=${data}`,
+    ...(seed === undefined ? [] : [`-retry-join=${seed.process.address}`]),
+  ];
+  const process = await startOurAgent({ name, flags, config, logLevel: 'file' });
+  const isReady = async (): Promise<void> => {
+    const probe = async (): Promise<boolean> => {
+      if (process.hasEnded) throw new Error(`it ended\n${process.text}`);
+      return (await (await fetch(`http://${ip}:${httpPort}/ready`)).text()) === 'ready';
+    };
+    await waitFor(probe, { describe: `${name} is ready`, deadlineMs: 60_000 });
+  };
+  await isReady();
+  return {
+    httpPort,
+    dnsPort,
+    process,
+    restart: async (signal = 'SIGKILL') => {
+      process.signal(signal);
+      await process.exitCode();
+      process.start();
+      await isReady();
+    },
+    [Symbol.asyncDispose]: async () => {
+      await process[Symbol.asyncDispose]();
+      await rm(data, { recursive: true, force: true });
+    },
+  };
+}

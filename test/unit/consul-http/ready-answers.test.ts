@@ -1,0 +1,32 @@
+/** Requests that ask the same share one answer, so that memory does not grow with their number. */
+
+import { expect, it } from 'vitest';
+import { Answer } from '../../../src/consul-http/answer.ts';
+import { Indexes } from '../../../src/consul-http/indexes.ts';
+import type { OwnServices } from '../../../src/consul-http/own-services.ts';
+import { ReadyAnswers, sharedUrl } from '../../../src/consul-http/ready-answers.ts';
+
+it.each([
+  ['checks', true],
+  ['checks', false],
+  ['all', true],
+])('one answer is made for all who ask for %s at once (may be kept: %s)', async (key, mayKeep) => {
+  const indexes = new Indexes('a', () => 0);
+  const answers = new ReadyAnswers(indexes, { revision: 0 } as OwnServices);
+  const ask = () =>
+    answers.get({ url: '/v1/list', key, mayKeep }, async (index) => new Answer(200, `${index}`));
+  const before = Array.from({ length: 100 }, ask);
+  indexes.touch([key]);
+  const after = Array.from({ length: 100 }, ask);
+  const bodies = (await Promise.all([...before, ...after])).map(({ body }) => body);
+  expect([new Set(bodies.slice(0, 100)).size, new Set(bodies).size]).toEqual([1, 2]);
+  expect(bodies[0]).toHaveProperty('bytes');
+});
+
+it.each([
+  ['/v1/a?index=7&wait=1s&token=t', '/v1/a'],
+  ['/v1/a?filter=A%20b&%69ndex=7&passing', '/v1/a?filter=A%20b&passing'],
+  ['/v1/a?tag=index%3D7', '/v1/a?tag=index%3D7'],
+])('%s is answered as %s', (url, shared) => {
+  expect(sharedUrl(url)).toBe(shared);
+});
