@@ -1,51 +1,71 @@
 /**
- * Where Consul's HTTP API is answered otherwise than by Consul 1.8.7, and why. Tests compare all recorded answers:
+ * Where Folkmoot answers Consul's HTTP API differently from Consul 1.8.7, and why. Tests compare all recorded answers:
  * what differs there has a name here.
  */
 
 import { tableOf } from './markdown.ts';
 
-/** By name: what is different, and what is so here. */
+/** By name: what is different, what Folkmoot does, and why. */
 export const consulDifferences = {
-  names: ['names of services', 'are DNS labels in lower case; others are refused (400)'],
-  ports: ['services without a port', 'are refused (400): nobody could reach them'],
-  tags: ['tags of a service', 'are a set: the same one twice is one'],
+  missing: [
+    'key-value store, sessions, ACL, Connect, prepared queries, namespaces',
+    'are refused with a sentence: 501; 404 for Connect, 401 for ACL, 400 for `Kind`, `Proxy` and `Connect` of a service. `Token` in a definition has no effect',
+    'They need consensus.',
+  ],
   external: [
-    'services and nodes outside the cluster',
-    'are refused (`catalog/register`: 501): nobody would notice their end. `EnableTagOverride` has no effect.',
+    '`catalog/register`, `EnableTagOverride`',
+    'The first is refused (501): register an outside `Address` at an agent. The second is only shown',
+    'Only its agent changes a service.',
   ],
   servers: [
     'servers',
-    'There are none: the service `consul` is listed without instances, each node calls itself the leader, and `?wan` shows the same members.',
+    'The service `consul` has no instances, each node calls itself the leader, `?wan` shows the same members, `X-Cache` is always `HIT`',
+    'There are none: each agent answers from memory.',
   ],
-  nodeChecks: ['checks of a node alone', 'are refused (501): name a service (`ServiceID`)'],
-  aliases: ['checks by alias or in containers', 'are refused (400)'],
   outputs: [
-    '`Output`, `Notes`, `Type` and names of checks, `wan` addresses',
-    'Only the agent of the service has them; [`folkmoot resolve`](CLI.md) shows outputs of others. What a check found is in the words of [CHECKS](CHECKS.md).',
+    '`Output` of a check',
+    'Only its own agent shows it, in the words of [CHECKS](CHECKS.md); [`folkmoot resolve`](CLI.md) fetches it from there',
+    'It would be gossiped to all members at each run.',
   ],
-  metadata: ['metadata of a node', 'is the tags of the member'],
-  events: ['events', 'go to all members: `?node`, `?service` and `?tag` are refused (501)'],
-  details: [
-    'details',
-    'Some errors say more, `X-Cache` is always `HIT`, short answers are not compressed, and a node has a coordinate from its start on.',
+  firstRun: [
+    'when checks run',
+    'A check runs at once, and is repeated quickly until it passes; an alias follows at once. A TTL check keeps its status over a restart, also if it has never reported',
+    'A service is usable as soon as it is healthy, and a restart does not take it out.',
   ],
-  metrics: [
-    '`agent/metrics`',
-    'has the format of Prometheus only (`?format=prometheus`), and [names of our own](METRICS.md)',
+  copies: [
+    '`ServiceName` and `ServiceTags` of a check; empty `Meta`',
+    'The first two follow changes of the service. Empty `Meta` is `null` in `health/service` and `catalog/node`, also if `{}` was sent',
+    'A service and its checks are one record.',
   ],
-  embedded: [
-    '`agent/reload`, `agent/monitor` of a node in a program',
-    'are refused (501): configuration and log are the program’s',
+  kinds: [
+    '`DockerContainerID`, `Shell`, `H2PING`, `UDP`, `OSService`, `SocketPath`, `Locality`',
+    'are refused by name (400)',
+    'A script check or `Meta` does the same.',
   ],
-  missing: [
-    'key-value store, sessions, Connect, ACL, prepared queries, `agent/host`',
-    'do not exist: 501, 404 for Connect, 401 for ACL',
+  bodies: [
+    'invalid requests',
+    'Zero values, `snake_case` for every key and any number of `Meta` pairs are accepted; a check whose target is no URL or address is refused. Errors say more',
+    'Clients send the former; the latter could never pass.',
   ],
-} as const satisfies Readonly<Record<string, readonly [string, string]>>;
+  metadata: [
+    'nodes',
+    'Their metadata is the tags of the member, and they have a coordinate from the start',
+    'They are members as in Serf.',
+  ],
+  events: [
+    'events',
+    'go to all members: `?node`, `?service` and `?tag` are refused (501)',
+    'They are Serf’s user events, which have no filter.',
+  ],
+  process: [
+    '`agent/metrics`, `agent/host`; in a program also `agent/reload`, `agent/monitor`',
+    'Metrics have [other names](METRICS.md), and need `?format=prometheus`. The others are refused (501)',
+    'They describe Consul’s own process; a program has its own configuration and log.',
+  ],
+} as const satisfies Readonly<Record<string, readonly [string, string, string]>>;
 
 export type ConsulDifference = keyof typeof consulDifferences;
 
 export function consulDifferencesTable(): string {
-  return tableOf(['', 'here'], Object.values(consulDifferences));
+  return tableOf(['what', 'in Folkmoot', 'why'], Object.values(consulDifferences));
 }

@@ -4,18 +4,14 @@ import type { ConsulDifference } from '../../../scripts/tables/consul-difference
 
 /** The differences that are masked here, because they are in answers to many requests. */
 export const maskedDifferences: readonly ConsulDifference[] = [
-  'names',
-  'ports',
-  'tags',
   'servers',
   'metadata',
-  'aliases',
   'outputs',
   'events',
 ];
 
-/** Services that the recorded agent had and ours cannot: that of Consul's servers, and one that DNS could not name. */
-const absentServices = new Set(['consul', 'my_svc.one']);
+/** The service of Consul's servers, which Folkmoot does not have. */
+const absentServices = new Set(['consul']);
 
 const masked: Readonly<Record<string, unknown>> = {
   CreateIndex: 0,
@@ -35,9 +31,6 @@ const ofServer = ['ft_fs', 'port', 'raft_vsn', 'wan_join_port'];
 /** What a node has as metadata in the recordings. Here that is its tags. */
 const ofNode = ['rack'];
 
-/** Checks by alias are registered as others, which say nothing. */
-const ofAliases = /^(?:All checks passing\.|Service \w+ could not be found on node )$/;
-
 /** What checks found is in words of our own: that somebody answered, and that nobody did. */
 const ofAnswers = /^(?:(?:HTTP )?(?:GET|POST) |TCP connect |dial tcp |gRPC |rpc error: )/i;
 const ofSilence =
@@ -47,8 +40,7 @@ const ofSilence =
 export function comparable(value: unknown): unknown {
   if (typeof value === 'string') return comparableText(value);
   if (Array.isArray(value)) {
-    // Here tags are a set.
-    const items = [...new Set(value.filter((item) => !isAbsent(item)).map(comparable))];
+    const items = value.filter((item) => !isAbsent(item)).map(comparable);
     const isOrdered = items.some((item) => typeof item === 'object' && keyOf(item) === undefined);
     return isOrdered ? items : items.sort((a, b) => (String(keyOf(a)) < String(keyOf(b)) ? -1 : 1));
   }
@@ -58,20 +50,16 @@ export function comparable(value: unknown): unknown {
   const entries = Object.entries(value)
     .filter(([key, item]) => !isAbsent(item) && !absentServices.has(key))
     .map(([key, item]) => {
-      if (key === 'Type' && 'CheckID' in value) return [key, typeOf(value)];
       if (isMember && key === 'Tags') return [key, memberTags(item as object)];
-      // Services need a port here, for which the tests take 9.
-      if (key.endsWith('Port') && item === 0) return [key, 9];
+      if (key === 'Output' && isAlias(value)) return [key, ''];
       return [key, Object.hasOwn(others, key) ? others[key] : comparable(item)];
     });
   return Object.fromEntries(entries);
 }
 
-/** The kind of a check, which only its own agent knows. */
-function typeOf(check: object): unknown {
-  const { Node, Type } = check as { readonly Node?: unknown; readonly Type?: unknown };
-  if (Node !== 'golden-1') return '';
-  return Type === 'alias' ? 'ttl' : Type;
+/** Whether a recorded check is one by alias, whose output is in Folkmoot's words. */
+function isAlias(check: object): boolean {
+  return 'CheckID' in check && String(check.CheckID).includes('alias');
 }
 
 function memberTags(tags: object): object {
@@ -99,6 +87,6 @@ const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 function comparableText(text: string): string {
   if (uuid.test(text)) return '<id>';
   if (/^127\.0\.0\.1:\d+$/.test(text)) return '<address>';
-  if (ofAliases.test(text) || ofSilence.test(text)) return '';
+  if (ofSilence.test(text)) return '';
   return ofAnswers.test(text) ? '<found>' : text;
 }

@@ -12,11 +12,11 @@ interface Difference {
     readonly json?: unknown;
     readonly text?: unknown;
   };
-  /** A request that is accepted in place of this one, so that the next answers can be compared. */
+  /** A request that brings the node into the state of Consul, so that the next answers can be compared. */
   readonly instead?: { readonly path?: string; readonly body: unknown };
 }
 
-function refused(why: ConsulDifference, status: number, text: RegExp, body?: unknown): Difference {
+function refused(why: ConsulDifference, status: number, text: RegExp): Difference {
   return {
     why,
     answer: {
@@ -24,16 +24,14 @@ function refused(why: ConsulDifference, status: number, text: RegExp, body?: unk
       headers: { 'content-type': 'text/plain; charset=utf-8' },
       text: expect.stringMatching(text),
     },
-    ...(body !== undefined && { instead: { body } }),
   };
 }
 
-const noPort = (body: object): Difference => refused('ports', 400, /port/, { ...body, Port: 9 });
-const external = refused('external', 501, /^Folkmoot lists what its members/);
+const external = refused('external', 501, /^Folkmoot lists what its members.*Address/);
 const noExternal: Difference = { why: 'external', answer: { json: [] } };
 const noStore = refused('missing', 501, /^Folkmoot has no key-value store/);
 const coordinates: Difference = {
-  why: 'details',
+  why: 'metadata',
   answer: { status: 200, json: [{ Node: 'golden-1', Segment: '', Coord: expect.any(Object) }] },
 };
 
@@ -55,24 +53,23 @@ export const differences: Readonly<Record<string, Difference | undefined>> = {
     why: 'servers',
     answer: { json: [expect.objectContaining({ Name: 'golden-1' })] },
   },
-  'http/019-register-minimal': noPort({ Name: 'minimal' }),
-  'http/024-register-alias': refused('aliases', 400, /^Folkmoot has no alias checks/, {
-    ID: 'web-alias',
-    Name: 'webalias',
-    Port: 28054,
-    Check: { TTL: '1h', Status: 'passing' },
-  }),
-  'http/075-check-register-node': refused('nodeChecks', 501, /ServiceID/),
-  'http/092-register-bad-json': refused('details', 400, /^Request decode failed: /),
-  'http/099-register-numeric-duration': noPort({
-    ID: 'num',
-    Name: 'num',
-    Check: { TTL: 10_000_000_000 },
-  }),
-  'http/100-register-invalid-dns-name': refused('names', 400, /my_svc\.one/),
-  'http/114-cached-miss': { why: 'details', answer: { headers: { 'x-cache': 'HIT' } } },
+  'http/025-register-snake-case': {
+    why: 'bodies',
+    answer: { status: 200, headers: {}, text: '' },
+    instead: { path: '/v1/agent/service/deregister/snake-1', body: undefined },
+  },
+  'http/089-health-state-critical-maint': {
+    why: 'firstRun',
+    answer: {
+      json: ['_node_maintenance', 'service:db-1', 'service:web-alias'].map((CheckID) =>
+        expect.objectContaining({ CheckID, Status: 'critical' }),
+      ),
+    },
+  },
+  'http/092-register-bad-json': refused('bodies', 400, /^Request decode failed: /),
+  'http/114-cached-miss': { why: 'servers', answer: { headers: { 'x-cache': 'HIT' } } },
   'http/116-gzip': {
-    why: 'details',
+    why: 'servers',
     answer: { headers: { 'content-type': 'application/json' }, json: '<address>' },
   },
   'http/118-catalog-register': external,
@@ -89,36 +86,16 @@ export const differences: Readonly<Record<string, Difference | undefined>> = {
   'http/128-event-fire-bad-filter': refused('events', 501, /all members/),
   'http/133-coordinate-nodes': coordinates,
   'http/134-coordinate-node': coordinates,
-  'http/138-agent-metrics': refused('metrics', 501, /format=prometheus/),
+  'http/138-agent-metrics': refused('process', 501, /format=prometheus/),
   'http/139-agent-metrics-prometheus': {
-    why: 'metrics',
+    why: 'process',
     answer: { text: expect.stringMatching(/^# HELP folkmoot_/) },
   },
-  'http/140-agent-host': refused('missing', 501, /machine/),
-  'http/141-agent-monitor': refused('embedded', 501, /^This node is embedded/),
-  'http/142-agent-join-bad': refused('details', 500, /127\.0\.0\.1:28999/),
+  'http/140-agent-host': refused('process', 501, /machine/),
+  'http/141-agent-monitor': refused('process', 501, /^This node is embedded/),
+  'http/142-agent-join-bad': refused('bodies', 500, /127\.0\.0\.1:28999/),
   'http/145-kv-get-missing': noStore,
-  'http/146-register-snake-ok': noPort({
-    id: 'snake-1',
-    name: 'snake',
-    tagged_addresses: { lan: { address: '127.0.0.1', port: 1 } },
-    enable_tag_override: true,
-    checks: [
-      {
-        name: 'c',
-        ttl: '30s',
-        deregister_critical_service_after: '90m',
-        tls_skip_verify: true,
-        docker_container_id: '',
-        status: 'warning',
-      },
-    ],
-  }),
-  'http/152-register-short-dereg': noPort({
-    Name: 'short',
-    Check: { TTL: '5s', DeregisterCriticalServiceAfter: '1s' },
-  }),
-  'http/162-agent-reload': refused('embedded', 501, /^This node is embedded/),
+  'http/162-agent-reload': refused('process', 501, /^This node is embedded/),
   'ui/008-discovery-chain': refused('missing', 500, /^Connect must be enabled/),
   'ui/010-coordinate-nodes': coordinates,
   'ui/011-kv-root': noStore,

@@ -62,6 +62,7 @@ describe('what Consul was asked', () => {
   const afterChecks = new Set([
     'http/030-agent-checks',
     'http/084-health-service-web-maint',
+    'http/089-health-state-critical-maint',
     'http/155-agent-checks-extra',
   ]);
   let first: Started;
@@ -118,8 +119,8 @@ describe('what checks found', () => {
   const nobody = '127.0.0.1:28059';
   /** The checks as they were registered, by the name of their service. */
   const checks: Readonly<Record<string, object>> = {
-    'alias-missing': { TTL: '1h', Notes: '' },
-    'alias-node': { TTL: '1h', Status: 'passing' },
+    'alias-missing': { AliasService: 'nope' },
+    'alias-node': { AliasNode: 'golden-1' },
     dereg: {
       HTTP: `http://${nobody}/`,
       Interval: '1s',
@@ -207,6 +208,8 @@ it('each difference is in a recorded answer, and in the manual', () => {
   );
   expect(Object.keys(differences).filter((name) => !names.has(name))).toEqual([]);
   const reasons = Object.values(differences).map((difference) => difference?.why);
-  const shown = new Set([...maskedDifferences, ...reasons]);
+  // No recording has these: the tests of checks and the comparison with a running Consul show them.
+  const unrecorded = ['copies', 'kinds'];
+  const shown = new Set([...maskedDifferences, ...reasons, ...unrecorded]);
   expect(shown).toEqual(new Set(Object.keys(consulDifferences)));
 });

@@ -91,7 +91,7 @@ export async function expectAnswer(exchange: Exchange, asked: Asked): Promise<tr
   return true;
 }
 
-/** Makes the request that is accepted in place of one that was refused. */
+/** Makes the request that evens out a difference. */
 export async function askInstead(exchange: Exchange, asked: Asked): Promise<void> {
   const instead = differences[exchange.name]?.instead;
   if (instead === undefined) return;
