@@ -82,11 +82,15 @@ async function allList(watchers: readonly Watcher[], count: number): Promise<voi
 }
 
 async function joinMs(name: string, seed: string, count: number): Promise<number> {
-  await using node = await createNode({ name, bind: '127.0.0.1:0', logger: false });
-  const registry = await createRegistry(node);
-  const startedAt = performance.now();
-  await node.join([seed]);
-  const { length } = registry.resolve(service);
-  if (length !== count) throw new Error(`the newcomer has ${length} of ${count} services`);
-  return performance.now() - startedAt;
+  const node = await createNode({ name, bind: '127.0.0.1:0', logger: false });
+  try {
+    const registry = await createRegistry(node);
+    const startedAt = performance.now();
+    await node.join([seed]);
+    const { length } = registry.resolve(service);
+    if (length !== count) throw new Error(`the newcomer has ${length} of ${count} services`);
+    return performance.now() - startedAt;
+  } finally {
+    await node.stop();
+  }
 }
