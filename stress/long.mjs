@@ -16,6 +16,7 @@ import { growthRow } from './support/slope.mjs';
 
 const memberScript = fileURLToPath(new URL('./support/long-member.mjs', import.meta.url));
 const threadScript = fileURLToPath(new URL('./support/long-thread.cjs', import.meta.url));
+const curvePoints = 20;
 const guestEveryMs = 30_000;
 /** A snapshot grows until it is compacted, at 128 KiB. */
 const snapshotBytesMax = 132 * 1024;
@@ -72,6 +73,7 @@ export default {
         `${minutes} minutes of ${nodes} nodes, ${journals.length} samples; ${alive} of ${nodes} ran ` +
           `to the end; at most ${Math.max(...journals)} facts in a journal, ${snapshotBytes} bytes in a snapshot`,
         ...rows.map(({ line }) => line),
+        `threadHeapMb by hours of changes at the usual pace: ${curveOf(samples.get('threadHeapMb'), pace)}`,
       ],
     };
   },
@@ -86,6 +88,11 @@ function byMinute(samples) {
     minutes.set(minute, { sum: sum + value, count: count + 1 });
   }
   return [...minutes].map(([minute, { sum, count }]) => ({ at: minute / 60, value: sum / count }));
+}
+
+function curveOf(samples, pace) {
+  const points = byMinute(samples).map(({ at, value }) => `${Math.round(at * pace)} h ${value.toFixed(1)}`);
+  return points.filter((_, index) => index % Math.ceil(points.length / curvePoints) === 0).join(', ');
 }
 
 async function hostGuests(folder, members, until) {

@@ -91,7 +91,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'node',
     'registry',
     'types:coordinates',
-    'types:core',
+    'core',
   ],
   consul: ['model', 'checks', 'node', 'registry', 'backends'],
   etcd: ['model', 'checks', 'node', 'registry', 'backends'],
