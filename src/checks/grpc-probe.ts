@@ -11,6 +11,7 @@ import type {
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { encodeHealthRequest, readHealthResponse } from './grpc-health.ts';
+import { lookUpUntil } from './look-up.ts';
 import { critical } from './outcome.ts';
 import { tlsOptions } from './tls-options.ts';
 import { unescaped } from './unescaped.ts';
@@ -41,10 +42,11 @@ export async function runGrpcProbe(probe: GrpcProbe, signal: AbortSignal): Promi
 async function answerOf(probe: GrpcProbe, signal: AbortSignal): Promise<Answer> {
   const { host, port, tls } = probe;
   const authority = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+  const target = { lookup: lookUpUntil(signal) };
   const session =
     tls === undefined
-      ? connect(`http://${authority}`)
-      : connect(`https://${authority}`, tlsOptions(tls, host));
+      ? connect(`http://${authority}`, target)
+      : connect(`https://${authority}`, { ...target, ...tlsOptions(tls, host) });
   session.unref();
   const abort = (): void => session.destroy(signal.reason as Error);
   signal.addEventListener('abort', abort, { once: true });
@@ -90,7 +92,10 @@ function collect(
     if (bytes <= grpcResponseBytesMax) pieces.push(piece);
     else reject(new Error(`a response of more than ${grpcResponseBytesMax} bytes`));
   });
-  stream.once('end', () => resolve({ headers, body: Buffer.concat(pieces) }));
+  stream.once('end', () => {
+    if (headers[':status'] === undefined) reject(new Error('the connection was closed'));
+    else resolve({ headers, body: Buffer.concat(pieces) });
+  });
 }
 
 function judged(what: string, { headers, body }: Answer): CheckOutcome {

@@ -11,13 +11,14 @@ import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { AnswerReader, checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
+import { lookUpUntil } from './look-up.ts';
 import { tlsOptions, unbracketed } from './tls-options.ts';
 import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
 /** How long a check waits for the rest of a body that it needs only for its output. */
-export const checkBodyWaitMs = 100;
+const checkBodyWaitMs = 100;
 
 /**
  * Sends the request. Resolves with the response, after closing the connection. Rejects once `signal` is
@@ -26,25 +27,27 @@ export const checkBodyWaitMs = 100;
 export async function exchange(probe: HttpProbe, signal: AbortSignal): Promise<HttpAnswer> {
   signal.throwIfAborted();
   const url = new URL(probe.url);
-  const socket = open(url, probe);
+  const socket = open(url, probe, signal);
   socket.unref();
   const abort = (): void => void socket.destroy(signal.reason as Error);
   signal.addEventListener('abort', abort, { once: true });
   try {
     if (isTls(socket)) await secured(socket);
     const isHttp2 = isTls(socket) ? socket.alpnProtocol === 'h2' : probe.http2 === true;
-    return await (isHttp2 ? overHttp2 : overHttp1)(socket, url, probe);
+    const answer = await (isHttp2 ? overHttp2 : overHttp1)(socket, url, probe);
+    signal.throwIfAborted();
+    return answer;
   } finally {
     signal.removeEventListener('abort', abort);
     socket.destroy();
   }
 }
 
-function open({ protocol, hostname, port }: URL, { tls }: HttpProbe): Socket {
-  const host = unbracketed(hostname);
-  if (protocol === 'http:') return connect({ host, port: Number(port || 80) });
+function open({ protocol, hostname, port }: URL, { tls }: HttpProbe, signal: AbortSignal): Socket {
+  const target = { host: unbracketed(hostname), lookup: lookUpUntil(signal) };
+  if (protocol === 'http:') return connect({ ...target, port: Number(port || 80) });
   return tlsConnect({
-    host,
+    ...target,
     port: Number(port || 443),
     ...tlsOptions(tls, hostname),
     ALPNProtocols: ['h2', 'http/1.1'],

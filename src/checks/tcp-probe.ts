@@ -6,6 +6,7 @@ import { connect as tlsConnect } from 'node:tls';
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckProbe } from './check-spec.ts';
+import { lookUpUntil } from './look-up.ts';
 import { critical } from './outcome.ts';
 import { tlsOptions } from './tls-options.ts';
 
@@ -26,9 +27,10 @@ function opened({ host, port, tls }: TcpProbe, signal: AbortSignal): Promise<voi
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const isTls = tls !== undefined;
+    const target = { host, port, lookup: lookUpUntil(signal) };
     const socket: Socket = isTls
-      ? tlsConnect({ host, port, ...tlsOptions(tls, host) })
-      : connect({ host, port });
+      ? tlsConnect({ ...target, ...tlsOptions(tls, host) })
+      : connect(target);
     socket.unref();
     const abort = (): void => void socket.destroy(signal.reason as Error);
     signal.addEventListener('abort', abort, { once: true });

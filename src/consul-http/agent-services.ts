@@ -23,7 +23,7 @@ export const agentServiceRoutes: Routes<AgentRoute> = {
     method: 'GET',
     run: async ({ query }, cluster) => {
       const test = filterOf(query, filterFields.service);
-      const shown = ownInstances(cluster).map((one) => agentServiceShape(one, cluster.context));
+      const shown = ownInstances(cluster).map((one) => agentServiceShape(one));
       return Object.fromEntries(
         (test ? shown.filter(test) : shown).map((service) => [service.ID, service]),
       );
@@ -53,7 +53,7 @@ async function serviceById(
   cluster: ConsulCluster,
   id: string,
 ): Promise<Answer> {
-  const { node, registry, context, indexes } = cluster;
+  const { node, registry, indexes } = cluster;
   const known = query.get('hash') ?? '';
   const end = processNow() + waitMsOf(query);
   const key = `offers/${node.name}`;
@@ -61,7 +61,7 @@ async function serviceById(
     const after = indexes.of(key);
     const instance = registry.registrations.get(id)?.instance;
     if (instance === undefined) throw new ConsulError(404, `unknown service ID: ${id}`);
-    const service = agentServiceShape(instance, context);
+    const service = agentServiceShape(instance);
     const ContentHash = hashOf(service);
     const waitMs = end - processNow();
     if (ContentHash !== known || waitMs <= 0 || signal.aborted) {

@@ -1,9 +1,10 @@
 /** Reads the JSON bodies of requests as Go does: without regard to the case of keys, and strictly typed. */
 
+import { errorMessage } from '../model/error-message.ts';
 import { parseGoDuration } from '../model/go-duration.ts';
 import { isObject } from '../registry/service-values.ts';
 import { parseJson } from '../system/parse-json.ts';
-import { decodeText, reasonOf } from '../system/read-text.ts';
+import { decodeText } from '../system/read-text.ts';
 import { ConsulError } from './consul-request.ts';
 
 /** The fields of an object that say something, by their {@link fieldName}. */
@@ -19,7 +20,7 @@ export function parse(body: Uint8Array | undefined): unknown {
   try {
     return parseJson(decodeText(body));
   } catch (error) {
-    throw new ConsulError(400, `Request decode failed: ${reasonOf(error)}`);
+    throw new ConsulError(400, `Request decode failed: ${errorMessage(error)}`);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import type { TaggedAddress } from '../model/service.ts';
 import type { ServiceInput } from '../registry/api.ts';
-import type { NamedService } from '../registry/own-registrations.ts';
+import type { NamedService } from '../registry/local-registration.ts';
 import { isObject } from '../registry/service-values.ts';
 import {
   booleanAt,

@@ -14,10 +14,13 @@ interface Report {
 }
 
 export class CheckReports {
+  /** Increases with each registration and report. */
+  revision = 0;
   #byCheck = new Map<string, Report>();
 
   /** Called when these checks were registered. As in the registrar, a changed or started one begins anew. */
   registered(specs: readonly CheckSpec[], starts: readonly CheckStart[], now: number): void {
+    this.revision += 1;
     const before = this.#byCheck;
     this.#byCheck = new Map();
     for (const spec of specs) {
@@ -34,6 +37,7 @@ export class CheckReports {
 
   /** Returns whether the output is the same as before. */
   reported(check: string, said: string, now: number): boolean {
+    this.revision += 1;
     const known = this.#byCheck.get(check);
     const output = clipped(said);
     if (known !== undefined) this.#byCheck.set(check, { ...known, output, at: now });

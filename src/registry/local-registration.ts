@@ -8,13 +8,7 @@ import { nodeRecordService } from '../model/service.ts';
 import type { CheckStatus, ServiceMode } from '../model/service.ts';
 import { abortable, admitSignal } from '../node/abort.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import {
-  optionError,
-  parseBoolean,
-  parseChoice,
-  parseInteger,
-  refuseUnknown,
-} from '../node/option-values.ts';
+import { optionError, parseChoice, parseInteger, refuseUnknown } from '../node/option-values.ts';
 import type {
   DrainOptions,
   Registration,
@@ -29,9 +23,10 @@ import type { CheckInput } from './check-input.ts';
 import type { CheckFunction } from './check-options.ts';
 import { checkStatuses } from './check-options.ts';
 import { CheckReports } from './check-reports.ts';
-import type { NamedService } from './own-registrations.ts';
+import { modeStateOf, ownModeOf, parseMaintenance } from './own-mode.ts';
+import type { OwnMode } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
-import { startsOf } from './saved-service.ts';
+import { overridden, startsOf } from './saved-service.ts';
 import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from './service-options.ts';
 import type { ResolvedService } from './service-options.ts';
@@ -72,6 +67,12 @@ export interface RegistrationSetting {
 /** A check as it was given, with the name that it has. */
 export type NamedCheck = CheckInput & { readonly name: string };
 
+/** A service whose checks all have names. */
+export type NamedService = Omit<ServiceInput, 'checks'> & {
+  readonly id: string;
+  readonly checks: readonly NamedCheck[];
+};
+
 /** How the checks of a registration go on when it begins or is edited. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
@@ -98,11 +99,10 @@ export class LocalRegistration implements Registration {
   #resolved: ResolvedService;
   /** The update that is being registered. Its check functions may be called before this is done. */
   #next: ResolvedService | undefined;
-  #isDraining = false;
-  /** The reason of its own maintenance, while that is on. */
-  #maintenance: string | undefined;
+  #mode: OwnMode;
   readonly #reports = new CheckReports();
   #added: readonly string[] = [];
+  #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
   /** `#wasKnown`: whether any registrar has ever known the service; `#isKnown`: whether the current one does. */
   #wasKnown = false;
   #isKnown = false;
@@ -115,7 +115,7 @@ export class LocalRegistration implements Registration {
     this.#setting = setting;
     this.#input = input;
     this.#resolved = this.#resolve(input, []);
-    this.#takeMode(this.#resolved.record.mode);
+    this.#mode = ownModeOf(this.#resolved.record.mode);
     this.service = this.#resolved.record.service;
     this.id = this.#resolved.record.id;
   }
@@ -141,19 +141,25 @@ export class LocalRegistration implements Registration {
     return { ...this.#input, id: this.#input.id ?? this.service, checks: this.checks };
   }
 
-  /** `undefined` until it is registered. */
+  /** `undefined` until it is registered. The same object until it changes, so that its encoding can be kept. */
   get saved(): SavedService | undefined {
     if (!this.#wasKnown) return undefined;
-    const { mode, ...input } = this.input;
     const isOfNode = this.service === nodeRecordService;
-    const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#maintenance;
-    return {
+    const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
+    const verdicts = this.instance?.checks;
+    // Each registration changes the revision of the reports.
+    const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
+    if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
+    const { mode, ...input } = this.input;
+    const value = {
       // A drain at a stop does not outlast it.
-      input: mode === 'draining' && this.#isDraining ? { ...input, mode } : input,
+      input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
       added: this.#added,
       ...(maintenance !== undefined && { maintenance }),
-      ...this.#reports.saved(this.instance?.checks ?? []),
+      ...this.#reports.saved(verdicts ?? []),
     };
+    this.#saved = { from, value };
+    return value;
   }
 
   get hasEventLoopCheck(): boolean {
@@ -167,11 +173,10 @@ export class LocalRegistration implements Registration {
 
   /** The first call: registers the service, or ends the registration if that fails. */
   async begin({ state, starts = [], added = [] }: Earlier): Promise<void> {
-    this.#maintenance = state?.maintenance ?? this.#maintenance;
+    this.#mode = { ...this.#mode, maintenance: state?.maintenance ?? this.#mode.maintenance };
     const resumed = state === undefined ? [] : startsOf(state, this.specs, this.#setting.now());
     const changes = {
-      // Of two starts for one check the first counts.
-      starts: [...starts.map((one) => ({ ...renewed(resumed, one), ...one })), ...resumed],
+      starts: overridden(resumed, starts),
       added: [...(state?.added ?? []), ...added],
     };
     // Held at once, so that a service that is registered in the same tick gets other ids.
@@ -196,12 +201,12 @@ export class LocalRegistration implements Registration {
       this.#demandLive('update');
       const input = edited(this.input);
       const resolved = this.#resolve(input, this.specs);
-      const modes = [this.#isDraining, this.#maintenance] as const;
-      if (mode !== undefined) this.#takeMode(mode);
+      const before = this.#mode;
+      if (mode !== undefined) this.#mode = ownModeOf(mode, before);
       try {
         await this.#register(input, resolved, changes);
       } catch (error) {
-        [this.#isDraining, this.#maintenance] = modes;
+        this.#mode = before;
         throw error;
       }
     });
@@ -209,12 +214,12 @@ export class LocalRegistration implements Registration {
   }
 
   async maintenance(isOn: boolean, reason = ''): Promise<void> {
-    parseMaintenance(isOn, reason);
+    const maintenance = parseMaintenance(isOn, reason);
     const { service, id } = this;
     this.#setting.log.info({ service, id, isOn, reason }, 'maintenance of a service');
     await this.#inOrder(async () => {
       this.#demandLive('change the mode of');
-      this.#maintenance = isOn ? reason : undefined;
+      this.#mode = { ...this.#mode, maintenance };
       await this.#sendMode(false);
     });
     await this.#setting.changed(false);
@@ -235,7 +240,7 @@ export class LocalRegistration implements Registration {
     // Awaits the broadcast outside of the call queue, so that later calls are not blocked.
     const begun = this.#inOrder(async () => {
       this.#demandLive('drain');
-      this.#isDraining = true;
+      this.#mode = { ...this.#mode, isDraining: true };
       await this.#makeKnown();
       return { spread: this.#sendMode(true) };
     });
@@ -327,8 +332,10 @@ export class LocalRegistration implements Registration {
   }
 
   #resolve(input: ServiceInput, before: readonly CheckSpec[]): ResolvedService {
-    const resolved = this.#setting.resolve(input);
-    return this.#setting.checkIds.identified(resolved, input.checks ?? [], before);
+    const { checkIds, restartGraceMs } = this.#setting;
+    const hasDefault = restartGraceMs !== undefined && input.restartGraceMs === undefined;
+    const resolved = this.#setting.resolve(hasDefault ? { ...input, restartGraceMs } : input);
+    return checkIds.identified(resolved, input.checks ?? [], before);
   }
 
   async #register(
@@ -385,9 +392,9 @@ export class LocalRegistration implements Registration {
   }
 
   #spec({ record, specs }: ResolvedService, starts: readonly CheckStart[]): RegistrationSpec {
-    const { recordBytesMax, restartGraceMs } = this.#setting;
+    const { recordBytesMax } = this.#setting;
     const spec = {
-      record: { ...(restartGraceMs && { restartGraceMs }), ...record, ...this.#state },
+      record: { ...record, ...this.#state },
       checks: specs,
       ...(recordBytesMax !== undefined && { recordBytesMax }),
       ...(starts.length > 0 && { starts }),
@@ -415,20 +422,7 @@ export class LocalRegistration implements Registration {
   }
 
   get #state(): ModeState {
-    const maintenanceReason = this.#maintenance;
-    const nodeMaintenanceReason = this.#setting.nodeMaintenance();
-    const isOut = (maintenanceReason ?? nodeMaintenanceReason) !== undefined;
-    const mode = isOut ? 'maintenance' : 'serving';
-    return {
-      mode: this.#isDraining ? 'draining' : mode,
-      ...(maintenanceReason !== undefined && { maintenanceReason }),
-      ...(nodeMaintenanceReason !== undefined && { nodeMaintenanceReason }),
-    };
-  }
-
-  #takeMode(mode: ServiceMode): void {
-    this.#isDraining = mode === 'draining';
-    this.#maintenance = mode === 'maintenance' ? (this.#maintenance ?? '') : undefined;
+    return modeStateOf(this.#mode, this.#setting.nodeMaintenance());
   }
 
   #demandLive(what: string): void {
@@ -456,18 +450,6 @@ export class LocalRegistration implements Registration {
       this.#calls -= 1;
     }
   }
-}
-
-/** @throws FolkmootError `ERR_OPTION`. */
-export function parseMaintenance(isOn: unknown, reason: unknown): void {
-  parseBoolean('isOn', isOn);
-  if (typeof reason !== 'string') throw optionError('reason', reason, 'Give a string.');
-}
-
-/** The resumed state of the check that `start` is about, with its whole TTL. */
-function renewed(resumed: readonly CheckStart[], { name }: CheckStart): CheckStart {
-  const { ttlLeftMs: _left, ...rest } = resumed.find((one) => one.name === name) ?? { name };
-  return rest;
 }
 
 function watchesMain({ specs }: ResolvedService): boolean {

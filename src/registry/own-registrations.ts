@@ -10,19 +10,13 @@ import { InOrder } from '../checks/in-order.ts';
 import { FolkmootError } from '../model/error.ts';
 import { nodeRecordId, nodeRecordService } from '../model/service.ts';
 import type { FolkmootNode } from '../node/api.ts';
-import type { Registration, ServiceInput } from './api.ts';
+import type { Registration } from './api.ts';
 import { followAliases } from './check-aliases.ts';
 import { checkIdOf } from './check-ids.ts';
-import type { LocalRegistration, NamedCheck } from './local-registration.ts';
+import type { LocalRegistration, NamedCheck, NamedService } from './local-registration.ts';
 import type { ChangeListener } from './registrations.ts';
 import type { RegistryParts, ServiceParser } from './registry-parts.ts';
 import type { SavedService } from './saved-service.ts';
-
-/** A service whose checks all have names. */
-export type NamedService = Omit<ServiceInput, 'checks'> & {
-  readonly id: string;
-  readonly checks: readonly NamedCheck[];
-};
 
 /** A check of this node, and the service or the node's record that has it. */
 export interface OwnCheck {

@@ -10,17 +10,12 @@ import { FolkmootError } from '../model/error.ts';
 import { nodeRecordService } from '../model/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
-import type {
-  DrainOptions,
-  Registration,
-  ServiceChange,
-  ServiceInput,
-  ServiceInstance,
-} from './api.ts';
+import type { DrainOptions, Registration, ServiceInput, ServiceInstance } from './api.ts';
 import { CheckIds } from './check-ids.ts';
 import type { CheckFunction } from './check-options.ts';
-import { LocalRegistration, parseMaintenance } from './local-registration.ts';
-import type { Earlier, NamedCheck, RegistrationSetting } from './local-registration.ts';
+import { LocalRegistration } from './local-registration.ts';
+import type { Earlier, RegistrationSetting } from './local-registration.ts';
+import { parseMaintenance } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
 import { limitError } from './service-values.ts';
 import type { ResolvedService } from './service-options.ts';
@@ -123,23 +118,6 @@ export class Registrations {
     return registration;
   }
 
-  /**
-   * Updates a service, depending on its present checks.
-   *
-   * @throws FolkmootError `ERR_STATE` if there is none with this id; the errors of `update`.
-   */
-  async changeBy(
-    id: string,
-    change: (checks: readonly NamedCheck[]) => ServiceChange,
-  ): Promise<void> {
-    const registration = this.#byId.get(id);
-    if (registration !== undefined)
-      return registration.edit({ input: (before) => ({ ...before, ...change(before.checks) }) });
-    throw new FolkmootError('ERR_STATE', `This node has no service of the id '${id}'.`, {
-      state: 'deregistered',
-    });
-  }
-
   checkFunction(id: string, check: string): CheckFunction | undefined {
     return this.get(id)?.checkFunction(check);
   }
@@ -173,9 +151,8 @@ export class Registrations {
   }
 
   async maintenance(isOn: boolean, reason = ''): Promise<void> {
-    parseMaintenance(isOn, reason);
+    this.#maintenanceReason = parseMaintenance(isOn, reason);
     this.#options.log.info({ isOn, reason }, 'maintenance of the whole node');
-    this.#maintenanceReason = isOn ? reason : undefined;
     await Promise.all(this.all.map((registration) => registration.modeChanged()));
     await this.#changed(false);
   }

@@ -44,3 +44,16 @@ export function startsOf(
     });
   });
 }
+
+/** The `resumed` starts, and `starts` in place of those for the same checks: with their status, and a whole TTL. */
+export function overridden(
+  resumed: readonly CheckStart[],
+  starts: readonly CheckStart[],
+): readonly CheckStart[] {
+  const byName = new Map(resumed.map((start) => [start.name, start]));
+  for (const start of starts) {
+    const { ttlLeftMs: _left, ...before } = byName.get(start.name) ?? start;
+    byName.set(start.name, { ...before, ...start });
+  }
+  return [...byName.values()];
+}

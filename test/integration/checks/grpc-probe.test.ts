@@ -135,7 +135,7 @@ describe('a gRPC check', () => {
     ['junk', (stream) => message(stream, Buffer.from('junk')), 'cannot be read'],
     ['a flood', (stream) => message(stream, Buffer.alloc(100_000)), 'more than 1024 bytes'],
     ['a reset stream', (stream) => stream.close(2), 'NGHTTP2_INTERNAL_ERROR'],
-    ['a closed connection', (stream) => stream.session?.destroy(), ''],
+    ['a closed connection', (stream) => stream.session?.destroy(), 'the connection was closed'],
   ];
   it.each(odd)('is critical at %s', async (_, answer, says) => {
     await using server = await listening(answering(answer));

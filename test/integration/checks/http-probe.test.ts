@@ -132,6 +132,24 @@ describe('an HTTP check', () => {
     await waitFor(() => closed === 2, { describe: 'both connections are closed', everyMs: 10 });
   });
 
+  it.each([
+    { status: 200, changes: {}, is: 'passing' },
+    { status: 200, changes: { http2: true }, is: 'passing' },
+    { status: 200, changes: { match: 'alive' }, is: 'passing' },
+    { status: 503, changes: { match: 'never' }, is: 'critical' },
+  ])('judges a $status whose body never ends: $changes', async ({ status, changes, is }) => {
+    const stream = (_: unknown, response: ServerResponse | Http2ServerResponse): void => {
+      response.writeHead(status);
+      (response as ServerResponse).write('alive');
+    };
+    await using server = await listening(
+      'http2' in changes ? createHttp2Server(stream) : createServer(stream),
+    );
+    const outcome = await runHttpProbe(probe(server.port, changes), signal);
+    expect(outcome.status).toBe(is);
+    expect(outcome.output).toContain(`/health: ${status}`);
+  });
+
   it('is critical where nobody listens', async () => {
     const outcome = await runHttpProbe(probe(await freePort('127.0.0.1')), signal);
     expect(outcome).toMatchObject({ status: 'critical' });

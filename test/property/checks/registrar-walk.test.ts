@@ -110,7 +110,7 @@ describe('the registrar, whatever happens,', () => {
           expect(stage.running).toBe(0);
         },
       ),
-      { seed: 1, numRuns: 100 },
+      { numRuns: 100 },
     );
   });
 });

@@ -352,8 +352,8 @@ describe('the end of the registrar', () => {
   });
 });
 
-describe('runs at once', () => {
-  it('are at most 32; the others wait for their turn and get it', async () => {
+describe('runs', () => {
+  it('start 32 at a time; the others wait for their turn and get it', async () => {
     const stage = new Stage();
     const ends: (() => void)[] = [];
     stage.does = () => new Promise((resolve) => ends.push(() => resolve(good)));

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { parse } from '../../../src/consul-http/body-fields.ts';
+import { checkOfDefinition } from '../../../src/consul-http/check-body.ts';
 import { serviceOfDefinition } from '../../../src/consul-http/service-body.ts';
 
 const rules = { scriptChecks: false };
@@ -19,6 +20,38 @@ describe('a registration', () => {
       meta: {},
       weight: 1,
       checks: [],
+    });
+  });
+
+  it.each([
+    { Check: {} },
+    { Checks: [{}, null] },
+    { Check: { TTL: '0s', Interval: 0, HTTP: '', Header: {}, Args: [], TLSSkipVerify: false } },
+    { Connect: { Native: false, SidecarService: null }, Proxy: { Upstreams: [], Expose: {} } },
+    { Weights: {} },
+    { Weights: { Passing: 0, Warning: 0 } },
+    { Token: 'secret', Namespace: 'default', Partition: '', OfALaterVersion: {} },
+    { Address: '', Meta: {}, TaggedAddresses: {}, EnableTagOverride: false },
+  ])('takes %j for nothing', (nothing) => {
+    expect(service({ Name: 'web', ...nothing })).toEqual(service({ Name: 'web' }));
+  });
+
+  it('keeps empty tags and metadata, and all that describes the service', () => {
+    const body = {
+      name: 'node_exporter',
+      tags: [''],
+      meta: { canary: '' },
+      weights: { passing: 5 },
+      tagged_addresses: { wan: { address: 'web.test', port: 443 } },
+      enable_tag_override: true,
+    };
+    expect(service(body)).toMatchObject({
+      tags: [''],
+      meta: { canary: '' },
+      weight: 5,
+      warningWeight: 0,
+      taggedAddresses: body.tagged_addresses,
+      enableTagOverride: true,
     });
   });
 
@@ -69,6 +102,20 @@ describe('a registration', () => {
       { Name: 'x', Check: { HTTP: 'http://127.0.0.1:1/', Interval: '1s', Header: { a: 'b' } } },
       /cannot unmarshal string .* \.a of type/,
     ],
+    [{ Name: 'x', Connect: { Native: true } }, /no service mesh \(Connect\)/],
+    [{ name: 'x', connect: { sidecar_service: {} } }, /no service mesh \(Connect\)/],
+    [{ Name: 'x', Proxy: { LocalServicePort: 80 } }, /\(Proxy\)/],
+    [{ Name: 'x', SocketPath: '/run/x' }, /\(SocketPath\)/],
+    [{ Name: 'x', Locality: { Region: 'eu' } }, /\(Locality\)/],
+    [{ Name: 'x', Namespace: 'shop' }, /\(Namespace\)/],
+    [{ Name: 'x', Weights: { Warning: 1 } }, 'Passing must be greater than 0'],
+    [{ Name: 'x', Check: { DockerContainerID: 'f00', Args: ['ls'] } }, /\(DockerContainerID\)/],
+    [{ Name: 'x', Check: { H2PING: '127.0.0.1:1', Interval: '1s' } }, /\(H2PING\)/],
+    [{ Name: 'x', Check: { UDP: '127.0.0.1:1', Interval: '1s' } }, /\(UDP\)/],
+    [{ Name: 'x', Check: { OSService: 'cron', Interval: '1s' } }, /\(OSService\)/],
+    [{ Name: 'x', Check: { TTL: '1s', ServiceID: 'y' } }, /ServiceID must be/],
+    [{ Name: 'x', Check: { TTL: '1s', AliasService: 'y' } }, /TTL must be not be set/],
+    [{ Name: 'x', Check: { TCP: ':1', Interval: '0s' } }, /Interval must be > 0/],
     [{ Name: 'x', Bogus: 1 }, 'Request decode failed: json: unknown field "Bogus"'],
     [
       { Name: 'x', Port: 'eighty' },
@@ -109,5 +156,80 @@ describe('a registration', () => {
   it('needs a body', () => {
     expect(() => parse(undefined)).toThrow('Request decode failed: EOF');
     expect(() => parse(Buffer.from('{bad'))).toThrow('Request decode failed: ');
+  });
+});
+
+describe('the definition of a check', () => {
+  const check = (body: object) =>
+    checkOfDefinition({ name: 'c', service_id: 'web', ...body }, { scriptChecks: true }).check;
+  const named = { name: 'c', id: 'c', title: 'c', initialStatus: 'critical' };
+  const runs = { ...named, intervalMs: 5_000, timeoutMs: 10_000, rise: 1, fall: 1 };
+  const tcp = { TCP: '127.0.0.1:80', Interval: '5s' };
+  const tcpRuns = { ...runs, tcp: '127.0.0.1:80' };
+  const lenient = { TLSSkipVerify: true, TLSServerName: 'web.test' };
+  const tls = { skipVerify: true, servername: 'web.test' };
+
+  it.each([
+    [{ ...tcp, Timeout: '0s', TTL: '0s', DeregisterCriticalServiceAfter: '0s' }, tcpRuns],
+    [{ ...tcp, TCP: ':80' }, tcpRuns],
+    [{ ...tcp, ...lenient }, tcpRuns],
+    [
+      { ...tcp, ...lenient, TCPUseTLS: true },
+      { ...tcpRuns, tls },
+    ],
+    [
+      { ...tcp, Interval: '10ms', Timeout: '1m' },
+      { ...tcpRuns, intervalMs: 1_000, timeoutMs: 60_000 },
+    ],
+    [
+      {
+        ...tcp,
+        success_before_passing: 2,
+        failures_before_warning: 1,
+        failures_before_critical: 3,
+      },
+      { ...tcpRuns, rise: 2, fallToWarning: 1, fall: 3 },
+    ],
+    [
+      { GRPC: ':80/log', GRPCUseTLS: true, Interval: '5s', ...lenient },
+      { ...runs, grpc: '127.0.0.1:80/log', tls },
+    ],
+    [
+      {
+        HTTP: 'http://web.test',
+        Interval: '5s',
+        DisableRedirects: true,
+        Header: { accept: ['a', 'b'], X: null },
+      },
+      {
+        ...runs,
+        http: 'http://web.test',
+        method: 'GET',
+        redirects: false,
+        headers: { 'User-Agent': 'Consul Health Check', accept: 'a, b' },
+      },
+    ],
+    [
+      { Args: ['true'], Interval: '5s', OutputMaxSize: 10 },
+      { ...runs, script: ['true'], timeoutMs: 30_000, outputBytesMax: 10 },
+    ],
+    [
+      { ID: 'beat', Notes: 'n', TTL: '3.333333333s', FailuresBeforeCritical: 3 },
+      { ...named, name: 'beat', id: 'beat', notes: 'n', ttlMs: 3_334 },
+    ],
+    [
+      { TTL: '1s', DeregisterCriticalServiceAfter: '720h' },
+      { ...named, ttlMs: 1_000, deregisterCriticalAfterMs: 720 * 3_600_000 },
+    ],
+    [
+      { TTL: '1s', DeregisterCriticalServiceAfter: '1m', service_id: '' },
+      { ...named, ttlMs: 1_000 },
+    ],
+    [
+      { alias_node: 'n2', alias_service: 'db' },
+      { ...named, alias: { node: 'n2', service: 'db' } },
+    ],
+  ])('%j has the effect that it has in Consul', (body, input) => {
+    expect(check(body)).toEqual(input);
   });
 });

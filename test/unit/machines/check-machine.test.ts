@@ -81,6 +81,13 @@ describe('the verdict of a check', () => {
     );
   });
 
+  it('warns on the way down if it is asked to', () => {
+    const { actor } = listening({ fall: 4, fallToWarning: 2 });
+    expect(report(actor, good, bad, bad, good, bad, bad, bad, bad)).toBe(
+      'passing passing warning passing passing warning warning critical',
+    );
+  });
+
   it('leaves critical after as many good results in a row as rise says', () => {
     const { actor } = listening();
     expect(report(actor, bad, good, bad, good, good)).toBe(

@@ -1,0 +1,21 @@
+/** Looks up the host of a check so that a silent DNS server delays no other check, and the timeout ends the wait. */
+
+import { isIP } from 'node:net';
+import type { LookupFunction } from 'node:net';
+
+import { openResolver } from '../seeds/name-resolver.ts';
+
+/** The `lookup` option for the connection of one run. */
+export function lookUpUntil(signal: AbortSignal): LookupFunction {
+  return (host, { all }, callback) => {
+    const failed = (error: Error): void => callback(error, []);
+    const found = (ips: readonly string[]): void => {
+      const addresses = ips.map((address) => ({ address, family: isIP(address) }));
+      const [first] = addresses;
+      if (first === undefined) failed(new Error(`${host} has no address`));
+      else if (all === true) callback(null, addresses);
+      else callback(null, first.address, first.family);
+    };
+    openResolver(signal).ips(host).then(found, failed);
+  };
+}
