@@ -84,7 +84,15 @@ async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Pr
   const service = serviceOfDefinition(parse(body), cluster);
   const replace = query.get('replace-existing-checks');
   const isReplaced = replace === '' || booleanOf(replace) === true;
-  await said(() => cluster.registry.own.put(service, { keepChecks: !isReplaced }));
+  const { own } = cluster.registry;
+  await said(async () => {
+    await own.put(service, { keepChecks: !isReplaced });
+    const registration = own.get(service.id);
+    // In Consul, maintenance is one of the checks that are replaced.
+    if (isReplaced && registration?.saved?.maintenance !== undefined) {
+      await registration.maintenance(false);
+    }
+  });
 }
 
 /** As in Consul, maintenance that is on already keeps its reason. */

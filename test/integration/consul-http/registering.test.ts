@@ -135,6 +135,17 @@ describe.concurrent('a check of Consul', () => {
     expect(await checkOf('service:tuned')).toMatchObject({ Status: 'passing', Output: 'fine' });
   });
 
+  it('goes with replace-existing-checks, and so does maintenance', async ({ expect }) => {
+    const ids = async () =>
+      (await agent.get('health/checks/replaced')).map(({ CheckID }) => CheckID);
+    await register('replaced', { TTL: '1h' });
+    await agent.put('service/maintenance/replaced?enable=true');
+    await register('replaced', {});
+    expect(await ids()).toEqual(['_service_maintenance:replaced', 'service:replaced']);
+    await agent.put('service/register?replace-existing-checks', { Name: 'replaced' });
+    expect(await ids()).toEqual([]);
+  });
+
   it('has an id of its own beside a check of the same name', async ({ expect }) => {
     const checks = [{ ttlMs: 600_000 }];
     await Promise.all(['web', 'db'].map((name) => agent.registry.register(name, { checks })));
