@@ -157,7 +157,7 @@ describe('a registration by HTTP', () => {
 
   it('changes nothing if it is not valid', async () => {
     await register({ Name: 'kept', Port: 1 });
-    expect((await register({ ID: 'kept', Name: 'not_valid', Port: 1 })).status).toBe(400);
+    expect((await register({ ID: 'kept', Name: 'other', Port: 65_536 })).status).toBe(400);
     expect(await serviceOf('kept')).toMatchObject({ Service: 'kept' });
   });
 
