@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 
 import type { CheckSummary } from '../model/service.ts';
+import { isOfNode, writtenChecks } from '../model/service-node-check.ts';
 import { timerMsMax } from '../model/timer.ts';
 import type { ServiceInput, ServiceInstance } from '../registry/api.ts';
 import { byEndpoint, endpointKey, isCopy, mirrorMark } from '../registry/comparison.ts';
@@ -10,8 +11,6 @@ import { candidateNames } from './candidates.ts';
 
 /** What the ids of all copies begin with, before the name of the mirror. */
 const idPrefix = 'mirror-';
-
-const nodeCheck = 'node of the original';
 
 /**
  * The copies by id. Copies of other mirrors are not copied again, and what stands on the target in its own right needs
@@ -96,6 +95,7 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
 }
 
 /** A copy is on another node, so the checks of the original's node become one of its own. */
-function checksOf({ checks, nodeHealth }: ServiceInstance): readonly CheckSummary[] {
-  return nodeHealth === undefined ? checks : [...checks, { name: nodeCheck, status: nodeHealth }];
+function checksOf(instance: ServiceInstance): readonly CheckSummary[] {
+  // The RPC port has added it already.
+  return instance.checks.some(isOfNode) ? instance.checks : writtenChecks(instance);
 }

@@ -10,6 +10,7 @@ import type { Registration, Registry, ServiceInput, ServiceInstance } from '../.
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { checkStatusOf } from '../../model/check-result.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { writtenChecks } from '../../model/service-node-check.ts';
 import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
 import { demandReady, onceReady } from './readiness.ts';
 import { bodyError, fieldsOf, isFields, textOf } from './request-body.ts';
@@ -97,8 +98,10 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const names = services ?? [...registry.services.keys()];
   if (!Array.isArray(names)) throw bodyError('services: give a list of names.', services);
   const { freeze } = registry;
+  const listed = names.flatMap((name) => registry.listed(String(name)));
   return {
-    instances: names.flatMap((name) => registry.listed(String(name))),
+    // Mirrors before 0.3.0 take the health of a copy from the checks alone.
+    instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),
   };

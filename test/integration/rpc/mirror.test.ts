@@ -11,6 +11,7 @@ import { describe, expect, it } from 'vitest';
 import { gossipSide } from '../../../src/mirror/gossip-side.ts';
 import { runMirror } from '../../../src/mirror/run-mirror.ts';
 import { refuseUnknown } from '../../../src/model/known-options.ts';
+import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
 import { connectRpc } from '../../../src/rpc/index.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { embed } from '../node/embedded.ts';
@@ -87,6 +88,19 @@ describe.concurrent('a mirror to an agent', () => {
     expect(await to.registry.waitFor('node_exporter')).toMatchObject([{ ...wide, port: 0 }]);
     await original.update({ taggedAddresses: {} });
     await waitFor(() => to.registry.pick(wide.service)?.taggedAddresses === undefined);
+  });
+
+  it('takes a copy out while the node of its original is critical', async () => {
+    await using from = await agent('from');
+    await using to = await agent('to');
+    await from.registry.register('web', { port: 80 });
+    await using _ = await mirror(await from.serve(), await to.serve());
+    await to.registry.waitFor('web');
+    const { own } = from.registry as unknown as ServiceRegistry;
+    await own.putCheck('', { name: 'disk', ttlMs: 60_000 });
+    await waitFor(() => to.registry.pick('web', { healthy: false })?.status === 'critical');
+    await own.removeCheck('disk');
+    expect(await to.registry.waitFor('web')).toMatchObject([{ checks: [{ name: 'mirror' }] }]);
   });
 
   it('leaves out the fields that an agent before 0.3.0 refuses', async () => {

@@ -11,6 +11,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
+import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
 import {
   chromium,
   expectSeen,
@@ -90,12 +91,14 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await using _upper = await services.register('Node_Exporter', { id: 'x', taggedAddresses });
     await using _lower = await services.register('node_exporter', { id: 'y', port: 9_100 });
     await expectSeen(page, 'Node_Exporter', '2 of 2');
-    await services.maintenance(true, 'new disks');
+    // As an agent does it, for which the node has a record of its own.
+    const { own } = services as unknown as ServiceRegistry;
+    await own.maintenance(true, 'new disks');
     await page.goto(`${base}/ui/#/services/NODE_EXPORTER`);
     await expectSeen(page, 'new disks', 'wan: example.com:443', '127.0.0.1:9100');
     await page.goto(`${base}/ui/#/nodes/n2`);
     await expectSeen(page, 'Checks of the node', 'It is in maintenance: new disks');
-    await services.maintenance(false);
+    await own.maintenance(false, '');
     await expectSoon(async () => expect(await textOf(page)).not.toContain('Checks of the node'));
     await page.goto(`${base}/ui/#/services`);
   });
