@@ -111,16 +111,14 @@ export class UdpTcpTransport implements Transport {
   }
 
   ref(): void {
-    // A socket without a handle adds a listener at each call, and each command of a node makes one.
-    if (this.#isReferenced) return;
     this.#isReferenced = true;
     this.#udp?.ref();
     this.#server?.ref();
+    // A destroyed socket has no handle, and would add a listener at each call.
     for (const socket of this.#connections) if (!socket.destroyed) socket.ref();
   }
 
   unref(): void {
-    if (!this.#isReferenced) return;
     this.#isReferenced = false;
     this.#udp?.unref();
     this.#server?.unref();
