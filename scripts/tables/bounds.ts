@@ -31,6 +31,7 @@ const sections: Sections = {
           '{serviceAddressBytesMax} of an address',
           'weight {weightMax}',
         ],
+        'checks/check-spec.ts': ['{checkTimeMsMax} for a time of a check'],
         'checks/body-match.ts': ["{matchProgramMax} steps of an expression's program"],
       },
     },
@@ -179,6 +180,19 @@ const sections: Sections = {
       bounds: {
         'node/answers.ts': ['{answersRunningMax} that handlers are at work on'],
         'core/received-queries.ts': ['{openQueriesMax} unanswered ones, then the oldest'],
+      },
+    },
+    {
+      seen: 'a check that is slow lets the next one start',
+      bounds: { 'checks/semaphore.ts': ['after {checkSlotMsMax}'] },
+    },
+    {
+      seen: 'a check that has not passed yet waits for its interval',
+      bounds: {
+        'checks/check-host.ts': [
+          '{checkStartRunsMax} quick retries of it',
+          '{checkRetriesPerSecondMax} a second of all checks',
+        ],
       },
     },
     {

@@ -35,9 +35,7 @@ export const agentRoutes: Routes<AgentRoute> = {
   'catalog/deregister': { method: 'PUT', run: refuseExternal },
   'agent/self': { method: 'GET', run: (_, cluster) => selfOf(cluster) },
   'agent/metrics': { method: 'GET', run: ({ query }, { node }) => consulMetrics(node, query) },
-  'agent/members': read(({ node, datacenter }) =>
-    node.members$.getSnapshot().map((member) => memberShape(member, datacenter)),
-  ),
+  'agent/members': { method: 'GET', run: async ({ query }, cluster) => membersOf(query, cluster) },
   'agent/join': {
     method: 'PUT',
     run: async (_, { node }, address) => {
@@ -74,6 +72,14 @@ async function refuseExternal(): Promise<never> {
   throw new ConsulError(501, text);
 }
 
+/** In Consul's WAN pool, the name of a member ends in its datacenter. */
+function membersOf(query: URLSearchParams, { node, datacenter }: ConsulCluster): readonly object[] {
+  const suffix = query.get('wan') ? `.${datacenter}` : '';
+  return node.members$
+    .getSnapshot()
+    .map((member) => ({ ...memberShape(member, datacenter), Name: member.name + suffix }));
+}
+
 async function selfOf(cluster: ConsulCluster): Promise<object> {
   const { node, datacenter } = cluster;
   const { local } = node;
@@ -91,8 +97,13 @@ async function selfOf(cluster: ConsulCluster): Promise<object> {
     Coord: coordinate === undefined ? null : coordinateShape(coordinate),
     Member: memberShape(local, datacenter),
     // Some clients fail unless all values are strings.
-    Stats: { agent: { name: 'folkmoot' }, serf_lan: { members: String(node.members.size) } },
+    Stats: {
+      agent: { name: 'folkmoot' },
+      consul: { leader_addr: formatAddress(node.address), server: 'false' },
+      serf_lan: { members: String(node.members.size) },
+    },
     Meta: metaOf(local.tags),
+    xDS: { SupportedProxies: {} },
   };
 }
 

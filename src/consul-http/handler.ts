@@ -48,6 +48,7 @@ const missing: Readonly<Record<string, readonly [text: string, status?: number] 
   query: ['Folkmoot has no prepared queries: ask health/service'],
   operator: ['Folkmoot has no servers to operate'],
   snapshot: ['Folkmoot has no state to save'],
+  'coordinate/update': ['Folkmoot measures the coordinates of its members itself'],
   'agent/host': ['Folkmoot does not describe its machine'],
 };
 

@@ -142,7 +142,7 @@ function weightsOf({ weight, warningWeight }: ServiceInstance) {
 }
 
 /** An instance in the format of `agent/services`. */
-export function agentServiceShape(instance: ServiceInstance, _?: ShapeContext) {
+export function agentServiceShape(instance: ServiceInstance) {
   const { id, service, tags, meta, port } = instance;
   const TaggedAddresses = taggedAddresses(instance);
   return {

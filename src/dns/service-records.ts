@@ -56,7 +56,7 @@ export function srvRecords(instances: readonly ServiceInstance[], setting: Recor
   const seen = new Set<string>();
   for (const instance of reachable) {
     const { port } = instance;
-    const host = hostOf(instance, setting);
+    const host = taggedIps(instance).at(-1) ?? hostOf(instance, setting);
     const ip = parseIp(host);
     const target = ip === undefined ? host : nameOfIp(ip, instance.node, setting);
     if (!isDnsName(target) || seen.has(`${target}:${port}`)) continue;
@@ -74,15 +74,19 @@ function srvWeight(instance: ServiceInstance, scale: number): number {
   return Math.min(weightMax, Math.max(1, Math.round(weightOf(instance) * scale)));
 }
 
-/** As in Consul, the tagged addresses `lan_ipv4` and `lan_ipv6` give an instance an address of each family. */
+/** One address of each family at most. */
 function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly string[] {
-  const { lan_ipv4: v4, lan_ipv6: v6 } = instance.taggedAddresses ?? {};
-  const byFamily = new Map<boolean, string>();
-  for (const text of [hostOf(instance, setting), v4?.address, v6?.address]) {
-    const ip = text === undefined ? undefined : parseIp(text);
-    if (ip !== undefined) byFamily.set(unmapIp(ip).includes(':'), unmapIp(ip));
-  }
-  return [...byFamily.values()];
+  const own = parseIp(hostOf(instance, setting));
+  const ips = [...(own === undefined ? [] : [unmapIp(own)]), ...taggedIps(instance)];
+  return [...new Map(ips.map((ip) => [ip.includes(':'), ip])).values()];
+}
+
+/** As in Consul, these take the place of the address of an instance, and SRV prefers the last. */
+function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
+  return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {
+    const ip = parseIp(taggedAddresses[tag]?.address ?? '');
+    return ip === undefined ? [] : [unmapIp(ip)];
+  });
 }
 
 /** The address of an instance; that of its member if it is the requested name itself, which would be a loop. */

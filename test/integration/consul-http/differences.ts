@@ -46,12 +46,13 @@ export const differences: Readonly<Record<string, Difference | undefined>> = {
         Coord: expect.objectContaining({ Vec: expect.any(Array) }),
         Member: expect.objectContaining({ Name: 'golden-1', Status: 1 }),
         Meta: { 'consul-network-segment': '' },
+        xDS: { SupportedProxies: {} },
       }),
     },
   },
   'http/005-agent-members-wan': {
     why: 'servers',
-    answer: { json: [expect.objectContaining({ Name: 'golden-1' })] },
+    answer: { json: [expect.objectContaining({ Name: 'golden-1.dc1' })] },
   },
   'http/025-register-snake-case': {
     why: 'bodies',

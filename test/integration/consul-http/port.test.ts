@@ -129,3 +129,11 @@ it('takes a token from the query under any host name, and does not log it', asyn
   expect(await put('token=made-up', '{"Name":"web"}')).toBe(200);
   expect(agent.text).not.toContain('made-up');
 });
+
+it('names the same leader in agent/self as in status/leader', async () => {
+  await using node = await createNode({ name: 'n1', bind: '127.0.0.1:0' });
+  const { port } = (await serveConsulHttp(node, { listen: '127.0.0.1:0' })).address;
+  const get = async (path: string) => (await fetch(`http://127.0.0.1:${port}/v1/${path}`)).json();
+  const consul = { leader_addr: await get('status/leader') };
+  expect(await get('agent/self')).toMatchObject({ Stats: { consul } });
+});

@@ -34,18 +34,26 @@ export async function askHttp(
   return { status: response.statusCode ?? 0, body: isJson ? JSON.parse(said) : said };
 }
 
+/**
+ * Asks for SRV records, or for the addresses of both families. A CNAME counts only for a name without any: Consul also
+ * sends one for the family that is missing.
+ */
+export async function askDns(agent: Ports, name: string, type: string): Promise<Answered> {
+  if (type === 'SRV') return askFor(agent, name, type);
+  const [a, aaaa] = await Promise.all([askFor(agent, name, 'A'), askFor(agent, name, 'AAAA')]);
+  const own = [...a.body, ...aaaa.body].filter((record) => record.startsWith(`${name} A`));
+  return { status: `${a.status} ${aaaa.status}`, body: own.length > 0 ? own : a.body };
+}
+
 /** The records as sorted strings. An SRV record has the address of its target, whose name is up to the server. */
-export async function askDns({ dnsPort }: Ports, name: string, type: string): Promise<Answered> {
+async function askFor({ dnsPort }: Ports, name: string, type: string) {
   const socket = createSocket('udp4');
   try {
     socket.send(query(name, type, { udpBytesMax: 8_192 }), dnsPort, '127.0.0.1');
     const signal = AbortSignal.timeout(answerMsMax);
     const [message] = (await once(socket, 'message', { signal })) as [Buffer];
     const { answers = [], additionals = [], ...header } = decode(message);
-    // Consul also sends addresses of the other family after a CNAME.
-    const records = answers
-      .filter((record) => record.type === type || record.type === 'CNAME')
-      .flatMap((record) => recordText(record, additionals));
+    const records = answers.flatMap((record) => recordText(record, additionals));
     return { status: (header as { rcode?: string }).rcode ?? '', body: records.toSorted() };
   } finally {
     socket.close();

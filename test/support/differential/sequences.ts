@@ -90,12 +90,19 @@ const checkDetails = someOf({
   DeregisterCriticalServiceAfter: of('0s', '90m'),
 });
 const check = merged(checkKind, checkDetails, someOf({ Name: of('', 'Is it up?') }));
-// These have an id of their own: a TTL check in their place would inherit a status that depends on timing.
-const runningCheck = merged(fc.oneof(probe, probe, alias), checkDetails);
+/**
+ * Each kind has an id of its own. Consul keeps running a check that one of another kind has replaced, and a TTL check
+ * in its place would inherit a status that depends on timing.
+ */
+const runningCheck = (idField: string): Arbitrary<object> =>
+  merged(fc.oneof(probe, probe, alias), checkDetails).map((fields) => {
+    const kind = ['HTTP', 'TCP', 'AliasService'].find((one) => one in fields);
+    return { ...fields, [idField]: `@-${kind}` };
+  });
 const namedCheck = fc.oneof(
   check,
   merged(check, someOf({ CheckID: ownCheckId })),
-  merged(runningCheck, of({ CheckID: '@-running' })),
+  runningCheck('CheckID'),
 );
 
 const address = of('', '127.0.0.1', '127.0.0.7', '::1', 'db.test', `${agentNames[1]}.node.consul`);
@@ -192,7 +199,7 @@ const ownCheck = merged(
   fc.oneof(
     merged(fc.record({ Name: ownCheckId }), checkKind, checkDetails),
     merged(fc.record({ ID: ownCheckId, Name: of('Is it up?', 'disk') }), checkKind, checkDetails),
-    merged(of({ Name: '@-running' }), runningCheck),
+    runningCheck('Name'),
   ),
   fc.record({ ServiceID: id }),
 );
@@ -254,7 +261,7 @@ const read = fc.oneof(
   joined('catalog/services?', nodeMeta),
   joined('agent/health/service/id/', id.map(part), of('', '?format=text')),
   joined('agent/health/service/name/', of('@_exporter', '@.srv.auth')),
-  joined('dns:', dnsName, of(' A', ' AAAA', ' SRV')),
+  joined('dns:', dnsName, ' A'),
   joined('dns:', dnsName, ' SRV'),
   joined('dns:_', of('@-web', '@_exporter'), '._', of('tcp', 'v1'), of('', '.dc1'), '.consul SRV'),
 );

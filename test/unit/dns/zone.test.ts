@@ -116,6 +116,7 @@ describe('a name', () => {
     ['self.service.consul', 'A', ['10.0.0.1']],
     ['ping.service.consul', 'A', ['pong.service.consul', 'ping.service.consul']],
     ['portless.service.consul', 'A', ['10.0.0.1']],
+    ['dual.service.consul', 'SRV', ['1 1 8080 fd000000000000000000000000000001.addr.consul']],
     ['dual.service.consul', 'ANY', ['10.0.0.1', 'fd00::1']],
     ['warning.service.consul', 'SRV', ['1 0 80 Web-1.node.consul', '1 2 82 Web-1.node.consul']],
     ['node.service.consul', 'A', ['10.0.0.1']],
