@@ -1,0 +1,164 @@
+/** What Consul, etcd and ZooKeeper have in common: two owners and a reader on one server, and most faults. */
+
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+import type { Registry } from 'folkmoot/registry';
+
+import type { Child } from '../../support/child.ts';
+import type { ServerWorld } from '../../support/server-worlds.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { disposing } from '../disposing.ts';
+import type { View } from '../history.ts';
+import { ownerOf, viewOf } from '../program.mjs';
+import { instancesOf, pauseChild } from '../subject.ts';
+import type { Fault, Repair, Stage, Witness } from '../subject.ts';
+
+/** A server as its operator handles it. */
+export interface Operated extends AsyncDisposable {
+  readonly child: Child | undefined;
+  readonly dataFolder: string;
+  /** A new way to it, which can be cut by itself. */
+  world(): Promise<ServerWorld>;
+  /** Starts it again, with what is in its folder, or with nothing but its users. */
+  start(options: { readonly keepData: boolean }): Promise<void>;
+  /** Deletes an instance by hand: the one of this owner with this id. */
+  deleteEntry(owner: string, id: string): Promise<void>;
+  /** The ports of the instances that programs without Folkmoot find. */
+  portsForOthers(): Promise<readonly number[]>;
+}
+
+/** The shortest TTL at which a client, whose patience is 2 s at least, notices a silent server before it runs out. */
+const ttlMs = 4_000;
+const owners = ['a', 'b'];
+const reader = 'reader';
+
+export const serverShape = { owners, instancesEach: 3, ttlMs };
+
+export class ServerStage<Server extends Operated> implements Stage {
+  readonly server: Server;
+  readonly #witness: Witness;
+  /** Each registry with its way to the server. */
+  readonly #clients = new Map<string, { registry: Registry; world: ServerWorld }>();
+  /** Holds the backup. */
+  readonly #folder: string;
+  readonly #newcomers: ServerWorld;
+  #hasBackup = false;
+
+  private constructor(server: Server, witness: Witness, folder: string, newcomers: ServerWorld) {
+    this.server = server;
+    this.#witness = witness;
+    this.#folder = folder;
+    this.#newcomers = newcomers;
+  }
+
+  static async open<S extends Operated>(server: S, witness: Witness): Promise<ServerStage<S>> {
+    witness.keep(server);
+    witness.watch(() => ({ server: server.child }));
+    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-backup-'));
+    witness.keep({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const stage = new ServerStage(server, witness, folder, witness.keep(await server.world()));
+    witness.keep({ [Symbol.asyncDispose]: () => stage.#closeAll() });
+    await Promise.all([...owners, reader].map((name) => stage.#start(name)));
+    return stage;
+  }
+
+  async inspect(): Promise<Record<string, View>> {
+    const view = await disposing(await this.#newcomers.open('newcomer', { ttlMs }), viewOf);
+    const others = (await this.server.portsForOthers()).map((port) => ({ port, isStale: false }));
+    return {
+      'a new reader': view,
+      'a client of the server itself': { isFrozen: false, instances: others },
+    };
+  }
+
+  async cut(names: readonly string[]): Promise<Repair> {
+    const gates = names.flatMap((name) => this.#clients.get(name)?.world.server ?? []);
+    await Promise.all(gates.map((gate) => gate.cut()));
+    return async () => void (await Promise.all(gates.map((gate) => gate.mend())));
+  }
+
+  async cutOwner(name: string): Promise<Repair> {
+    this.#witness.excuse(name, 'its owner was cut off from the server');
+    return this.cut([name]);
+  }
+
+  /** The server cannot tell a process that dies from a registry whose way to it is gone for good. */
+  async killOwner(name: string): Promise<Repair> {
+    this.#witness.died(name);
+    await this.#end(name);
+    return () => this.#start(name);
+  }
+
+  async kill(then: 'keep' | 'wipe' | 'restore'): Promise<Repair> {
+    const { server } = this;
+    await server.child?.kill();
+    if (then === 'restore' && this.#hasBackup) await copy(this.#backup, server.dataFolder);
+    return () => server.start({ keepData: then !== 'wipe' });
+  }
+
+  /** Copies the server's files of one moment, as a snapshot of its disk would. */
+  async backUp(): Promise<void> {
+    const resume = pauseChild(this.server.child);
+    try {
+      await copy(this.server.dataFolder, this.#backup);
+      this.#hasBackup = true;
+    } finally {
+      await resume();
+    }
+  }
+
+  async deleteEntry(instance: string): Promise<void> {
+    this.#witness.excuse(instance, 'it was deleted by hand');
+    await this.server.deleteEntry(instance.charAt(0), `at-${this.#witness.portOf(instance)}`);
+  }
+
+  get #backup(): string {
+    return join(this.#folder, 'data');
+  }
+
+  async #start(name: string): Promise<void> {
+    const world = await this.server.world();
+    // A server that has just started may not take connections or know its users yet.
+    const registry = await waitFor(() => world.open(name, { ttlMs }), { deadlineMs: 60_000 });
+    this.#clients.set(name, { registry, world });
+    if (name !== reader) this.#witness.born(name, ownerOf(registry));
+    this.#witness.read(name, registry);
+  }
+
+  async #end(name: string): Promise<void> {
+    const client = this.#clients.get(name);
+    this.#clients.delete(name);
+    await client?.world.server.cut();
+    await client?.registry.close();
+  }
+
+  async #closeAll(): Promise<void> {
+    await Promise.all([...this.#clients.keys()].map((name) => this.#end(name)));
+  }
+}
+
+export const serverFaults = {
+  kill: { lasts: true, strike: (stage) => stage.kill('keep') },
+  pause: { lasts: true, strike: (stage) => pauseChild(stage.server.child) },
+  cut: { lasts: true, strike: (stage) => stage.cut([...owners, reader]) },
+  wipe: { lasts: true, strike: (stage) => stage.kill('wipe') },
+  'back-up': { isPreparation: true, strike: (stage) => stage.backUp() },
+  restore: { lasts: true, after: 'back-up', strike: (stage) => stage.kill('restore') },
+  'delete-entry': {
+    targets: instancesOf(serverShape),
+    strike: (stage, instance) => stage.deleteEntry(instance),
+  },
+  'cut-reader': { lasts: true, strike: (stage) => stage.cut([reader]) },
+  'cut-owner': { lasts: true, targets: owners, strike: (stage, name) => stage.cutOwner(name) },
+  'kill-owner': { lasts: true, targets: owners, strike: (stage, name) => stage.killOwner(name) },
+} satisfies Record<string, Fault<ServerStage<Operated>>>;
+
+/** By `cp`, which leaves out the 64 MB that etcd and ZooKeeper allocate ahead for their logs. */
+async function copy(from: string, to: string): Promise<void> {
+  await rm(to, { recursive: true, force: true });
+  await promisify(execFile)('cp', ['-a', '--sparse=always', from, to]);
+}

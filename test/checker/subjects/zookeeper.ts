@@ -1,0 +1,95 @@
+/** ZooKeeper under the checker. It has no tokens: what expires there is a session, after each long fault. */
+
+import { zooKeeperWorld } from '../../support/server-worlds.ts';
+import type { ServerWorld } from '../../support/server-worlds.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { hasZooKeeper, ZooKeeperServer } from '../../support/zookeeper-server.ts';
+import { disposing } from '../disposing.ts';
+import type { Repair, Subject } from '../subject.ts';
+import { serverFaults, serverShape, ServerStage } from './on-server.ts';
+import type { Operated } from './on-server.ts';
+import { permissions, ZooKeeperShell } from './zookeeper-shell.ts';
+
+const curator = '/folkmoot/curator';
+const roots = ['/folkmoot/services', curator];
+
+class OperatedZooKeeper implements Operated {
+  readonly #server: ZooKeeperServer;
+  #deletions = 0;
+
+  constructor(server: ZooKeeperServer) {
+    this.#server = server;
+  }
+
+  get child() {
+    return this.#server.child;
+  }
+
+  get dataFolder(): string {
+    return this.#server.dataFolder;
+  }
+
+  world(): Promise<ServerWorld> {
+    return zooKeeperWorld(this.#server);
+  }
+
+  start(options: { readonly keepData: boolean }): Promise<void> {
+    return this.#server.start(options);
+  }
+
+  /** Deletes one of the two nodes of an instance, in turn. */
+  async deleteEntry(owner: string, id: string): Promise<void> {
+    await this.#inShell(async (shell) => {
+      const paths = await below(shell, await below(shell, roots));
+      const own = paths.filter((path) => path.endsWith(`/${owner},${id}`));
+      const path = own[this.#deletions++ % 2] ?? own[0];
+      if (path !== undefined) await shell.delete(path);
+    });
+  }
+
+  async portsForOthers(): Promise<readonly number[]> {
+    const paths = await this.#inShell(async (shell) => below(shell, await shell.list(curator)));
+    return paths.map((path) => Number(path.split('at-')[1]));
+  }
+
+  /** Lets the registries' user neither create nor delete instances. */
+  async narrowPermissions(): Promise<Repair> {
+    await this.#permit(permissions.read | permissions.admin);
+    return () => this.#permit(permissions.all);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#server[Symbol.asyncDispose]();
+  }
+
+  async #permit(own: number): Promise<void> {
+    await this.#inShell(async (shell) => {
+      for (const service of await below(shell, roots)) await shell.permit(service, own);
+    });
+  }
+
+  /** A server that has just started listens before it opens sessions. */
+  async #inShell<T>(use: (shell: ZooKeeperShell) => Promise<T>): Promise<T> {
+    const shell = await waitFor(() => ZooKeeperShell.open(this.#server.port), {
+      deadlineMs: 60_000,
+    });
+    return disposing(shell, use);
+  }
+}
+
+async function below(shell: ZooKeeperShell, paths: readonly string[]): Promise<readonly string[]> {
+  const children: string[] = [];
+  for (const path of paths) children.push(...(await shell.list(path)));
+  return children;
+}
+
+export const zookeeper: Subject<ServerStage<OperatedZooKeeper>> = {
+  ...serverShape,
+  missing: hasZooKeeper ? undefined : 'ZooKeeper is not installed',
+  faults: {
+    ...serverFaults,
+    'change-users': { lasts: true, strike: ({ server }) => server.narrowPermissions() },
+  },
+  open: async (witness) =>
+    ServerStage.open(new OperatedZooKeeper(await ZooKeeperServer.start()), witness),
+};
