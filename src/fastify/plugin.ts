@@ -29,9 +29,9 @@ declare module 'fastify' {
  * Registers a Fastify server as a service: `server.register(folkmoot, { registry, service: 'log' })`. The
  * plugin serves a health route, and registers the server at its own address as soon as it listens. When the
  * server is closed, it is first drained: `resolve` no longer returns it on any node, and it continues to
- * serve until this has spread and `drainGraceMs` has passed. Then it closes and is deregistered. The stop
- * of the registry or its node closes the server in the same way. For several
- * services of one server, register the plugin several times, each time with another `id` and `healthPath`.
+ * serve until this has spread and `drainGraceMs` has passed. Then it closes and is deregistered. The stop of
+ * the registry or its node closes the server too. For several services of one server, register the plugin
+ * several times, each time with another `id` and `healthPath`.
  */
 export async function folkmoot(
   server: FastifyInstance,
