@@ -9,11 +9,14 @@ import { findingLines, smallest } from '../test/support/differential/smallest.ts
 import type { Finding } from '../test/support/differential/smallest.ts';
 import { stressScenario } from './support/scenario.ts';
 
+/** A difference in a whole agent shows in all sequences of its batch. */
+const findingsShownMax = 5;
+
 export default stressScenario({
   about: 'drawn requests get the same answers from two Consul agents and two Folkmoot agents',
   options: {
     sequences: 2_000,
-    atOnce: 50,
+    atOnce: 100,
     seed: 1,
     /** How long answers may differ while a change is on its way. Consul repeats a failed sync after up to 30 s. */
     settleMs: 60_000,
@@ -31,7 +34,7 @@ export default stressScenario({
       const lines = [
         `seed ${seed}: ${findings.length} of ${runs} sequences differ; ${compared} pairs of answers were compared`,
       ];
-      for (const [index, finding] of findings.entries()) {
+      for (const [index, finding] of findings.slice(0, findingsShownMax).entries()) {
         lines.push(...findingLines(index < shrink ? await smallest(comparison, finding) : finding));
       }
       return { ok: findings.length === 0, lines };

@@ -85,7 +85,7 @@ export class ConsulCluster {
     );
     this.#subscription.add(
       node.status$.subscribe(({ member, from, to }) => {
-        if (this.#note(member, to)) this.nodeChanged(member.name);
+        if (this.#note(member, to)) this.#nodeChanged(member.name);
         else if (isWell(from) !== isWell(to)) this.indexes.touch(this.#keysOfHealth(member.name));
       }),
     );
@@ -99,7 +99,7 @@ export class ConsulCluster {
       node.member$.subscribe(({ kind, members }) => {
         if (kind !== 'member-update') return;
         for (const member of members) {
-          if (this.#note(member, member.status)) this.nodeChanged(member.name);
+          if (this.#note(member, member.status)) this.#nodeChanged(member.name);
         }
       }),
     );
@@ -153,8 +153,8 @@ export class ConsulCluster {
     this.#subscription.unsubscribe();
   }
 
-  /** Wakes who has asked about a member, whose checks or metadata have changed, or about its services. */
-  nodeChanged(name: string): void {
+  /** Wakes who has asked about a member, whose address or metadata have changed, or about its services. */
+  #nodeChanged(name: string): void {
     const offers = this.instancesOf(name).flatMap((instance) => keysOfOffer(instance));
     // Lists of services can be filtered by the metadata of their nodes.
     const own = ['nodes', 'coordinates', 'services', `offers/${name}`];

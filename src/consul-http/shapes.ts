@@ -77,7 +77,7 @@ export function nodeId({ name, tags }: Pick<Member, 'name' | 'tags'>): string {
 }
 
 /** Derives a UUID from a text. */
-export function uuidOf(text: string): string {
+function uuidOf(text: string): string {
   const digits = createHash('sha256').update(text).digest('hex');
   const parts = [digits.slice(0, 8), digits.slice(8, 12), `4${digits.slice(13, 16)}`];
   return [...parts, `8${digits.slice(17, 20)}`, digits.slice(20, 32)].join('-');

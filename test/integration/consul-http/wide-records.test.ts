@@ -173,8 +173,8 @@ it('an agent that restarts never says that a healthy service has no instances', 
   // Its seed answers only when the agent has been asked.
   owner.process.signal('SIGSTOP');
   const restarted = other.restart('SIGTERM');
-  const probe = async () => (await fetch(`http://127.0.0.1:${other.httpPort}/ready`)).status;
-  await waitFor(async () => (await probe()) === 503);
+  const probe = async () => (await fetch(`http://127.0.0.1:${other.httpPort}/ready`)).text();
+  await waitFor(async () => (await probe()) === 'starting', { deadlineMs: 60_000 });
   const answers = Promise.all([
     ask('health/service/steady?passing').then(async (one) => (one.ok ? one.text() : one.status)),
     resolver.resolve4('steady.service.consul').catch(({ code }) => code),

@@ -86,7 +86,8 @@ export class Comparison implements AsyncDisposable {
   async #takeForAll(step: AgentStep): Promise<string | undefined> {
     if (step.method !== 'restart') return this.#take(step, '');
     const agents = this.#pairs.map((pair) => pair[step.side]);
-    await Promise.all(agents.map(reportAgain));
+    const [consul] = agents;
+    if (consul !== undefined) await reportAgain(consul);
     await Promise.all(agents.map((agent) => agent.restart()));
     return undefined;
   }
@@ -167,7 +168,7 @@ export class Comparison implements AsyncDisposable {
   }
 }
 
-/** Consul forgets the status with which a TTL check was registered, and keeps only one that was reported. */
+/** Over a restart, Consul keeps the status of a TTL check only if it was reported. Folkmoot needs no such help. */
 async function reportAgain(agent: Restartable): Promise<void> {
   const { body } = await askHttp(agent, 'GET', 'agent/checks');
   const checks = Object.entries(body as Record<string, Record<string, string>>);
