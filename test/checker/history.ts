@@ -78,8 +78,10 @@ export class History {
   returned({ port, state, revision }: Call, refusal: Refusal | undefined): void {
     const taken = state === 'serving' ? revision : undefined;
     const served = refusal === undefined ? taken : refusal.revision;
-    if (served === undefined) this.#offered.delete(port);
-    else this.#offered.set(port, served);
+    if (served === undefined) {
+      this.#offered.delete(port);
+      this.#withdrawn.set(port, revision);
+    } else this.#offered.set(port, served);
   }
 
   /** Notes that the owner of these ports has died. */
@@ -107,7 +109,9 @@ export class History {
     this.#readers.set(name, { view, staleSince, frozenAt: view.isFrozen ? frozenAt : undefined });
     const ports = new Set(view.instances.map(({ port }) => port));
     for (const { port, revision = 0 } of before?.view.instances ?? []) {
-      if (ports.has(port) || revision <= (this.#withdrawn.get(port) ?? 0)) continue;
+      // A registration may be shown before it returns, and then be refused.
+      if (ports.has(port) || !this.#offered.has(port)) continue;
+      if (revision <= (this.#withdrawn.get(port) ?? 0)) continue;
       ports.add(port);
       this.#judge(name, port, now - (before?.staleSince.get(port) ?? now));
     }

@@ -49,6 +49,15 @@ describe('a reader that loses an instance', () => {
     },
   );
 
+  it('is right when the registration is refused after all', () => {
+    const { history, show } = begin();
+    const call = history.call(2, 'serving');
+    show(1, {}, { port: 2, revision: 2 });
+    show(2, {});
+    history.returned(call, { reason: 'refused', revision: undefined });
+    expect([history.violations, history.differences()]).toEqual([[], []]);
+  });
+
   it('is right when the owner has died', () => {
     const { history, show } = begin();
     history.died([1]);
