@@ -62,6 +62,7 @@ export class History {
   readonly #excuses = new Map<number, string>();
   readonly #readers = new Map<string, Reader>();
   #revision = 0;
+  #repairedAt = Infinity;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
@@ -113,12 +114,13 @@ export class History {
       if (ports.has(port) || !this.#offered.has(port)) continue;
       if (revision <= (this.#withdrawn.get(port) ?? 0)) continue;
       ports.add(port);
-      this.#judge(name, port, now - (before?.staleSince.get(port) ?? now));
+      this.#judge(name, port, before?.staleSince.get(port), now);
     }
   }
 
   /** Notes that a repair begins. Owners can renew nothing before, so the TTL of what an outage made stale begins now. */
   repairing(now: number): void {
+    this.#repairedAt = now;
     for (const reader of this.#readers.values()) {
       const { staleSince, frozenAt = Infinity } = reader;
       for (const [port, since] of staleSince) {
@@ -160,20 +162,22 @@ export class History {
     });
   }
 
-  #judge(reader: string, port: number, staleMs: number): void {
-    const reason = this.#allowance(port, staleMs);
+  #judge(reader: string, port: number, staleSince: number | undefined, now: number): void {
+    // A reader holds for one TTL from when the server is back, so what vanishes late is stale for less.
+    const heldMs = staleSince === undefined ? 0 : now - Math.min(staleSince, this.#repairedAt);
+    const reason = this.#allowance(port, heldMs);
     if (reason !== undefined) {
       this.allowed.set(reason, (this.allowed.get(reason) ?? 0) + 1);
       return;
     }
-    const mark = staleMs > 0 ? `after only ${Math.round(staleMs)} ms as stale` : 'without a mark';
+    const mark = staleSince === undefined ? 'without a mark' : `after a hold of only ${Math.round(heldMs)} ms`;
     this.violations.push(`${reader} lost ${this.#options.nameOf(port)} ${mark}; its owner lives`);
   }
 
-  #allowance(port: number, staleMs: number): string | undefined {
+  #allowance(port: number, heldMs: number): string | undefined {
     const { graceMs, wasStarved } = this.#options;
     if (this.#excuses.has(port)) return this.#excuses.get(port);
-    if (staleMs >= graceShareMin * graceMs) return 'stale for a whole TTL';
+    if (heldMs >= graceShareMin * graceMs) return 'it was held as stale for a TTL';
     return wasStarved() ? 'a process was starved of CPU' : undefined;
   }
 }

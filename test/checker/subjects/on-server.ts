@@ -81,6 +81,12 @@ export class ServerStage<Server extends Operated> implements Stage {
     return async () => void (await Promise.all(gates.map((gate) => gate.mend())));
   }
 
+  /** Takes the owners' right to write away, so that they cannot renew what they offer. */
+  refuseOwners(refuse: () => Promise<Repair>): Promise<Repair> {
+    this.#witness.excuse('', 'its owner was refused by the server');
+    return refuse();
+  }
+
   async cutOwner(name: string): Promise<Repair> {
     this.#witness.excuse(name, 'its owner was cut off from the server');
     return this.cut([name]);

@@ -135,6 +135,7 @@ class SharedStage implements Stage {
     for (const name of owners) this.#end(name);
     await Promise.all(all.map(({ child }) => child.kill()));
     this.#configuredKey = this.#key;
+    await mkdir(this.#socketFolder, { recursive: true });
     for (const name of owners) this.#start(name);
     await this.#allStarted();
   }

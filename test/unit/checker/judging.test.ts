@@ -69,10 +69,10 @@ describe('a reader that loses an instance', () => {
     const { history, show } = begin();
     show(100, { isStale: true });
     show(1_100);
-    expect([...history.allowed]).toEqual([['stale for a whole TTL', 1]]);
+    expect([...history.allowed]).toEqual([['it was held as stale for a TTL', 1]]);
     show(2_000, { isStale: true });
     show(2_500);
-    expect(history.violations).toEqual(['r lost a1 after only 500 ms as stale; its owner lives']);
+    expect(history.violations).toEqual(['r lost a1 after a hold of only 500 ms; its owner lives']);
   });
 
   it('has to keep it for a TTL after the repair of an outage, however long that was', () => {
@@ -84,7 +84,7 @@ describe('a reader that loses an instance', () => {
     );
     history.repairing(5_000);
     show(5_200);
-    expect(history.violations).toEqual(['r lost a1 after only 200 ms as stale; its owner lives']);
+    expect(history.violations).toEqual(['r lost a1 after a hold of only 200 ms; its owner lives']);
   });
 
   it('is excused by a named case until the round ends', () => {
