@@ -44,7 +44,8 @@ export interface SessionDependencies {
   /** Creates the driver; the simulator passes its own. */
   readonly createDriver?: (options: DriverOptions) => SessionDriver;
   /** Creates the engine's clients if it serves other processes besides this one. */
-  readonly createAudience?: ((own: EngineClientOptions) => EngineAudience) | undefined;
+  readonly createAudience?:
+    ((own: EngineClientOptions, keyring: KeyringAccess | undefined) => EngineAudience) | undefined;
 }
 
 export class EngineSession {
@@ -101,15 +102,18 @@ export class EngineSession {
       },
       listener: this.#listener(crashed),
     });
-    this.#audience = createAudience({
-      driver: this.#driver,
-      command: (id, command) => this.#driver.command(id, command),
-      recording: () => this.#recording(),
-      post,
-      receipts,
-      catalogueSent: options.engine.catalogue?.resume,
-      createRegistrar: dependencies.createRegistrar,
-    });
+    this.#audience = createAudience(
+      {
+        driver: this.#driver,
+        command: (id, command) => this.#driver.command(id, command),
+        recording: () => this.#recording(),
+        post,
+        receipts,
+        catalogueSent: options.engine.catalogue?.resume,
+        createRegistrar: dependencies.createRegistrar,
+      },
+      keyring,
+    );
   }
 
   /**

@@ -74,7 +74,7 @@ async function audienceOf(options: RuntimeOptions): Promise<SessionDependencies[
   const { sharing } = options;
   if (sharing === undefined) return undefined;
   const { Hub } = await import('./sharing/hub.ts');
-  return (own) => new Hub(own, options, sharing);
+  return (own, keyring) => new Hub(own, options, sharing, keyring);
 }
 
 function recordOf(error: unknown): ErrorRecord {

@@ -123,8 +123,8 @@ export type ToHost =
       readonly id: number;
       readonly bytes: Uint8Array | undefined;
     }
-  /** The keyring was changed; a restarted engine has to use these keys. */
-  | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[] };
+  /** The keyring was changed; a restarted engine has to use these keys. A shared node counts its changes. */
+  | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
 /** Messages to the engine. */
 export type ToEngine =

@@ -64,6 +64,8 @@ export interface Sharing {
   readonly process: string;
   /** The processes that were last connected to that socket, in the order in which they take over. */
   readonly successors: readonly string[];
+  /** How often the node's keys have changed, as far as this process has heard. Default 0. */
+  readonly keysVersion?: number;
 }
 
 /** The engine's statistics, and those of the sockets and the codec. */

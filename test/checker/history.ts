@@ -170,7 +170,8 @@ export class History {
       this.allowed.set(reason, (this.allowed.get(reason) ?? 0) + 1);
       return;
     }
-    const mark = staleSince === undefined ? 'without a mark' : `after a hold of only ${Math.round(heldMs)} ms`;
+    const mark =
+      staleSince === undefined ? 'without a mark' : `after a hold of only ${Math.round(heldMs)} ms`;
     this.violations.push(`${reader} lost ${this.#options.nameOf(port)} ${mark}; its owner lives`);
   }
 

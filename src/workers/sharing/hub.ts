@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CatalogueLimits, CatalogueStart } from '../../catalogue/settings.ts';
 import type { Command } from '../../core/input.ts';
+import type { KeyringAccess } from '../../core/keyring.ts';
 import type { CommandResult, Note } from '../../core/output.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Tags } from '../../model/member.ts';
@@ -23,6 +24,7 @@ import { identityOf, processOf } from './protocol.ts';
 import type { Hello } from './protocol.ts';
 import { SecondaryServer } from './secondary-server.ts';
 import type { Attachment, SecondaryLink } from './secondary-server.ts';
+import { SharedKeys } from './shared-keys.ts';
 
 /** How long a new primary keeps the services of processes that have not connected to it yet. */
 const reattachMs = 3_000;
@@ -50,6 +52,7 @@ export class Hub implements EngineAudience {
   readonly #runtime: RuntimeOptions;
   readonly #routes: CommandRoutes;
   readonly #server: SecondaryServer;
+  readonly #keys: SharedKeys;
   readonly #primary: Sharer;
   /** All processes that are connected, including the primary. */
   readonly #sharers = new Map<string, Sharer>();
@@ -58,7 +61,6 @@ export class Hub implements EngineAudience {
   readonly #expected: Set<string>;
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
-  #keys: readonly Uint8Array[];
   #limits: CatalogueLimits | undefined;
   /** The primary's leave, while that waits for the expected processes. */
   #waitingLeave: Leave | undefined;
@@ -68,12 +70,15 @@ export class Hub implements EngineAudience {
   constructor(
     base: EngineClientOptions,
     runtime: RuntimeOptions,
-    { path, process, successors }: Sharing,
+    { path, process, successors, keysVersion = 0 }: Sharing,
+    keyring: KeyringAccess | undefined,
   ) {
     const { catalogue } = runtime.engine;
     this.#base = base;
     this.#runtime = runtime;
-    this.#keys = runtime.keys;
+    this.#keys = new SharedKeys({ keys: runtime.keys, version: keysVersion }, keyring, (keys) => {
+      for (const { post } of [base, ...this.#links.values()]) post({ kind: 'keys', ...keys });
+    });
     this.#limits = catalogue?.limits;
     this.#expected = new Set(successors);
     this.#routes = new CommandRoutes(base.command);
@@ -102,8 +107,7 @@ export class Hub implements EngineAudience {
   }
 
   keysChanged(keys: readonly Uint8Array[]): void {
-    this.#keys = keys;
-    for (const { client } of this.#sharers.values()) client.keysChanged(keys);
+    this.#keys.changed(keys);
   }
 
   receive(request: ClientRequest): void {
@@ -164,9 +168,13 @@ export class Hub implements EngineAudience {
     return sharer;
   }
 
-  #attach({ process, now, tags, catalogue }: Hello, link: SecondaryLink): Attachment | undefined {
+  #attach(
+    { process, now, tags, catalogue, keys }: Hello,
+    link: SecondaryLink,
+  ): Attachment | undefined {
     if (this.#isEnding || this.#started === undefined || this.#sharers.has(process))
       return undefined;
+    if (keys !== undefined) this.#keys.adopt(keys);
     // The process may know other versions than this engine, so it gets the complete state of each owner.
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
@@ -178,7 +186,7 @@ export class Hub implements EngineAudience {
     this.#links.set(process, link);
     if (catalogue !== undefined) this.#followCatalogue(sharer, catalogue);
     if (tags !== undefined) this.#compareTags(client, tags);
-    client.keysChanged(this.#keys);
+    link.post({ kind: 'keys', ...this.#keys.present });
     client.outbox.sendCheckpoint();
     this.#processesChanged();
     link.post(this.#started);

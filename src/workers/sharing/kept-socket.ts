@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { dirname } from 'node:path';
 
-const lookEveryMs = 500;
+export const lookEveryMs = 500;
 
 export class KeptSocket {
   readonly #path: string;
@@ -21,16 +21,20 @@ export class KeptSocket {
 
   /** Rejects with the system's error. It does not keep the process alive. */
   async open(): Promise<void> {
-    this.#timer = setInterval(() => {
-      // What fails is tried again at the next look.
-      if (!existsSync(this.#path)) this.#restore().catch(() => undefined);
-    }, lookEveryMs).unref();
+    this.#timer = setInterval(() => this.keep(), lookEveryMs).unref();
     await this.#listen();
+  }
+
+  /** Makes the file anew if it is missing. What fails is tried again at the next look. */
+  keep(): void {
+    if (this.#timer === undefined || existsSync(this.#path)) return;
+    this.#restore().catch(() => undefined);
   }
 
   /** Removes the file. Connections that were accepted stay. */
   close(): void {
     clearInterval(this.#timer);
+    this.#timer = undefined;
     this.#server?.close();
   }
 

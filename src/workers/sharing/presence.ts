@@ -19,15 +19,15 @@ const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 /** What follows the shared path: the id of a process. */
 const suffix = /^\.[\da-f]{8}$/;
 
-/** Returns a function that ends the presence. Never rejects: a node works without it. */
-export async function showPresence(sharing: Sharing): Promise<() => void> {
+/** Returns the socket, whose end ends the presence. Never rejects: a node works without it. */
+export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;
-  if (Buffer.byteLength(path) > pathBytesMax) return () => undefined;
+  if (Buffer.byteLength(path) > pathBytesMax) return undefined;
   const socket = new KeptSocket(path, (connection) => connection.destroy());
   await socket.open().catch(() => undefined);
   // Otherwise those of killed workers would pile up for as long as the node lives.
   void presentProcesses(sharing.path);
-  return () => socket.close();
+  return socket;
 }
 
 /** The sockets of the processes that are present. Removes those of dead ones. Never rejects. */

@@ -10,6 +10,7 @@ import type { Tags } from '../../model/member.ts';
 import type { ClientRequest } from '../engine-client.ts';
 import type { ToHost } from '../port-protocol.ts';
 import type { RuntimeOptions } from '../runtime.ts';
+import type { VersionedKeys } from './shared-keys.ts';
 
 /** Raise it with every change of these messages, or of `port-protocol.ts`, that an older process would misread. */
 const sharingVersion = 1;
@@ -28,6 +29,8 @@ export interface Hello {
   readonly tags: Tags | undefined;
   /** What its registry knew from the last primary. */
   readonly catalogue: CatalogueStart | undefined;
+  /** The keys that it had from the last primary; missing if they never changed, and before 0.3.0. */
+  readonly keys?: VersionedKeys;
 }
 
 export type ToPrimary =

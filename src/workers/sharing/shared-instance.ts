@@ -3,7 +3,9 @@
  * because only one process can bind it, and the kernel frees it when that process dies.
  */
 
+import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { resumeVersionSkip } from '../../catalogue/order.ts';
@@ -14,7 +16,7 @@ import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.
 import type { ToEngine } from '../port-protocol.ts';
 import type { RuntimeOptions, Sharing } from '../runtime.ts';
 import type { Thread } from '../worker-host.ts';
-import { restoreFolderOf } from './kept-socket.ts';
+import { lookEveryMs, restoreFolderOf } from './kept-socket.ts';
 import { connectToPrimary } from './message-socket.ts';
 import { presentProcesses } from './presence.ts';
 import { identityOf } from './protocol.ts';
@@ -93,6 +95,8 @@ export class SharedInstance implements EngineInstance {
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
+    // If the folder was only just removed, the processes that have the node are about to show themselves again.
+    if (isNew && !existsSync(dirname(path))) bindAt += 2 * lookEveryMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
       if (this.#isClosed) return void socket?.destroy();
@@ -121,6 +125,7 @@ export class SharedInstance implements EngineInstance {
   #runAsSecondary(socket: Socket): Promise<Loss> {
     const { runtime, sharing, listener } = this.#options;
     const { catalogue, resume, tags } = runtime.engine;
+    const { keysVersion: version = 0 } = sharing;
     const hello = {
       kind: 'hello',
       process: sharing.process,
@@ -128,6 +133,7 @@ export class SharedInstance implements EngineInstance {
       now: processNow(),
       tags: resume === undefined ? tags : undefined,
       catalogue,
+      ...(version > 0 && { keys: { keys: runtime.keys, version } }),
     } as const;
     return this.#follow((inner) => new SecondaryInstance(socket, hello, { ...listener, ...inner }));
   }

@@ -4,6 +4,7 @@ import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
 import type { SupervisionOptions } from '../../machines/supervision-machine.ts';
 import { FolkmootError } from '../../model/error.ts';
+import type { ToHost } from '../port-protocol.ts';
 import type {
   CommandListener,
   Runtime,
@@ -15,6 +16,7 @@ import { SupervisedRuntime } from '../supervised-runtime.ts';
 import { threadCode } from '../thread-code.ts';
 import { createPool } from '../thread-pool.ts';
 import { Thread } from '../worker-host.ts';
+import type { KeptSocket } from './kept-socket.ts';
 import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
@@ -34,23 +36,31 @@ export async function startShared(
   const code = await threadCode();
   let known = sharing;
   const successors = (processes: readonly string[]): void => {
-    known = { ...sharing, successors: processes };
+    known = { ...known, successors: processes };
   };
   let instance: SharedInstance | undefined;
-  let presence: Promise<() => void> | undefined;
+  let presence: Promise<KeptSocket | undefined> | undefined;
   const runtime = new SharedRuntime({
     runtime: options,
     listener,
-    launch: (resumed, instanceListener) =>
-      (instance = new SharedInstance({
+    launch: (resumed, instanceListener) => {
+      // Now is when a new process looks for it.
+      void presence?.then((socket) => socket?.keep());
+      const message = (told: ToHost): void => {
+        if (told.kind === 'keys') known = { ...known, keysVersion: told.version ?? 0 };
+        instanceListener.message(told);
+      };
+      instance = new SharedInstance({
         runtime: resumed,
         sharing: known,
-        listener: { ...instanceListener, successors },
+        listener: { ...instanceListener, message, successors },
         createThread: () => new Thread(createPool(code)),
-      })),
+      });
+      return instance;
+    },
     // The port has to stay free for the next primary.
     placeholder: { keep: () => undefined, release: () => Promise.resolve() },
-    release: async () => (await presence)?.(),
+    release: async () => (await presence)?.close(),
     supervision,
   });
   await runtime.started;

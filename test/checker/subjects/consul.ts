@@ -119,7 +119,10 @@ export const consul: Subject<ServerStage<OperatedConsul>> = {
   faults: {
     ...serverFaults,
     'expire-token': { lasts: true, strike: ({ server }) => server.expireToken() },
-    'change-users': { lasts: true, strike: (stage) => stage.refuseOwners(() => stage.server.narrowPolicy()) },
+    'change-users': {
+      lasts: true,
+      strike: (stage) => stage.refuseOwners(() => stage.server.narrowPolicy()),
+    },
   },
   open: async (witness) => ServerStage.open(await OperatedConsul.open(), witness),
 };

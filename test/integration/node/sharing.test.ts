@@ -91,6 +91,35 @@ describe.concurrent('processes that share a node', () => {
     expect(events).toEqual(['member-join host']);
   });
 
+  it('get the current keys from another when the one that takes over has missed their change', async () => {
+    const [key, nextKey] = [1, 2].map((byte) => Buffer.alloc(16, byte).toString('base64')) as [
+      string,
+      string,
+    ];
+    await using host = await startHost({ ...patient, encryptKey: key });
+    const [first, second] = [await host.share(), await host.share()];
+    const behind = host.spawn();
+    await host.offering(1);
+    behind.signal('SIGSTOP');
+    await first.shutdown();
+    const current = host.spawn();
+    await waitFor(() =>
+      host.registry.resolve('web').some(({ meta }) => meta['pid'] === `${current.process.pid}`),
+    );
+    await second.keys.install(nextKey);
+    await second.keys.use(nextKey);
+    await second.keys.remove(key);
+    current.signal('SIGSTOP');
+    await second.shutdown();
+    behind.signal('SIGCONT');
+    // It is admitted once `behind` has taken over.
+    const node = await host.share();
+    current.signal('SIGCONT');
+    await (await createRegistry(node)).register('mine', { port: 1 });
+    await waitFor(() => host.registry.resolve('mine').length === 1);
+    expect([...(await host.outside.keys.list()).keys]).toEqual([[nextKey, 2]]);
+  });
+
   it('take over unnoticed after they have missed the whole term of another', async () => {
     await using host = await startHost(patient);
     const events = heard(host.outside);

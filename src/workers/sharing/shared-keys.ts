@@ -1,0 +1,59 @@
+/**
+ * The keys of a shared node, with a count of their changes. The process that takes over may have missed some: it was
+ * blocked, or still starting its thread, during the term of another. It then adopts those of a process that has not.
+ */
+
+import type { KeyringAccess } from '../../core/keyring.ts';
+
+export interface VersionedKeys {
+  /** The primary key first. */
+  readonly keys: readonly Uint8Array[];
+  readonly version: number;
+}
+
+export class SharedKeys {
+  readonly #keyring: KeyringAccess | undefined;
+  readonly #announce: (keys: VersionedKeys) => void;
+  #present: VersionedKeys;
+  #isAdopting = false;
+
+  /** `keyring` reports each of its changes to {@link changed}; `undefined`: the keys cannot change. */
+  constructor(
+    first: VersionedKeys,
+    keyring: KeyringAccess | undefined,
+    announce: (keys: VersionedKeys) => void,
+  ) {
+    this.#present = first;
+    this.#keyring = keyring;
+    this.#announce = announce;
+  }
+
+  get present(): VersionedKeys {
+    return this.#present;
+  }
+
+  changed(keys: readonly Uint8Array[]): void {
+    if (!this.#isAdopting) this.#set({ keys, version: this.#present.version + 1 });
+  }
+
+  /** Replaces the keys by these, if they are newer. */
+  adopt(theirs: VersionedKeys): void {
+    const keyring = this.#keyring;
+    const [primary] = theirs.keys;
+    if (theirs.version <= this.#present.version || !keyring || !primary) return;
+    const isKept = (key: Uint8Array): boolean =>
+      theirs.keys.some((other) => Buffer.compare(key, other) === 0);
+    // No process is to keep a state in between.
+    this.#isAdopting = true;
+    for (const key of theirs.keys) keyring.install(key);
+    keyring.use(primary);
+    for (const key of this.#present.keys) if (!isKept(key)) keyring.remove(key);
+    this.#isAdopting = false;
+    this.#set(theirs);
+  }
+
+  #set(keys: VersionedKeys): void {
+    this.#present = keys;
+    this.#announce(keys);
+  }
+}
