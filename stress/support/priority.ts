@@ -2,13 +2,13 @@
 
 import { readdirSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import type { Agent } from '../../bench/agent.ts';
+import type { Child } from '../../test/support/child.ts';
 
 /** The highest that there is. */
 const firstOfAll = -20;
 
 /** To be called when they have started: from then on they hardly use the processor. Only root may. */
-export function runFirst(agents: readonly Agent[]): void {
+export function runFirst(agents: readonly { readonly child: Child }[]): void {
   for (const { child } of agents) {
     const { pid } = child.process;
     if (pid === undefined || process.getuid?.() !== 0) continue;

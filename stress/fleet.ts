@@ -1,0 +1,276 @@
+/**
+ * examples/replicated-log.mjs as the Deployment of packaging/kubernetes, under Kubernetes's real controllers. All pods
+ * start at once, are replaced twice at new addresses, and are scaled down and up again, while a caller reads and writes.
+ * No request may fail, and in the end every pod has every record exactly once.
+ */
+
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { percentile } from '../bench/statistics.ts';
+import { Child } from '../test/support/child.ts';
+import { Cluster, manifests } from '../test/support/kubernetes/cluster.ts';
+import { missingForKubernetes, namespace } from '../test/support/kubernetes/control-plane.ts';
+import type { Pod } from '../test/support/kubernetes/pod.ts';
+import { waitFor } from '../test/support/wait-for.ts';
+import { runFirst } from './support/priority.ts';
+import { stressScenario, tableLines } from './support/scenario.ts';
+
+const formedMsMax = 3_000;
+const replacements = 2;
+const podsMin = 3;
+/** How long the last records may take to reach every pod. */
+const replicationDeadlineMs = 30_000;
+
+/** By source, what is changed in the pod of deployment.yaml. */
+const sources: Readonly<Record<string, (pod: PodTemplate) => void>> = {
+  dns: () => undefined,
+  api: (pod) => {
+    pod.automountServiceAccountToken = true;
+    for (const variable of pod.containers[0].env.filter(({ name }) => name === 'SEEDS')) {
+      variable.value = 'provider=k8s label_selector="folkmoot-cluster=main"';
+    }
+  },
+};
+
+interface PodTemplate {
+  automountServiceAccountToken: boolean;
+  containers: [{ env: { name: string; value?: string }[] }];
+}
+
+/** What the caller reports. */
+interface Calls {
+  readonly sent: number;
+  /** The records whose POST was acknowledged. */
+  readonly written: readonly string[];
+  readonly failures: readonly string[];
+  readonly latenciesMs: readonly number[];
+}
+
+interface Plan {
+  readonly size: number;
+  /** Requests a second. */
+  readonly rate: number;
+  /** One of so many requests is a POST. Each pod sends each record to each other one, which takes most of the CPU time. */
+  readonly postEvery: number;
+  /** Pods that a rollout replaces at a time. All share one machine, and each start takes a core for a second. */
+  readonly surge: number;
+}
+
+interface Formation {
+  readonly sinceNodeMs: number;
+  readonly sinceSpawnMs: number;
+}
+
+interface Outcome {
+  readonly row: readonly (string | number)[];
+  readonly faults: readonly string[];
+}
+
+export default stressScenario({
+  about:
+    'a replicated log on Kubernetes is started, replaced and scaled under load: is anything lost?',
+  options: { pods: 20, rate: 200, postEvery: 10, surge: 1, seeds: 'dns,api' },
+  async run({ pods, seeds, ...load }) {
+    if (missingForKubernetes.length > 0) {
+      const missing = missingForKubernetes.join(', ');
+      return { ok: false, lines: [`This needs ${missing}: npm run setup says how to get them.`] };
+    }
+    const outcomes: Outcome[] = [];
+    for (const source of seeds.split(',')) {
+      // An address for the caller, and a new one for each pod that is ever started.
+      const cluster = await Cluster.start(1 + pods * (2 + replacements));
+      try {
+        outcomes.push(await runFleet(cluster, source, { size: pods, ...load }));
+      } finally {
+        await cluster[Symbol.asyncDispose]();
+      }
+    }
+    const faults = outcomes.flatMap((outcome) => outcome.faults);
+    const head = [
+      'seeds',
+      'one cluster after the last node, the last spawn',
+      'requests',
+      'lost',
+      'median, p99, longest',
+    ];
+    const rows = outcomes.map(({ row }) => row);
+    const table = tableLines([...head, 'records', 'lost', 'doubled'], rows);
+    return { ok: faults.length === 0, lines: [...faults, ...table] };
+  },
+});
+
+async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<Outcome> {
+  const { size } = plan;
+  const change = sources[source];
+  if (change === undefined) throw new Error(`--seeds=${source}: give dns, api or both.`);
+  await deploy(cluster, plan, change);
+  cluster.runPods(size);
+  const { sinceNodeMs, sinceSpawnMs } = await timeToOneCluster(cluster, size);
+  const formed = [sinceNodeMs, sinceSpawnMs].map((ms) => `${(ms / 1_000).toFixed(1)} s`).join(', ');
+  report(`${source}: one cluster after ${formed}`);
+
+  await settle(cluster, size);
+  const caller = await startCaller(cluster, plan);
+  for (let round = 0; round < replacements; round += 1) {
+    const old = cluster.podsOf('log');
+    await cluster.plane.kubectl('rollout', 'restart', 'deployment/log');
+    await cluster.until(
+      'the old pods are deleted',
+      () => old.every((pod) => pod.isDeleted),
+      300_000,
+    );
+    await settle(cluster, size);
+    report(`${source}: all are replaced`);
+  }
+  for (const replicas of [podsMin, size]) {
+    await cluster.plane.kubectl('scale', 'deployment/log', `--replicas=${replicas}`);
+    await settle(cluster, replicas);
+    report(`${source}: scaled to ${replicas}`);
+  }
+  caller.process.send('stop');
+  const calls = await messageOf<Calls>(caller);
+  await caller.kill();
+  const { lost, doubled } = await compareLogs(cluster.podsOf('log'), calls.written);
+
+  const faults = [
+    ...(sinceNodeMs > formedMsMax ? [`one cluster took more than ${formedMsMax} ms`] : []),
+    ...calls.failures.slice(0, 10),
+    ...[...lost].slice(0, 10).map((record) => `${record} is missing at a pod`),
+    ...[...doubled].slice(0, 10).map((record) => `${record} is doubled at a pod`),
+    ...cluster.pods.flatMap(badEndOf),
+  ];
+  const latencies = [0.5, 0.99, 1].map((share) => Math.round(percentile(calls.latenciesMs, share)));
+  const requests = [calls.sent, calls.failures.length, `${latencies.join(', ')} ms`];
+  const records = [calls.written.length, lost.size, doubled.size];
+  return {
+    row: [source, formed, ...requests, ...records],
+    faults: faults.map((fault) => `${source}: ${fault}`),
+  };
+}
+
+/** With the time, by which a failed request can be matched to its phase. */
+function report(progress: string): void {
+  console.log(`${new Date().toISOString()} ${progress}`);
+}
+
+async function deploy(
+  { plane }: Cluster,
+  { size, surge }: Plan,
+  change: (pod: PodTemplate) => void,
+): Promise<void> {
+  await plane.kubectl('apply', '--filename', join(manifests, 'cluster.yaml'));
+  const file = join(manifests, 'deployment.yaml');
+  const { stdout } = await plane.kubectl('apply', '--dry-run=client', '-o=json', '-f', file);
+  const [deployment] = (
+    JSON.parse(stdout) as {
+      items: [
+        {
+          spec: {
+            replicas: number;
+            strategy: { rollingUpdate: { maxSurge: number } };
+            template: { spec: PodTemplate };
+          };
+        },
+      ];
+    }
+  ).items;
+  deployment.spec.replicas = size;
+  deployment.spec.strategy.rollingUpdate.maxSurge = surge;
+  change(deployment.spec.template.spec);
+  await plane.ask('POST', `/apis/apps/v1/namespaces/${namespace}/deployments`, deployment);
+}
+
+/**
+ * The time until each pod follows all others: since the last node started, which is when it bound its gossip port,
+ * and since the last process was spawned. The difference is the time that so many processes take to load their code.
+ */
+async function timeToOneCluster(cluster: Cluster, size: number): Promise<Formation> {
+  const followed = ({ log }: Pod): number => new Set(log.match(/^following .+$/gm)).size;
+  // The last look that missed a node, so that a late look does not shorten the result.
+  let missedAt = performance.now();
+  await cluster.until('all nodes have started', () => {
+    const lookedAt = performance.now();
+    const haveStarted = cluster.pods.length === size && cluster.pods.every(hasGossipPort);
+    if (!haveStarted) missedAt = lookedAt;
+    return haveStarted;
+  });
+  await cluster.until('each pod follows all others', () =>
+    cluster.pods.every((pod) => followed(pod) === size - 1),
+  );
+  const spawnedAt = cluster.pods.map(({ container }) => container.child?.startedAtMs ?? 0);
+  const now = performance.now();
+  return { sinceNodeMs: now - missedAt, sinceSpawnMs: now - Math.max(...spawnedAt) };
+}
+
+function hasGossipPort({ container }: Pod): boolean {
+  const sockets = `/proc/${container.child?.process.pid}/net/udp`;
+  // These tables show the port 7946 in hexadecimal.
+  return [sockets, `${sockets}6`].some(
+    (path) => existsSync(path) && readFileSync(path, 'utf8').includes(':1F0A '),
+  );
+}
+
+/** Waits until so many pods are ready, and all others have ended. */
+async function settle(cluster: Cluster, size: number): Promise<void> {
+  const isSettled = ({ isDeleted, isReady, container }: Pod): boolean =>
+    isDeleted ? container.child?.hasEnded === true : isReady;
+  await cluster.until(
+    `${size} pods are ready`,
+    () => cluster.podsOf('log').length === size && cluster.pods.every(isSettled),
+  );
+}
+
+async function startCaller(cluster: Cluster, { rate, postEvery }: Plan): Promise<Child> {
+  const seeds = cluster.pods.slice(0, podsMin).map(({ host }) => host.ip);
+  const caller = new Child({
+    command: process.execPath,
+    args: [
+      fileURLToPath(new URL('support/fleet-member.mjs', import.meta.url)),
+      JSON.stringify({ seeds, rate, postEvery, encryptKey: cluster.secret['gossip-key'] }),
+    ],
+    prefix: cluster.takeHost().prefix,
+    ipc: true,
+  });
+  await messageOf(caller);
+  // A caller that waits for the processor would measure its own delays.
+  runFirst([{ child: caller }]);
+  return caller;
+}
+
+async function messageOf<T>(caller: Child): Promise<T> {
+  const message = await Promise.race([once(caller.process, 'message'), caller.ended]);
+  if (message === undefined) throw new Error(`The caller has ended:\n${caller.text()}`);
+  return message[0] as T;
+}
+
+/** Returns the acknowledged records that some pod lacks after the deadline, and the records that some pod has twice. */
+async function compareLogs(
+  pods: readonly Pod[],
+  written: readonly string[],
+): Promise<{ lost: ReadonlySet<string>; doubled: ReadonlySet<string> }> {
+  const [lost, doubled] = [new Set<string>(), new Set<string>()];
+  const deadline = performance.now() + replicationDeadlineMs;
+  for (const pod of pods) {
+    const missing = await waitFor(
+      async () => {
+        const log = JSON.parse((await pod.ask('http', '/records')).text) as { body: string }[];
+        const seen = new Set<string>();
+        for (const { body } of log) (seen.has(body) ? doubled : seen).add(body);
+        const absent = written.filter((record) => !seen.has(record));
+        return (absent.length === 0 || performance.now() > deadline) && absent;
+      },
+      { describe: `${pod.name} sends its log`, deadlineMs: 2 * replicationDeadlineMs },
+    );
+    for (const record of missing) lost.add(record);
+  }
+  return { lost, doubled };
+}
+
+function badEndOf({ name, isDeleted, container, log }: Pod): readonly string[] {
+  const { exitCode, signalCode } = container.child?.process ?? {};
+  if (!isDeleted || exitCode === 0) return [];
+  const output = log.replaceAll(/^following .+\n?/gm, '');
+  return [`${name} ended with ${signalCode ?? exitCode}\n${output}`];
+}
