@@ -3,25 +3,33 @@
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import type { ServiceSummary } from 'folkmoot/registry';
+import type { Agent } from '../agent.ts';
 import { withCluster } from '../cluster.ts';
 import { pause, until } from '../pause.ts';
 import { sized } from '../scenario.ts';
 import type { Scenario } from '../scenario.ts';
+import { cpuMs } from '../usage.ts';
 import type { Watcher } from '../watcher.ts';
 
 const deadlineMs = 60_000;
 const settleMs = 3_000;
 const service = 'bench';
 const delay = { unit: 'ms', better: 'lower', ceiling: deadlineMs } as const;
+const cpu = { unit: 'ms', better: 'lower' } as const;
 const flagsAt = (): readonly string[] => ['-registry'];
 
 export const serviceBurst: Scenario = {
   name: 'service-burst',
   title: 'Services: 500 at once',
   about:
-    'One agent is given 500 services of 1 KiB over RPC, one after the other. The time runs from the first until every agent lists all. The goal is 5 s.',
+    'One agent is given 500 services of 1 KiB at once, over RPC. The time runs from the first until every agent lists all. The goal is 5 s.',
   kinds: ['ours'],
-  figures: { registered: delay, 'at all': delay },
+  figures: {
+    registered: delay,
+    'at all': delay,
+    'CPU time, owner': cpu,
+    'CPU time, each other': cpu,
+  },
   cases: [sized(31, 'lan')],
   quickCases: [sized(3, 'local')],
   run: (context) =>
@@ -29,11 +37,21 @@ export const serviceBurst: Scenario = {
       await cluster.knit();
       await pause(context.isQuick ? 500 : settleMs);
       const count = context.isQuick ? 20 : 500;
+      const before = cluster.agents.map(cpuMsOf);
       const startedAt = performance.now();
       await register(cluster.first, count);
       const registered = performance.now() - startedAt;
       await allList(cluster.watchers, count);
-      return { registered, 'at all': performance.now() - startedAt };
+      const atAll = performance.now() - startedAt;
+      const [owner = 0, ...others] = cluster.agents.map(
+        (agent, at) => cpuMsOf(agent) - (before[at] ?? 0),
+      );
+      return {
+        registered,
+        'at all': atAll,
+        'CPU time, owner': owner,
+        'CPU time, each other': others,
+      };
     }),
 };
 
@@ -64,11 +82,12 @@ export const catalogueJoin: Scenario = {
 
 /** The metadata differs from service to service, so that compression gains no more than it would on real ones. */
 async function register({ client }: Watcher, count: number): Promise<void> {
-  for (let number = 0; number < count; number += 1) {
+  const all = Array.from({ length: count }, (_, number) => {
     const data = Buffer.from(crypto.getRandomValues(new Uint8Array(500))).toString('hex');
     const id = `${service}-${number}`;
-    await client.ask('folkmoot-register', { service, id, port: 8_080, meta: { data } });
-  }
+    return client.ask('folkmoot-register', { service, id, port: 8_080, meta: { data } });
+  });
+  await Promise.all(all);
 }
 
 async function allList(watchers: readonly Watcher[], count: number): Promise<void> {
@@ -93,4 +112,8 @@ async function joinMs(name: string, seed: string, count: number): Promise<number
   } finally {
     await node.stop();
   }
+}
+
+function cpuMsOf({ child }: Agent): number {
+  return cpuMs(child.process.pid ?? 0);
 }

@@ -68,12 +68,15 @@ export interface ServiceRecord {
   readonly nodeHealth?: Exclude<CheckStatus, 'passing'>;
 }
 
+/** What the ids of Folkmoot's own entries in the catalogue begin with. */
+export const reservedIdPrefix = '_folkmoot-';
+
 /**
  * The checks and the maintenance of a node travel as one more record, with this service name and this
  * id. It is not a service: nothing resolves or lists it.
  */
 export const nodeRecordService = '';
-export const nodeRecordId = '_folkmoot-node';
+export const nodeRecordId = `${reservedIdPrefix}node`;
 
 /** The latest result of a check, kept at its owner. */
 export interface CheckOutput extends Pick<CheckSummary, 'name' | 'status'> {

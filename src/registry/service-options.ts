@@ -8,6 +8,7 @@ import {
   isServiceAddress,
   nodeRecordId,
   nodeRecordService,
+  reservedIdPrefix,
   serviceAddressBytesMax,
   weightMax,
 } from '../model/service.ts';
@@ -186,7 +187,9 @@ function givenIn(input: Partial<ServiceInput>): Partial<ServiceInput> {
 function parseId(id: unknown, { limits, idSuffix = '' }: ServiceSetting): string {
   const { serviceIdBytesMax: max } = limits;
   if (!isText(id) || id === '') throw optionError('id', id, 'Give a text that is not empty.');
-  if (id === nodeRecordId) throw optionError('id', id, 'It is reserved. Give another one.');
+  if (id.startsWith(reservedIdPrefix)) {
+    throw optionError('id', id, `Ids that begin with '${reservedIdPrefix}' are reserved.`);
+  }
   const value = Buffer.byteLength(id + idSuffix);
   if (value > max) throw limitError('serviceIdBytesMax', { value, max }, 'Give a shorter id.');
   return id + idSuffix;

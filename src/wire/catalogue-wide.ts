@@ -5,10 +5,11 @@
 
 import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
+import { reservedIdPrefix } from '../model/service.ts';
 
 /** No release can read this entry, so those before 0.3.0 count it as a record that they lack. */
 const notice: CatalogueEntry = {
-  id: '_folkmoot-wide',
+  id: `${reservedIdPrefix}wide`,
   version: wideVersion,
   time: 0,
   body: Uint8Array.of(0xc0),

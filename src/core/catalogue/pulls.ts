@@ -16,6 +16,13 @@ const pullsMax = 4;
 const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
+/**
+ * How long an owner is not pulled again after an answer that was larger than a packet. An answer has all
+ * that its sender knows, and is announced to others in turn. Without a rest, all nodes would pull without
+ * pause for as long as an owner goes on registering.
+ */
+const restMs = 300;
+
 /** How many complete pulls must succeed at the start, and how many peers are tried for them. */
 const completePulls = 2;
 const completeAttemptsMax = 6;
@@ -53,6 +60,8 @@ export class CataloguePulls {
   readonly #wanted = new Map<string, Wanted>();
   readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
+  /** The owners that rest, with the time until which they do. */
+  readonly #resting = new Map<string, number>();
   #completeLeft = completePulls;
   #isArmed = false;
 
@@ -130,6 +139,11 @@ export class CataloguePulls {
       }
     }
     if (answer === undefined) return undefined;
+    const { ctx, packetBytesMax } = this.#state;
+    const isLarge = message.kind === 'user' && message.payload.length > packetBytesMax;
+    if (isLarge && running?.purpose === 'wanted') {
+      for (const owner of owners) this.#resting.set(owner, ctx.now + restMs);
+    }
     const asked = running?.purpose === 'all' ? running.heads : undefined;
     if (asked !== undefined) this.#completeLeft -= 1;
     return { ...answer, asked, shouldForward: running?.purpose === 'wanted' };
@@ -171,7 +185,12 @@ export class CataloguePulls {
   #pullWanted(): void {
     const { catalogue, ctx } = this.#state;
     const byPeer = new Map<string, Wanted[]>();
+    for (const [owner, until] of this.#resting) if (until <= ctx.now) this.#resting.delete(owner);
     for (const [owner, wanted] of this.#wanted) {
+      if (this.#resting.has(owner)) {
+        this.#arm();
+        continue;
+      }
       const isStillWanted = catalogue.isWanted(wanted.head, ctx.now);
       const peer = isStillWanted ? this.#holder(owner, wanted.peer) : undefined;
       if (peer === undefined) {

@@ -152,6 +152,22 @@ describe('a node that catches up', () => {
   });
 });
 
+describe('a burst of large services', () => {
+  it('is pulled in a few pieces, however many changes it has', () => {
+    const wires = new Wires(['a', 'b', 'c', 'd'], quiet);
+    for (const node of wires.nodes.values()) openRegistry(node, epoch);
+    wires.run(300);
+    const before = viewOf(wires.node('d')).stats().pulls;
+    for (let number = 0; number < 100; number += 1) {
+      put(wires.node('a'), { [`s${number}`]: 'x'.repeat(2_000) });
+      wires.run(10);
+    }
+    wires.run(700);
+    expect(Object.keys(known(wires.node('d'), 'a'))).toHaveLength(100);
+    expect(viewOf(wires.node('d')).stats().pulls - before).toBeLessThanOrEqual(5);
+  });
+});
+
 describe('a change where packets do not pass', () => {
   function settled(names: readonly string[], pushPullIntervalMs: number): Wires {
     const wires = new Wires(names, { ...quiet, gossipIntervalMs: 20, pushPullIntervalMs });
