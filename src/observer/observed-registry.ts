@@ -67,6 +67,7 @@ export function observedRegistry(
     },
     resolveService: refuse,
     resolveDefined: refuse,
+    resolveNodeRecord: refuse,
     registrations: new Registrations({
       ask: refuse,
       log,

@@ -41,7 +41,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   const link = new ObserverLink(resolved, ({ checkpoint, facts, owners }) => {
     if (checkpoint === undefined) view.apply(facts);
     else view.reset({ members: checkpoint }, processNow());
-    owners$.next(store.apply(checkpoint === undefined ? owners : withRemovals(owners, store)));
+    const states = checkpoint === undefined ? owners : withRemovals(owners, store);
+    owners$.next(store.apply(states.filter((state) => !isBehind(state, store))));
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
@@ -79,4 +80,10 @@ function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): rea
   const present = new Set(states.map(({ owner }) => owner));
   const gone = [...store.owners].filter((owner) => !present.has(owner));
   return [...states, ...gone.map((owner) => ({ owner, epoch: 0, from: 0, to: 0, entries: [] }))];
+}
+
+/** The member that is followed now may know less than the one before it, and a replica never goes back. */
+function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
+  const part = store.part(owner);
+  return part?.epoch === epoch && to < part.version;
 }

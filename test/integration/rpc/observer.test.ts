@@ -4,7 +4,7 @@ import type { NodeOptions } from 'folkmoot';
 import { createObserver } from 'folkmoot/observer';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
-import { NodeBackend, RpcServer, serveRpc } from 'folkmoot/rpc';
+import { connectRpc, NodeBackend, RpcServer, serveRpc } from 'folkmoot/rpc';
 import { describe, expect, it } from 'vitest';
 
 import { freePort } from '../../support/ports.ts';
@@ -83,6 +83,26 @@ describe.concurrent('an observer', () => {
     await waitFor(() => seen.includes('b'));
     expect(seen).toEqual(['a', undefined, 'member-update', 'b']);
     expect(observer.registry.resolve('web')).toEqual([]);
+  });
+
+  it('does not go back to the older state of a member that lags', async () => {
+    await using a = await member('a');
+    await a.registry.register('db', { port: 1 });
+    await using client = await connectRpc({ address: a.address, authKey });
+    const older = await client.ask('folkmoot-observe', null);
+    await a.registry.register('web', { port: 2 });
+    // It answers once with that state, and then has no news.
+    const ask = async (cursor: unknown) => (cursor === null ? older : a.node.closed);
+    const extensions = new Map([['folkmoot-observe', { ask }]] as const);
+    const lagging = await serveRpc(a.node, { listen: `${ip}:0`, authKey, extensions });
+    await using gate = await TcpGate.inFrontOf(a.port);
+    const address = [gate, lagging.address].map(({ port }) => `${ip}:${port}`);
+    await using observer = await createObserver({ address, authKey, logger: false });
+    const sources: unknown[] = [];
+    observer.source$.subscribe((name) => sources.push(name));
+    await gate.shut();
+    await waitFor(() => sources.length === 3);
+    expect(observer.registry.resolve('web')).toHaveLength(1);
   });
 
   it('misses nothing when the journal of its member is too short, nor do fifty of them', async () => {
