@@ -20,6 +20,8 @@ export interface Entry {
   readonly version: number;
   /** Whether its process lives, by its lease, session or TTL. Leave out entries that vanish with their process. */
   readonly isAlive: boolean;
+  /** How long it lasts without a renewal, if its owner says so. */
+  readonly ttlMs?: number;
   /** What its checks said last, as far as the server knows. */
   readonly outputs: readonly CheckOutput[];
 }
@@ -43,10 +45,20 @@ export interface Sink {
    */
   current(): void;
   /**
-   * The server has lost what it knew, for its index went back. To be called before entries are reported gone:
-   * they are then kept for a while, because their owners will register them again.
+   * The server has lost what it knew although the connection stands. To be called before entries are reported
+   * gone: they are then kept for a while, because their owners will register them again.
    */
   restarted(): void;
+  /** Reports something of others that is passed over, because it cannot be read. */
+  unreadable(key: string, reason: string): void;
+}
+
+/** What a registry wants its server to have. */
+export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
+  /** The entries that were put and have not changed since. */
+  readonly entries: readonly Entry[];
+  /** Whether the registry has a service with this id at this moment, written or not. */
+  has(this: void, id: string): boolean;
 }
 
 /**
@@ -58,7 +70,7 @@ export interface Sink {
 export interface Backend {
   /** The name of the server's product, for messages. */
   readonly product: string;
-  /** The time between two calls of `renew`: a third of the lease or TTL. */
+  /** The longest time between two calls of `renew`, and of `audit`: a third of the lease or TTL. */
   readonly renewMs: number;
   /** The address by which others reach this machine, for services without one of their own. */
   ownAddress(signal: AbortSignal): Promise<string>;
@@ -76,6 +88,12 @@ export interface Backend {
    * are then put again. Without entries, only checks that the server answers.
    */
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
+  /**
+   * Reads what the server has of this registry, in all layouts and whichever services are followed. Deletes what is
+   * not wanted, and returns the entries that are missing or differ, which are then put again. Leaves alone what a
+   * newer process of the same name has written. Runs beside `put` and `remove`.
+   */
+  audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]>;
   /** Releases sockets and the lease. */
   close(): Promise<void>;
 }

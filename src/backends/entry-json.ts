@@ -29,6 +29,7 @@ export interface StoredEntry extends Omit<
 > {
   readonly node: string;
   readonly epoch: number;
+  readonly ttlMs?: number;
   /** `null` if it has none: releases before 0.3.0 would connect to port 0, but pass over this. */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
@@ -36,7 +37,7 @@ export interface StoredEntry extends Omit<
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
 }
 
-export function toStored({ node, epoch, record, outputs }: Entry): StoredEntry {
+export function toStored({ node, epoch, ttlMs, record, outputs }: Entry): StoredEntry {
   const {
     service,
     id,
@@ -53,7 +54,7 @@ export function toStored({ node, epoch, record, outputs }: Entry): StoredEntry {
   });
   const place = { service, node, id, epoch, address, port: port === 0 ? null : port };
   const tagged = taggedAddresses && { taggedAddresses: Object.fromEntries(taggedAddresses) };
-  return { ...place, ...rest, meta: Object.fromEntries(meta), checks, ...tagged };
+  return { ...place, ...rest, meta: Object.fromEntries(meta), checks, ...tagged, ...ttlOf(ttlMs) };
 }
 
 /** Returns the entry if the value has the name of a service, an address and a port. */
@@ -82,8 +83,23 @@ export function fromStored(value: unknown, version: number): Entry | undefined {
     epoch: isOurs ? epoch : 0,
     version,
     isAlive: true,
+    ...ttlOf(stored['ttlMs']),
     outputs: checks.map(({ output }) => output).filter((output) => !isOfNode(output)),
   };
+}
+
+/** The TTL of an entry, if the stored value is one. */
+export function ttlOf(ttlMs: unknown): Pick<Entry, 'ttlMs'> {
+  return isWhole(ttlMs, timerMsMax) && ttlMs > 0 ? { ttlMs } : {};
+}
+
+/** Why {@link fromStored} returns nothing. */
+export const noInstanceReason = 'it is not JSON with a service, an address and a port';
+
+/** Whether the stored text is that of a newer process than the one that wrote the entry under the same key. */
+export function isOfNewerProcess(text: string, { node, epoch }: Entry): boolean {
+  const stored = fromStored(parseJson(text), 0);
+  return stored?.node === node && stored.epoch > epoch;
 }
 
 /** The fields that came with 0.3.0, as far as a stored value has them. */

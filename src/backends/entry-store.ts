@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import { nameKey } from '../model/service.ts';
+import { nameKey, recordStatus } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
 import type { KnownService } from '../registry/catalogue-store.ts';
 import type { Entries, Entry } from './backend.ts';
@@ -14,6 +14,8 @@ export interface Stored {
   readonly known: KnownService;
   /** Whether the server has lost the entry, so that it is only kept for a while. */
   readonly isHeld: boolean;
+  /** What the server has in place of a held entry, if anything. */
+  readonly instead?: Entry | undefined;
 }
 
 export class EntryStore {
@@ -21,11 +23,14 @@ export class EntryStore {
   readonly #byNode = new Map<string, Set<string>>();
   /** By {@link nameKey}: Consul answers for a service in every letter case. */
   readonly #byService = new Map<string, Set<string>>();
-  /**
-   * Which entries of registries of ours are kept for a while, and marked as held: those whose lease has run out
-   * (`dead`), or those that are missing as well (`all`).
-   */
-  #holds: 'none' | 'dead' | 'all' = 'none';
+  /** By the TTL that their owners state. */
+  readonly #byTtl = new Map<number, Set<string>>();
+  readonly #isHolding: () => boolean;
+
+  /** `isHolding`: whether entries that vanish or die now are kept, until `release`. */
+  constructor(isHolding: () => boolean) {
+    this.#isHolding = isHolding;
+  }
 
   get size(): number {
     return this.#byKey.size;
@@ -33,6 +38,11 @@ export class EntryStore {
 
   get nodes(): ReadonlySet<string> {
     return new Set(this.#byNode.keys());
+  }
+
+  /** `Infinity` if no entry states one. */
+  get shortestTtlMs(): number {
+    return [...this.#byTtl.keys()].reduce((a, b) => Math.min(a, b), Infinity);
   }
 
   get all(): Iterable<Stored> {
@@ -74,31 +84,24 @@ export class EntryStore {
     return changed;
   }
 
-  /** Keeps entries from now on, until `dropHeld`. */
-  hold(which: 'dead' | 'all'): void {
-    if (this.#holds !== 'all') this.#holds = which;
-  }
-
-  /** Drops the entries that were held. */
-  dropHeld(): ReadonlySet<string> {
-    this.#holds = 'none';
+  /** Shows the entries that were held as the server has them. */
+  release(): ReadonlySet<string> {
     const changed = new Set<string>();
-    for (const { key, isHeld } of this.#byKey.values()) if (isHeld) this.#drop(key, changed);
+    for (const { key, isHeld, instead } of this.#byKey.values()) {
+      if (isHeld && instead !== undefined) this.#put(key, instead, changed);
+      else if (isHeld) this.#drop(key, changed);
+    }
     return changed;
   }
 
   #put(key: string, entry: Entry, changed: Set<string>): void {
     const before = this.#byKey.get(key);
-    if (before !== undefined && !entry.isAlive && this.#isKept(before, 'dead')) {
-      if (before.isHeld) return;
-      this.#byKey.set(key, { ...before, isHeld: true });
-      changed.add(before.entry.node);
-      return;
-    }
+    if (before !== undefined && isLoss(before, entry) && this.#hold(before, entry, changed)) return;
     const known = knownOf(entry, before);
     this.#unlist(before);
     this.#byKey.set(key, { key, entry, known, isHeld: false });
     list(this.#byNode, entry.node, key);
+    list(this.#byTtl, entry.ttlMs ?? Infinity, key);
     list(this.#byService, nameKey(entry.record.service), key);
     if (before !== undefined && before.known === known && isSame(before, entry)) return;
     changed.add(entry.node);
@@ -107,33 +110,43 @@ export class EntryStore {
 
   #drop(key: string, changed: Set<string>): void {
     const stored = this.#byKey.get(key);
-    if (stored === undefined) return;
-    const { entry, isHeld } = stored;
-    if (this.#isKept(stored, 'all')) {
-      if (isHeld) return;
-      this.#byKey.set(key, { ...stored, isHeld: true });
-    } else {
-      this.#unlist(stored);
-      this.#byKey.delete(key);
-    }
-    changed.add(entry.node);
+    if (stored === undefined || this.#hold(stored, undefined, changed)) return;
+    this.#unlist(stored);
+    this.#byKey.delete(key);
+    changed.add(stored.entry.node);
   }
 
-  /** Only registries of ours are sure to renew and to register what they still offer. */
-  #isKept({ entry }: Stored, least: 'dead' | 'all'): boolean {
-    const isHolding = this.#holds === 'all' || this.#holds === least;
-    return isHolding && entry.epoch > 0 && entry.isAlive;
+  /** Returns whether the entry is held. Only Folkmoot's registries are sure to write again what they still offer. */
+  #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
+    const { key, entry, isHeld } = stored;
+    if (entry.epoch === 0 || !entry.isAlive || !this.#isHolding()) return false;
+    this.#byKey.set(key, { ...stored, isHeld: true, instead });
+    if (!isHeld) changed.add(entry.node);
+    return true;
   }
 
   #unlist(stored: Stored | undefined): void {
     if (stored === undefined) return;
     unlist(this.#byNode, stored.entry.node, stored.key);
+    unlist(this.#byTtl, stored.entry.ttlMs ?? Infinity, stored.key);
     unlist(this.#byService, nameKey(stored.entry.record.service), stored.key);
   }
 
   #listed(keys: Iterable<string> = []): readonly Stored[] {
     return [...keys].flatMap((key) => this.#byKey.get(key) ?? []);
   }
+}
+
+/** Whether an entry takes an instance away without its owner's doing: it is dead, or an older state from a backup. */
+function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
+  if (!entry.isAlive) return true;
+  // The versions of a restored server are low, so any change after the first one is taken for the owner's.
+  const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
+  return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
+}
+
+function isHealthy(record: ServiceRecord): boolean {
+  return record.mode === 'serving' && recordStatus(record) !== 'critical';
 }
 
 function knownOf({ record, version, epoch }: Entry, before: Stored | undefined): KnownService {
@@ -157,13 +170,13 @@ function isSame({ entry: before, isHeld }: Stored, entry: Entry): boolean {
   );
 }
 
-function list(index: Map<string, Set<string>>, name: string, key: string): void {
+function list<T>(index: Map<T, Set<string>>, name: T, key: string): void {
   const keys = index.get(name);
   if (keys === undefined) index.set(name, new Set([key]));
   else keys.add(key);
 }
 
-function unlist(index: Map<string, Set<string>>, name: string, key: string): void {
+function unlist<T>(index: Map<T, Set<string>>, name: T, key: string): void {
   const keys = index.get(name);
   keys?.delete(key);
   if (keys?.size === 0) index.delete(name);

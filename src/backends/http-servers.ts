@@ -6,6 +6,7 @@ import { request as requestHttps, Agent as HttpsAgent } from 'node:https';
 
 import type { CheckTls } from '../checks/check-spec.ts';
 import { tlsOptions } from '../checks/tls-options.ts';
+import { parseJson } from './entry-json.ts';
 
 /** Maximum size of an answer: all instances of one service, or the names of all. */
 const bodyBytesMax = 64 * 1024 * 1024;
@@ -13,8 +14,8 @@ const bodyBytesMax = 64 * 1024 * 1024;
 /** How long a request may take by default, in addition to the time that it asks the server to wait. */
 const requestTimeoutMs = 10_000;
 
-/** Maximum number of connections for requests that are answered at once. Further ones wait for these. */
-const promptConnectionsMax = 8;
+/** A connection that serves no request is closed after this time, because servers count it against a limit. */
+const idleMs = 10_000;
 
 /** When the system asks whether a silent connection still stands. */
 const keepAliveMs = 15_000;
@@ -23,6 +24,8 @@ export interface HttpServersOptions {
   readonly urls: readonly URL[];
   readonly tls: CheckTls | undefined;
   readonly timeoutMs?: number;
+  /** Maximum number of connections for requests that are answered at once. Further ones wait for these. */
+  readonly promptConnectionsMax: number;
 }
 
 export interface HttpRequest {
@@ -47,13 +50,16 @@ export class HttpServers {
   readonly #options: HttpServersOptions;
   /** Requests that wait must not keep the others from getting through. */
   readonly #waiting = agentsOf(Infinity);
-  readonly #prompt = agentsOf(promptConnectionsMax);
+  readonly #prompt: Agents;
+  /** The answers that go on. */
+  readonly #streams = new Set<IncomingMessage>();
   #at = 0;
   /** The address of this machine, as the last connection had it. */
   localAddress: string | undefined;
 
   constructor(options: HttpServersOptions) {
     this.#options = options;
+    this.#prompt = agentsOf(options.promptConnectionsMax);
   }
 
   /** The server that is asked now. */
@@ -90,12 +96,14 @@ export class HttpServers {
     });
     const end = (): void => void response.destroy(signal.reason as Error);
     signal.addEventListener('abort', end);
+    this.#streams.add(response);
     try {
       signal.throwIfAborted();
       if ((response.statusCode ?? 0) >= 300) throw refused(await read(response));
       yield* linesOf(response);
     } finally {
       signal.removeEventListener('abort', end);
+      this.#streams.delete(response);
       response.destroy();
     }
   }
@@ -113,10 +121,17 @@ export class HttpServers {
       return await ask(url);
     } catch (error) {
       // Requests that fail at the same time must not skip a server.
-      if (!signal.aborted && url === this.url)
-        this.#at = (this.#at + 1) % this.#options.urls.length;
+      const isFailure = !signal.aborted && !(error instanceof TooLargeError);
+      if (isFailure && url === this.url) this.#useNext(error as Error);
       throw error;
     }
+  }
+
+  #useNext(reason: Error): void {
+    const { length } = this.#options.urls;
+    this.#at = (this.#at + 1) % length;
+    // Nothing would notice any more if the former server, which they come from, stands still.
+    if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 
   async #exchange<T>(
@@ -183,7 +198,7 @@ interface Agents {
 }
 
 function agentsOf(maxSockets: number): Agents {
-  const options = { keepAlive: true, maxSockets };
+  const options = { keepAlive: true, maxSockets, timeout: idleMs };
   return { http: new HttpAgent(options), https: new HttpsAgent(options) };
 }
 
@@ -206,7 +221,7 @@ async function read(response: IncomingMessage): Promise<ServerAnswer> {
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > bodyBytesMax) throw tooLarge();
+    if (bytes > bodyBytesMax) throw new TooLargeError();
     chunks.push(chunk);
   }
   const { statusCode = 0, headers } = response;
@@ -227,15 +242,24 @@ async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
       parts = [line];
       length = line.length;
     }
-    if (length > bodyBytesMax) throw tooLarge();
+    if (length > bodyBytesMax) throw new TooLargeError();
   }
 }
 
-function tooLarge(): Error {
-  return new Error(`an answer of more than ${bodyBytesMax} bytes`);
+export class TooLargeError extends Error {
+  constructor() {
+    super(`an answer is larger than the limit of ${bodyBytesMax / 1024 / 1024} MiB`);
+  }
+}
+
+/** Parses an answer. What is no JSON, such as the page of a proxy, throws an error that quotes it. */
+export function jsonOf(text: string): unknown {
+  const value = parseJson(text);
+  if (value === undefined) throw new Error(`an answer is not JSON: ${firstLine(text)}`);
+  return value;
 }
 
 /** What people can read of an answer. */
 export function firstLine(text: string): string {
-  return (text.trim().split('\n')[0] ?? '').slice(0, 300);
+  return (text.trim().slice(0, 300).split('\n')[0] ?? '').replaceAll(/\p{Cc}/gu, ' ').trim();
 }

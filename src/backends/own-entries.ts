@@ -1,6 +1,7 @@
 /**
  * Writes the services of this registry to the server: one request after another for each of them, the latest
  * state wins. What could not be written, or was lost by the server, is written as soon as it answers.
+ * An audit finds what the server has otherwise, such as after it was restored from a backup.
  */
 
 import type { CommandResult } from '../core/output.ts';
@@ -76,42 +77,73 @@ export class OwnEntries {
   }
 
   /**
-   * Renews what the server has, and writes what it lacks. Returns whether it had lost entries.
+   * Renews the lease, and notes what the server has lost with it.
    *
    * @throws the error of a lost connection.
    */
-  async renew(signal: AbortSignal): Promise<boolean> {
-    const { backend } = this.#options;
-    const written = [...this.#byId.values()].filter(
-      (own) => own.written > 0 && own.record !== null && !own.isTaken,
-    );
-    const entries = written.flatMap(({ entry }) => entry ?? []);
-    const gone = new Set(await backend.renew(entries, signal));
-    for (const own of written) {
-      if (own.entry !== undefined && gone.has(own.entry)) own.written = 0;
-    }
+  async renew(signal: AbortSignal): Promise<void> {
+    const entries = this.#entries((own) => own.written > 0);
+    this.#unwrite(await this.#options.backend.renew(entries, signal));
+  }
+
+  /** Writes what the server lacks. Logs what fails. */
+  async flush(): Promise<void> {
     await Promise.all([...this.#byId.values()].map((own) => this.#writeLater(own)));
-    return gone.size > 0;
+  }
+
+  /** Compares what the server has with what is wanted, and puts it right. Logs what fails. */
+  async audit(signal: AbortSignal): Promise<void> {
+    const { backend, node, epoch, log } = this.#options;
+    const entries = this.#entries((own) => own.written === own.version);
+    const has = (id: string): boolean => this.#byId.has(id);
+    try {
+      const wrong = this.#unwrite(await backend.audit({ node, epoch, entries, has }, signal));
+      if (wrong.length === 0) return;
+      const text = `${backend.product} has lost or changed services, which are registered again`;
+      log.warn({ id: wrong[0]?.id, services: wrong.length }, text);
+      await Promise.all(wrong.map((own) => this.#writeLater(own)));
+    } catch (error) {
+      // Renewals decide whether the connection is lost.
+      const text = `the services of this registry could not be read back from ${backend.product}`;
+      if (!signal.aborted) log.warn({ reason: reasonOf(error) }, text);
+    }
   }
 
   /** Deletes what former processes of the same name have left. What cannot be deleted vanishes by its lease. */
   async removeFormerLife(): Promise<void> {
-    const { session, node, log } = this.#options;
+    const { session, node } = this.#options;
     const signal = session();
-    if (signal === undefined) return;
-    try {
-      await this.#removeLeft((entry) => entry.node === node, signal);
-    } catch (error) {
-      log.info({ err: error }, 'services of a former process could not be deregistered');
-    }
+    if (signal !== undefined) await this.#removeLeft((entry) => entry.node === node, signal);
   }
 
   /** Called when the server's entries under the name of this registry have changed. */
-  seen(id: string): void {
-    const own = this.#byId.get(id);
-    if (own === undefined || own.record === null) return;
-    const { epoch, view, log, node } = this.#options;
-    const entry = view.ownEntry(id);
+  seen(): void {
+    const entries = this.#options.view.ownEntries();
+    for (const own of this.#byId.values()) {
+      if (own.record !== null) this.#seen(own, entries.get(own.id));
+    }
+  }
+
+  /** The entries that were last written of the services that this registry offers. */
+  #entries(isWritten: (own: Own) => boolean): readonly Entry[] {
+    return [...this.#byId.values()]
+      .filter((own) => own.record !== null && !own.isTaken && isWritten(own))
+      .flatMap(({ entry }) => entry ?? []);
+  }
+
+  /** Marks entries as not written, unless they were replaced meanwhile. */
+  #unwrite(entries: readonly Entry[]): readonly Own[] {
+    return entries.flatMap((entry) => {
+      const own = this.#byId.get(entry.record.id);
+      if (own?.entry !== entry || own.record === null) return [];
+      own.written = 0;
+      return own;
+    });
+  }
+
+  #seen(own: Own, entry: Entry | undefined): void {
+    const { epoch, log, node } = this.#options;
+    const { id } = own;
     if (entry !== undefined && entry.epoch > epoch) {
       if (!own.isTaken)
         log.warn(
@@ -171,7 +203,7 @@ export class OwnEntries {
       await this.#write(own);
     } catch (error) {
       const { log, backend } = this.#options;
-      log.warn({ id: own.id, err: error }, `${backend.product} refuses a service`);
+      log.warn({ id: own.id, reason: reasonOf(error) }, `${backend.product} refuses a service`);
     }
   }
 
@@ -211,12 +243,13 @@ export class OwnEntries {
     const { backend, node, epoch, outputs } = this.#options;
     const { record, version, id } = own;
     if (record === null) {
-      if (own.entry !== undefined) await backend.remove(own.entry, signal);
+      if (own.entry !== undefined && !own.isTaken) await backend.remove(own.entry, signal);
       return;
     }
     // A server knows no nodes: what their checks say is in the record of each service.
     if (record.service === nodeRecordService) return;
-    const entry = { node, record, epoch, version, isAlive: true, outputs: await outputs(id) };
+    const lease = { isAlive: true, ttlMs: 3 * backend.renewMs };
+    const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
     own.isSeen = false;
     own.entry = entry;
     await backend.put(entry, signal);
@@ -236,11 +269,18 @@ export class OwnEntries {
     }, signal);
   }
 
+  /** Never fails a registration: another user may own what is left, and it vanishes by its lease. */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
-    const { backend, view } = this.#options;
+    const { backend, view, log } = this.#options;
     for (const { key, entry } of view.leftBy(isLeft)) {
-      await backend.remove(entry, signal);
-      view.entry(key, undefined);
+      try {
+        await backend.remove(entry, signal);
+        view.entry(key, undefined);
+      } catch (error) {
+        const reason = reasonOf(error);
+        log.info({ key, reason }, 'a service of a former process could not be deregistered');
+        if (!FolkmootError.is(error)) return;
+      }
     }
   }
 }

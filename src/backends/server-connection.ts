@@ -14,6 +14,7 @@ import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
 import type { ResolvedServerOptions } from './server-options.ts';
 import { ServerView } from './server-view.ts';
+import { throttledLog } from './throttled-log.ts';
 
 /** What tests replace. */
 export interface ServerTools {
@@ -42,9 +43,10 @@ export class ServerConnection {
     tools: ServerTools,
     checks: Pick<RegistrarOptions, 'expired' | 'runCheck'>,
   ) {
-    const { name, log, ttlMs, address = '' } = options;
+    const { name, ttlMs, address = '' } = options;
     const { clock, random, pause } = tools;
     const now = (): number => clock.now();
+    const log = throttledLog(options.log, now);
     const epoch = Math.floor(now());
     this.#backend = backend;
     this.#options = options;
@@ -54,7 +56,8 @@ export class ServerConnection {
       epoch,
       clock,
       holdMs: ttlMs,
-      ownChanged: (id) => this.#own.seen(id),
+      log,
+      ownChanged: () => this.#own.seen(),
     });
     this.#link = new ServerLink({ backend, view: this.view, log, random, now, pause });
     this.#own = new OwnEntries({
@@ -70,7 +73,7 @@ export class ServerConnection {
     this.#registrarOptions = {
       ...checks,
       put: (services) => this.#put(services),
-      note: ({ level, fields, text }) => log[level](fields, text),
+      note: ({ level, fields, text }) => options.log[level](fields, text),
       now,
     };
   }

@@ -1,22 +1,27 @@
 /**
  * Keeps the connection to a server: one session after another, each of which reads everything, follows it, and
- * renews the own entries. Between them it waits longer and longer, by a random part.
+ * renews and audits the own entries. Between them it waits longer and longer, by a random part.
  */
 
 import { setMaxListeners } from 'node:events';
 
 import { abortable } from '../node/abort.ts';
+import { backOffMs } from '../model/back-off.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Random } from '../model/random.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { reasonOf } from '../model/check-result.ts';
 import type { Backend, Sink } from './backend.ts';
+import { connectionError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from './server-view.ts';
 
 /** Bounds of the time between two sessions. */
-export const reconnectMsMin = 100;
-export const reconnectMsMax = 10_000;
+const reconnectMsMin = 100;
+const reconnectMsMax = 10_000;
+
+/** The shortest time between two renewals that the TTL of another owner can cause. */
+const paceMsMin = 333;
 
 /** A session that lasted so long was a good one: the next wait is the shortest again. */
 export const steadyMs = 10_000;
@@ -61,12 +66,7 @@ export class ServerLink {
       await new Promise<void>((resolve, reject) => {
         this.#running = this.#run(own, resolve, reject);
         pause(timeoutMs, late.signal).then(() => {
-          const reason = reasonOf(this.#reason ?? 'no answer');
-          const message = `No connection to ${backend.product} within ${timeoutMs} ms: ${reason}. Check that it runs, and its URL.`;
-          const details = { server: backend.product, reason };
-          reject(
-            new FolkmootError('ERR_BACKEND_CONNECTION', message, details, { cause: this.#reason }),
-          );
+          reject(connectionError(backend.product, timeoutMs, this.#reason));
         }, ignore);
       });
     } catch (error) {
@@ -105,11 +105,13 @@ export class ServerLink {
       if (isOpen && !view.guard.freeze.isFrozen) {
         const text = `The connection to ${backend.product} is lost: ${reason}. What was last read is kept until it is back.`;
         view.lost(text);
-        log.warn({ reason }, `the connection to ${backend.product} is lost`);
       }
+      // The reason may change while it is away, such as to a password that is refused.
+      if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
       // After a restart of the server, others keep our entries for one TTL only.
-      const delayMs = reconnectDelay(failures, random, Math.min(reconnectMsMax, backend.renewMs));
+      const maxMs = Math.min(reconnectMsMax, backend.renewMs);
+      const delayMs = backOffMs(failures + 1, { firstMs: reconnectMsMin, maxMs }, random);
       await pause(delayMs, signal).catch(ignore);
     }
   }
@@ -123,11 +125,14 @@ export class ServerLink {
     setMaxListeners(0, signal);
     this.#session = session;
     try {
-      // If the server has lost our entries, it has lost those of others as well, who will register them again.
-      if (await own.renew(signal)) view.restarted();
-      else if (view.guard.freeze.isFrozen) view.reconnected();
-      const sink = guarded(view, signal, current);
-      const ended = Promise.race([backend.follow(sink, signal), this.#renew(own, signal)]);
+      await own.renew(signal);
+      view.heard(this.#paceMs);
+      const follow = async (): Promise<void> => {
+        await own.flush();
+        signal.throwIfAborted();
+        await backend.follow(guarded(view, signal, current), signal);
+      };
+      const ended = Promise.race([this.#renew(own, signal), this.#audit(own, signal), follow()]);
       await abortable(ended, signal);
       return new Error('the server ended the connection');
     } catch (error) {
@@ -138,19 +143,33 @@ export class ServerLink {
     }
   }
 
+  /** Renewals also show whether the server stands still, which ends the shortest leases first. */
+  get #paceMs(): number {
+    const { backend, view } = this.#options;
+    return Math.min(backend.renewMs, Math.max(paceMsMin, view.shortestTtlMs / 3));
+  }
+
+  /** Keeps its pace however long the answers take, and waits for no write: the lease depends on it. */
   async #renew(own: OwnEntries, signal: AbortSignal): Promise<never> {
-    const { backend, pause } = this.#options;
+    const { view, pause } = this.#options;
+    await pause(this.#paceMs, signal);
     for (;;) {
-      await pause(backend.renewMs, signal);
-      await own.renew(signal);
+      const paceMs = this.#paceMs;
+      const renewed = own.renew(signal).then(() => {
+        view.heard(paceMs);
+        void own.flush(); // It logs what fails.
+      });
+      await Promise.all([renewed, pause(paceMs, signal)]);
     }
   }
-}
 
-/** The time until the next session, after so many that failed: doubled each time, and half of it random. */
-export function reconnectDelay(failures: number, random: Random, msMax = reconnectMsMax): number {
-  const ms = Math.min(msMax, reconnectMsMin * 2 ** Math.min(failures, 16));
-  return ms / 2 + (ms / 2) * random();
+  async #audit(own: OwnEntries, signal: AbortSignal): Promise<never> {
+    const { backend, pause } = this.#options;
+    for (;;) {
+      await own.audit(signal);
+      await pause(backend.renewMs, signal);
+    }
+  }
 }
 
 /** Passes nothing on once the session has ended: its answers are old then. */
@@ -166,6 +185,7 @@ function guarded(view: ServerView, signal: AbortSignal, current: () => void): Si
     services: unless((names) => view.services(names)),
     entry: unless((key, entry) => view.entry(key, entry)),
     restarted: unless(() => view.restarted()),
+    unreadable: unless((key, reason) => view.unreadable(key, reason)),
     current: unless(current),
   };
 }

@@ -49,5 +49,4 @@ const noGossip = {
   epochRaises: 0,
   gaps: 0,
   refused: 0,
-  recordsUnreadable: 0,
 };

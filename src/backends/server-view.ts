@@ -6,26 +6,26 @@
 import { BehaviorSubject, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import type { NodeLogger } from '../node/logger.ts';
 import type { Freeze } from '../registry/api.ts';
 import type { KnownService } from '../registry/catalogue-store.ts';
-import type { Clock } from '../registry/clock.ts';
 import type { RegistryView } from '../registry/registry-parts.ts';
 import { ServiceIndex } from '../registry/service-index.ts';
 import type { InstanceState, Offer, ServiceChanges } from '../registry/service-index.ts';
 import type { Entries, Entry, Sink } from './backend.ts';
 import { EntryStore } from './entry-store.ts';
 import type { Stored } from './entry-store.ts';
+import { HoldWindow } from './hold-window.ts';
+import type { HoldWindowOptions } from './hold-window.ts';
 
-export interface ServerViewOptions {
+export interface ServerViewOptions extends Omit<HoldWindowOptions, 'closed'> {
   /** The name of this registry. */
   readonly self: string;
   /** When this registry was opened. */
   readonly epoch: number;
-  readonly clock: Clock;
-  /** How long others have after a lost connection to renew their entries, or to register them again. */
-  readonly holdMs: number;
-  /** Called when the server no longer has, or has otherwise, what is stored under the name of this registry. */
-  ownChanged(this: void, id: string): void;
+  readonly log: NodeLogger;
+  /** Called when what the server has under the name of this registry has changed. */
+  ownChanged(this: void): void;
 }
 
 const steady: Freeze = { isFrozen: false };
@@ -33,7 +33,8 @@ const steady: Freeze = { isFrozen: false };
 export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly index = new ServiceIndex((node) => this.#offer(node));
   readonly #options: ServerViewOptions;
-  readonly #store = new EntryStore();
+  readonly #window: HoldWindow;
+  readonly #store = new EntryStore(() => this.#window.isOpen);
   /** The services of this registry, by id: they are shown as they are here, whatever the server says. */
   readonly #own = new Map<string, KnownService>();
   readonly #byKey = new WeakMap<KnownService, KnownService>();
@@ -42,10 +43,14 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   /** The present state, which `#freeze` emits once the instances are as it says. */
   #state: Freeze = steady;
   #freezes = 0;
-  #cancelHold: () => void = () => undefined;
+  #unreadable = 0;
 
   constructor(options: ServerViewOptions) {
     this.#options = options;
+    this.#window = new HoldWindow({
+      ...options,
+      closed: () => this.#commit(this.#store.release()),
+    });
   }
 
   get changed$(): Observable<ServiceChanges> {
@@ -60,9 +65,15 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     };
   }
 
-  /** The number of entries on the server, and of those who offer them. */
-  get sizes(): { readonly owners: number; readonly services: number } {
-    return { owners: this.#store.nodes.size, services: this.#store.size };
+  /** The number of entries on the server, of those who offer them, and how often one was passed over. */
+  get sizes(): Readonly<Record<'owners' | 'services' | 'recordsUnreadable', number>> {
+    const { nodes, size } = this.#store;
+    return { owners: nodes.size, services: size, recordsUnreadable: this.#unreadable };
+  }
+
+  /** The shortest TTL among the entries; `Infinity` if none states one. */
+  get shortestTtlMs(): number {
+    return this.#store.shortestTtlMs;
   }
 
   all(entries: Entries): void {
@@ -82,12 +93,20 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   restarted(): void {
-    this.#hold('all');
+    this.#window.open();
   }
 
-  /** Called when a lost connection is back: others may not have come to renew their entries yet. */
-  reconnected(): void {
-    this.#hold('dead');
+  unreadable(key: string, reason: string): void {
+    this.#unreadable += 1;
+    this.#options.log.warn(
+      { key, reason },
+      'an entry on the server cannot be read, and is skipped',
+    );
+  }
+
+  /** Notes that the server has answered a renewal, and is asked again within `nextMs`. */
+  heard(nextMs: number): void {
+    this.#window.heard(nextMs);
   }
 
   /** Shows a service of this registry as it is here; `undefined`: it is deregistered. */
@@ -103,19 +122,27 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     const members = [...this.#store.nodes].filter((node) => node !== this.#options.self);
     const since = this.#options.clock.now();
     this.#freezes += 1;
+    this.#window.lost();
     this.#enter({ isFrozen: true, reason: 'disconnected', text, since, members });
   }
 
   /** Notes that all is known as the server has it. */
   current(): void {
-    if (this.#state.isFrozen) this.#enter(steady);
+    if (!this.#state.isFrozen) return;
+    this.#window.back();
+    this.#enter(steady);
   }
 
-  /** The entry that the server has for a service of this registry. */
-  ownEntry(id: string): Entry | undefined {
-    const { self } = this.#options;
-    return this.#store.of(self).find(({ entry, isHeld }) => !isHeld && entry.record.id === id)
-      ?.entry;
+  /** The entries that the server has under the name of this registry, by id. */
+  ownEntries(): ReadonlyMap<string, Entry> {
+    const entries = new Map<string, Entry>();
+    for (const { entry, isHeld } of this.#store.of(this.#options.self)) {
+      const other = entries.get(entry.record.id);
+      if (!isHeld && (other === undefined || entry.epoch > other.epoch)) {
+        entries.set(entry.record.id, entry);
+      }
+    }
+    return entries;
   }
 
   /** What former processes of this registry have left: entries under its name, or at an address that is now its own. */
@@ -136,7 +163,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   /** Stops following changes; the last known state can still be read. Idempotent. */
   end(): void {
-    this.#cancelHold();
+    this.#window.end();
     this.#changed.complete();
     this.#freeze.complete();
   }
@@ -147,18 +174,10 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#freeze.next(state);
   }
 
-  #hold(which: 'dead' | 'all'): void {
-    this.#store.hold(which);
-    this.#cancelHold();
-    this.#cancelHold = this.#options.clock.after(this.#options.holdMs, () => {
-      this.#commit(this.#store.dropHeld());
-    });
-  }
-
   #commit(nodes: ReadonlySet<string>): void {
     this.#refresh(nodes);
     const { self, ownChanged } = this.#options;
-    if (nodes.has(self)) for (const id of this.#own.keys()) ownChanged(id);
+    if (nodes.has(self)) ownChanged();
   }
 
   #refresh(nodes: Iterable<string>): void {

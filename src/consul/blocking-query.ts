@@ -18,13 +18,10 @@ export interface BlockingQuery {
   pause(this: void, ms: number): Promise<void>;
 }
 
-/** Runs until a request fails, or the pause is aborted. `index`: what was seen before, if anything. */
-export async function followQuery(
-  { ask, take, now, pause }: BlockingQuery,
-  seen = 0,
-): Promise<never> {
+/** Runs until a request fails, or the pause is aborted. */
+export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
-  let last = seen;
+  let last = 0;
   /** When the next answer would be on time if one came each `pacedMs`. */
   let dueAt = now();
   for (;;) {

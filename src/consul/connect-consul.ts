@@ -31,8 +31,8 @@ export interface ConsulOptions extends ServerRegistryOptions {
   /** The datacenter to read from. Default: that of the agent, to which services are always registered. */
   readonly datacenter?: string;
   /**
-   * How many services are followed at once, by one connection each; more take turns. Default 32: Consul accepts
-   * 200 connections from one address.
+   * Up to so many services are followed by one connection each; more share these. Default 8: Consul accepts 200
+   * connections from all processes of one machine.
    */
   readonly connectionsMax?: number;
 }
@@ -46,7 +46,7 @@ const consulOptions = [
   'connectionsMax',
 ] as const satisfies readonly (keyof ConsulOptions)[];
 
-export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', connectionsMax: 32 });
+export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', connectionsMax: 8 });
 
 /**
  * Connects to Consul, and resolves when all services were read.

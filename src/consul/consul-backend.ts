@@ -6,11 +6,16 @@
 import { setTimeout as pauseFor } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 
-import type { Backend, Entry, Sink } from '../backends/backend.ts';
+import type { Backend, Entry, Sink, Wanted } from '../backends/backend.ts';
+import { objectOf } from '../backends/entry-json.ts';
 import { isLoopback } from '../model/address.ts';
-import { isUnknown, refusal } from './consul-client.ts';
+import { agentAddress } from './agent-address.ts';
+import { straysOf, wrongEntries } from './consul-audit.ts';
+import type { Found } from './consul-audit.ts';
+import { demandRoutable } from './consul-client.ts';
 import type { ConsulClient } from './consul-client.ts';
-import { aliveCheckId, isSameButForResults, serviceId, toConsul } from './consul-layout.ts';
+import { aliveCheckId, serviceId } from './consul-ids.ts';
+import { isSameButForResults, toConsul } from './consul-layout.ts';
 import type { ConsulRegistration } from './consul-layout.ts';
 import { ServiceWatches } from './service-watches.ts';
 
@@ -29,8 +34,10 @@ export class ConsulBackend implements Backend {
   readonly #options: ConsulBackendOptions;
   /** What the agent has of this registry, by id. */
   readonly #registered = new Map<string, ConsulRegistration>();
-  /** The index of the services' names that was seen last. */
-  #seen = 0;
+  /** Whether the agent can have anything of this registry. */
+  #hasWritten = false;
+  /** Consul cannot deregister on a condition, so a registration waits until strays are gone. */
+  #sweep: Promise<unknown> = Promise.resolve();
 
   constructor(client: ConsulClient, options: ConsulBackendOptions) {
     this.#client = client;
@@ -41,10 +48,7 @@ export class ConsulBackend implements Backend {
   /** An agent on this machine knows the address that the cluster uses; to another one, this machine has its own. */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
-    if (!isLoopback(local)) return local;
-    const { text } = await this.#client.ask({ path: ['agent', 'self'] }, signal);
-    const { Member } = JSON.parse(text) as { readonly Member: { readonly Addr: string } };
-    return Member.Addr;
+    return isLoopback(local) ? agentAddress(this.#client, signal) : local;
   }
 
   follow(sink: Sink, signal: AbortSignal): Promise<void> {
@@ -55,19 +59,20 @@ export class ConsulBackend implements Backend {
         sink,
         signal,
         datacenter,
+        services,
         connectionsMax,
         now: () => performance.now(),
         pause: (ms, aborted) => pauseFor(ms, undefined, { signal: aborted }),
         failed: reject,
       });
-      if (services !== undefined) return watches.followOnly(services);
-      watches.followNames(this.#seen, (index) => {
-        this.#seen = index;
-      });
+      watches.start();
     });
   }
 
   async put(entry: Entry, signal: AbortSignal): Promise<void> {
+    demandRoutable(entry.record.service);
+    this.#hasWritten = true;
+    await this.#sweep;
     const registration = toConsul(entry, this.#options.ttlMs);
     const { id, body } = registration;
     const before = this.#registered.get(id);
@@ -84,30 +89,50 @@ export class ConsulBackend implements Backend {
     this.#registered.set(id, registration);
   }
 
-  async remove(entry: Entry, signal: AbortSignal): Promise<void> {
-    const id = serviceId(entry);
+  remove(entry: Entry, signal: AbortSignal): Promise<void> {
+    return this.#deregister(serviceId(entry), signal);
+  }
+
+  async #deregister(id: string, signal: AbortSignal): Promise<void> {
     this.#registered.delete(id);
-    const request = { method: 'PUT', path: ['agent', 'service', 'deregister', id] } as const;
-    const answer = await this.#client.send(request, signal);
-    if (answer.status >= 300 && !isUnknown(answer)) throw refusal(request, answer);
+    const path = ['agent', 'service', 'deregister', id];
+    await this.#client.askIfKnown({ method: 'PUT', path }, signal);
   }
 
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
-    const leader = await this.#client.ask({ path: ['status', 'leader'] }, signal);
-    if (JSON.parse(leader.text) === '') throw new Error('the cluster has no leader');
+    const leader = await this.#client.read({ path: ['status', 'leader'] }, signal);
+    if (leader === '') throw new Error('the cluster has no leader');
     const gone = await Promise.all(
       entries.map(async (entry) => {
         const id = serviceId(entry);
         const path = ['agent', 'check', 'pass', aliveCheckId(id)];
-        const request = { method: 'PUT', path } as const;
-        const answer = await this.#client.send(request, signal);
-        if (answer.status < 300) return [];
-        if (!isUnknown(answer)) throw refusal(request, answer);
+        if (await this.#client.askIfKnown({ method: 'PUT', path }, signal)) return [];
         this.#registered.delete(id);
         return [entry];
       }),
     );
     return gone.flat();
+  }
+
+  /** Compares with the agent, whose own anti-entropy keeps the catalog as it is. */
+  async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
+    if (!this.#hasWritten) return [];
+    // The filters only shorten the answers; other names would have to be escaped.
+    const part = /[\w-]+$/.exec(wanted.node)?.[0];
+    const read = async (list: string, field: string): Promise<unknown> => {
+      const query = { filter: part && `"${part}/" in ${field}` };
+      return Object.values(
+        objectOf(await this.#client.read({ path: ['agent', list], query }, signal)),
+      );
+    };
+    const services = await read('services', 'ID');
+    const found = { services, checks: await read('checks', 'ServiceID') } as Found;
+    const sweep = straysOf(found, wanted).map((id) => this.#deregister(id, signal));
+    this.#sweep = Promise.allSettled(sweep);
+    await Promise.all(sweep);
+    const wrong = wrongEntries(found, wanted, (entry) => toConsul(entry, this.#options.ttlMs));
+    for (const entry of wrong) this.#registered.delete(serviceId(entry));
+    return wrong;
   }
 
   close(): Promise<void> {

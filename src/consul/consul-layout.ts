@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { Entry } from '../backends/backend.ts';
-import { checkDetails, laterFields } from '../backends/entry-json.ts';
+import { checkDetails, laterFields, ttlOf } from '../backends/entry-json.ts';
 import type {
   CheckOutput,
   CheckStatus,
@@ -15,6 +15,7 @@ import type {
   ServiceRecord,
 } from '../model/service.ts';
 import { isOfNode, withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
+import { aliveCheckId, checkId, idIn, maintenanceCheckId, serviceId } from './consul-ids.ts';
 import { readMeta, writeMeta } from './consul-meta.ts';
 import { readNotes, writeNotes } from './consul-notes.ts';
 
@@ -63,7 +64,10 @@ interface CheckDefinition {
 /** What is registered, and the results of its checks by their ids. */
 export interface ConsulRegistration {
   readonly id: string;
-  readonly body: { readonly Name: string; readonly Checks: readonly CheckDefinition[] };
+  readonly body: Omit<ConsulInstance['Service'], 'Service' | 'ModifyIndex'> & {
+    readonly Name: string;
+    readonly Checks: readonly CheckDefinition[];
+  };
   readonly results: ReadonlyMap<string, { readonly Status: CheckStatus; readonly Output: string }>;
 }
 
@@ -73,34 +77,17 @@ const verdictTtl = '87600h';
 /** The shortest time after which Consul deregisters what is critical. */
 const deregisterAfter = '1m';
 
-/** The id of a service is unique at an agent, and several registries may use one. */
-export function serviceId({ node, record }: Pick<Entry, 'node' | 'record'>): string {
-  return `${node}/${record.id}`;
-}
-
-/** The check by which a process says that it lives. */
-export function aliveCheckId(service: string): string {
-  return `${service}/alive`;
-}
-
-/** Consul's own id for the check that takes a service out for maintenance. */
-function maintenanceCheckId(service: string): string {
-  return `_service_maintenance:${service}`;
-}
-
-export function toConsul(entry: Entry, ttlMs: number): ConsulRegistration {
+export function toConsul(entry: Entry, ttlMs: number, id = serviceId(entry)): ConsulRegistration {
   const { record, outputs } = entry;
   const { service, address, port, tags, weight, mode, taggedAddresses = [] } = record;
   const checks = writtenChecks(record);
   const tagged = [...taggedAddresses].map(
     ([name, { address: Address, port: Port }]) => [name, { Address, Port }] as const,
   );
-  const id = serviceId(entry);
   const share = Math.max(1, weight);
-  const checkId = (name: string): string => `${id}/check/${name}`;
   const results = checks.map(({ name, status: Status }) => {
     const Output = outputs.find((output) => output.name === name)?.output ?? '';
-    return [checkId(name), { Status, Output }] as const;
+    return [checkId(id, name), { Status, Output }] as const;
   });
   const body = {
     ID: id,
@@ -121,7 +108,7 @@ export function toConsul(entry: Entry, ttlMs: number): ConsulRegistration {
         DeregisterCriticalServiceAfter: deregisterAfter,
       },
       ...checks.map(({ name, status, notes = '', ...details }) => ({
-        CheckID: checkId(name),
+        CheckID: checkId(id, name),
         Name: name,
         Notes: writeNotes(notes, details),
         TTL: verdictTtl,
@@ -155,11 +142,12 @@ function maintenanceCheck(id: string, record: ServiceRecord): CheckDefinition {
   };
 }
 
-function metaOf({ node, epoch, record }: Entry): Readonly<Record<string, string>> {
+function metaOf({ node, epoch, ttlMs, record }: Entry): Readonly<Record<string, string>> {
   const { meta, zone, weight, restartGraceMs } = record;
   return writeMeta(meta, {
     node,
     epoch: `${epoch}`,
+    ...(ttlMs !== undefined && { ttl: `${ttlMs}` }),
     ...(zone !== '' && { zone }),
     ...(weight === 0 && { weight: '0' }),
     ...(restartGraceMs !== undefined && { 'restart-grace': `${restartGraceMs}` }),
@@ -177,16 +165,17 @@ export function fromConsul(instance: ConsulInstance): Entry {
   const { meta, own } = readMeta(Service.Meta ?? {});
   const owner = own.get('node');
   const epoch = Number(own.get('epoch'));
-  const isOurs = owner !== undefined && epoch > 0 && Service.ID.startsWith(`${owner}/`);
+  const id = owner === undefined ? undefined : idIn(Service.ID, owner);
+  const isOurs = owner !== undefined && id !== undefined && epoch > 0;
   const signs = new Set(['serfHealth', aliveCheckId(Service.ID)]);
   const verdicts = all.filter(({ CheckID }) => !signs.has(CheckID) && !isMaintenance(CheckID));
-  const checks = named(verdicts, isOurs);
+  const checks = named(verdicts, isOurs ? Service.ID : undefined);
   const { Passing = 1, Warning = 1 } = Service.Weights ?? {};
   return {
     node: isOurs ? owner : Node.Node,
     record: withNodeHealth({
       service: Service.Service,
-      id: isOurs ? Service.ID.slice(owner.length + 1) : Service.ID,
+      id: isOurs ? id : Service.ID,
       address: Service.Address === '' ? Node.Address : Service.Address,
       port: Service.Port,
       tags: Service.Tags ?? [],
@@ -208,6 +197,7 @@ export function fromConsul(instance: ConsulInstance): Entry {
     isAlive: !all.some(
       ({ CheckID, Status }) => signs.has(CheckID) && statusOf(Status) === 'critical',
     ),
+    ...ttlOf(Number(own.get('ttl'))),
     outputs: checks.map(({ output }) => output).filter((output) => !isOfNode(output)),
   };
 }
@@ -248,10 +238,10 @@ function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
   return reasons.every((reason) => reason === 'draining') ? 'draining' : 'maintenance';
 }
 
-/** The checks by names that are unique: several of an instance may share one in Consul. */
+/** The checks by names that are unique: several of an instance may share one in Consul. `ownId`: that of a service of Folkmoot. */
 function named(
   checks: readonly ConsulCheck[],
-  isOurs: boolean,
+  ownId: string | undefined,
 ): readonly { readonly summary: CheckSummary; readonly output: CheckOutput }[] {
   const names = new Set<string>();
   return checks.map(({ CheckID, Name, Status, Notes, Output, Type }) => {
@@ -259,7 +249,7 @@ function named(
     names.add(name);
     const status = statusOf(Status);
     const { text: notes, details } = readNotes(Notes);
-    const isWritten = isOurs && CheckID.endsWith(`/check/${Name}`);
+    const isWritten = ownId !== undefined && CheckID === checkId(ownId, Name);
     const said = isWritten ? details : { kind: Type, id: CheckID === name ? '' : CheckID };
     const summary = { name, status, ...checkDetails({ ...said, notes }) };
     const kind = summary.kind ?? Type ?? '';

@@ -1,132 +1,107 @@
-/** Follows the services of a datacenter: their names by one blocking query, and each of them by one of its own. */
+/**
+ * Follows the services of a datacenter: their names by one blocking query, and each of them by one of its own. From
+ * the first service that gets no connection, a {@link SharedWatch} follows them all.
+ */
 
-import { Semaphore } from '../checks/semaphore.ts';
-import type { Entry, Sink } from '../backends/backend.ts';
-import { followQuery } from './blocking-query.ts';
-import type { ConsulAnswer, ConsulClient } from './consul-client.ts';
-import { fromConsul, keyOf } from './consul-layout.ts';
-import type { ConsulInstance } from './consul-layout.ts';
+import { CatalogQueries } from './catalog-queries.ts';
+import type { CatalogQueryOptions } from './catalog-queries.ts';
+import { isRoutable } from './consul-ids.ts';
+import { SharedWatch } from './shared-watch.ts';
 
-/** How long Consul may hold a query. Proxies often end what is silent for a minute. */
-export const waitMs = 50_000;
-/** How long it may hold a query while services have to share connections. */
-export const sharedWaitMs = 1_000;
-
-export interface ServiceWatchOptions {
-  readonly client: ConsulClient;
-  readonly sink: Sink;
+export interface ServiceWatchOptions extends CatalogQueryOptions {
   readonly signal: AbortSignal;
-  readonly datacenter: string | undefined;
+  /** Which services to follow; `undefined`: all. */
+  readonly services: readonly string[] | undefined;
   readonly connectionsMax: number;
-  now(this: void): number;
-  pause(this: void, ms: number, signal: AbortSignal): Promise<void>;
   /** Called when a query failed: the others are of no use without it. */
   failed(this: void, error: unknown): void;
 }
 
-interface Watch {
-  readonly stop: AbortController;
-  /** Resolves when the service was read once. */
-  readonly read: Promise<void>;
-}
-
 export class ServiceWatches {
   readonly #options: ServiceWatchOptions;
-  readonly #slots: Semaphore;
-  readonly #byName = new Map<string, Watch>();
+  readonly #queries: CatalogQueries;
+  /** What ends the query of each service, while each has one. */
+  readonly #stops = new Map<string, AbortController>();
+  #shared: SharedWatch | undefined;
+  /** The services of the first list that were not read yet. */
+  #unread: Set<string> | undefined;
+  #isCurrent = false;
+  #skipped: ReadonlySet<string> = new Set();
 
   constructor(options: ServiceWatchOptions) {
     this.#options = options;
-    this.#slots = new Semaphore(options.connectionsMax);
+    this.#queries = new CatalogQueries(options);
   }
 
-  /** Follows the names of all services. `seen`: the index that was seen last, before a lost connection. */
-  followNames(seen: number, noted: (index: number) => void): void {
-    const { sink, signal, failed } = this.#options;
-    let isFirst = true;
-    const take = (answer: ConsulAnswer, isBack: boolean): void => {
-      if (isBack) sink.restarted();
-      noted(answer.index);
-      this.follow(Object.keys(JSON.parse(answer.text) as object));
-      if (isFirst) void this.#allRead();
-      isFirst = false;
-    };
-    followQuery(this.#query(['catalog', 'services'], signal, take), seen).catch(failed);
+  start(): void {
+    const { services, connectionsMax, signal, failed } = this.#options;
+    signal.addEventListener('abort', () => this.#stopBut(new Set()));
+    if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
+    // Its index moves with every registration, which a shared watch has to know of.
+    const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
+    this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }
 
   /** Follows these services, and no others. */
-  follow(names: readonly string[]): void {
-    const { sink } = this.#options;
-    const wanted = new Set(names);
-    for (const [name, { stop }] of this.#byName) {
-      if (wanted.has(name)) continue;
+  #follow(all: readonly string[]): void {
+    const { sink, connectionsMax } = this.#options;
+    const names = this.#readable(all);
+    this.#unread ??= new Set(names);
+    sink.services(names);
+    if (names.size > connectionsMax) this.#shared ??= this.#share();
+    if (this.#shared === undefined) {
+      this.#stopBut(names);
+      for (const name of names) if (!this.#stops.has(name)) this.#watch(name);
+    } else {
+      this.#stopBut(new Set());
+      this.#shared.follow(names);
+    }
+    this.#read([...this.#unread].filter((name) => !names.has(name)));
+  }
+
+  /** Reports the others, each once. */
+  #readable(all: readonly string[]): ReadonlySet<string> {
+    const skipped = new Set(all.filter((name) => !isRoutable(name)));
+    for (const name of skipped) {
+      if (this.#skipped.has(name)) continue;
+      this.#options.sink.unreadable(name, 'Consul does not answer for a service with such a name');
+    }
+    this.#skipped = skipped;
+    return new Set(all.filter((name) => !skipped.has(name)));
+  }
+
+  #watch(name: string): void {
+    const stop = new AbortController();
+    this.#stops.set(name, stop);
+    this.#queries
+      .followService(name, stop.signal, () => this.#read([name]))
+      .catch((error: unknown) => {
+        if (!stop.signal.aborted) this.#options.failed(error);
+      });
+  }
+
+  #stopBut(names: ReadonlySet<string>): void {
+    for (const [name, stop] of this.#stops) {
+      if (names.has(name)) continue;
       stop.abort();
-      this.#byName.delete(name);
-    }
-    sink.services(wanted);
-    for (const name of wanted) {
-      if (!this.#byName.has(name)) this.#byName.set(name, this.#watch(name));
+      this.#stops.delete(name);
     }
   }
 
-  /** Follows a list of services that does not change. */
-  followOnly(names: readonly string[]): void {
-    this.follow(names);
-    void this.#allRead();
+  #share(): SharedWatch {
+    return new SharedWatch({
+      ...this.#options,
+      queries: this.#queries,
+      // The query for the checks takes one of the connections.
+      readsMax: Math.max(1, this.#options.connectionsMax - 1),
+      read: (name) => this.#read([name]),
+    });
   }
 
-  async #allRead(): Promise<void> {
-    await Promise.all([...this.#byName.values()].map(({ read }) => read));
+  #read(names: readonly string[]): void {
+    for (const name of names) this.#unread?.delete(name);
+    if (this.#isCurrent || this.#unread?.size !== 0) return;
+    this.#isCurrent = true;
     this.#options.sink.current();
   }
-
-  #watch(name: string): Watch {
-    const { sink, signal, failed } = this.#options;
-    const stop = new AbortController();
-    const ended = AbortSignal.any([signal, stop.signal]);
-    const read = new Promise<void>((resolve) => {
-      const take = (answer: ConsulAnswer): void => {
-        if (!ended.aborted) sink.service(name, entriesOf(answer));
-        resolve();
-      };
-      followQuery(this.#query(['health', 'service', name], ended, take, this.#slots)).catch(
-        (error: unknown) => {
-          resolve();
-          if (!ended.aborted) failed(error);
-        },
-      );
-    });
-    return { stop, read };
-  }
-
-  #query(
-    path: readonly string[],
-    signal: AbortSignal,
-    take: (answer: ConsulAnswer, isBack: boolean) => void,
-    slots?: Semaphore,
-  ): Parameters<typeof followQuery>[0] {
-    const { client, datacenter: dc, now, pause } = this.#options;
-    const ask = async (index: number): Promise<ConsulAnswer> => {
-      const release = await slots?.take(signal);
-      const isCrowded = slots !== undefined && this.#byName.size > this.#options.connectionsMax;
-      const wait = isCrowded ? sharedWaitMs : waitMs;
-      const query = index === 0 ? { dc } : { dc, index: `${index}`, wait: `${wait}ms` };
-      try {
-        // Consul adds a random part of up to a sixteenth.
-        return await client.ask(
-          { path, query, waitMs: index === 0 ? 0 : Math.ceil(wait * (17 / 16)) },
-          signal,
-        );
-      } finally {
-        release?.();
-      }
-    };
-    return { ask, take, now, pause: (ms) => pause(ms, signal) };
-  }
-}
-
-function entriesOf({ text }: ConsulAnswer): ReadonlyMap<string, Entry> {
-  // What is no JSON, such as the page of a proxy, ends the session.
-  const instances = JSON.parse(text) as readonly ConsulInstance[];
-  return new Map(instances.map((instance) => [keyOf(instance), fromConsul(instance)]));
 }

@@ -1,22 +1,24 @@
 /** etcd as the server of a registry. All entries of a registry have one lease, and vanish with it. */
 
-import { pathNamesOf } from '../backends/server-options.ts';
-import type { Backend, Entry, Sink } from '../backends/backend.ts';
+import type { Backend, Entry, Sink, Wanted } from '../backends/backend.ts';
+import { isOfNewerProcess } from '../backends/entry-json.ts';
 import { unbracketed } from '../checks/tls-options.ts';
 import { isLoopback } from '../model/address.ts';
-import type { EtcdClient, EtcdHeader, KeyValue } from './etcd-client.ts';
+import type { EtcdClient, KeyValue } from './etcd-client.ts';
 import { isUnknownLease, refusal } from './etcd-client.ts';
-import { endpointKey, endpointValue, readEntry, serviceKey, serviceValue } from './etcd-layout.ts';
-import type { EtcdPrefixes } from './etcd-layout.ts';
+import { base64, deletionOf, putOf, textOf } from './etcd-keys.ts';
+import { endpointKey, endpointValue, serviceKey, serviceValue } from './etcd-layout.ts';
+import { EtcdReader } from './etcd-reader.ts';
+import type { EtcdReaderOptions } from './etcd-reader.ts';
 
-/** Keys that are read at once: etcd answers with 4 MiB at most. */
-const pageKeys = 500;
+/** etcd takes so many operations in one transaction, unless it was told otherwise. */
+const operationsMax = 128;
 
-export interface EtcdBackendOptions {
+/** How long the end of the lease may take when a registry is closed. */
+const closeMsMax = 1_000;
+
+export interface EtcdBackendOptions extends EtcdReaderOptions {
   readonly ttlMs: number;
-  readonly prefixes: EtcdPrefixes;
-  /** Which services to follow; `undefined`: all. */
-  readonly services: readonly string[] | undefined;
 }
 
 /** What etcd has, or may have, of a service of this registry. */
@@ -31,10 +33,10 @@ interface MembersAnswer {
   readonly members: readonly { readonly ID: string; readonly peerURLs?: readonly string[] }[];
 }
 
-interface RangeAnswer {
-  readonly header: EtcdHeader;
-  readonly kvs?: readonly KeyValue[];
-  readonly more?: boolean;
+interface ReadsAnswer {
+  readonly responses?: readonly {
+    readonly response_range: { readonly kvs?: readonly KeyValue[] };
+  }[];
 }
 
 export class EtcdBackend implements Backend {
@@ -42,17 +44,15 @@ export class EtcdBackend implements Backend {
   readonly renewMs: number;
   readonly #client: EtcdClient;
   readonly #options: EtcdBackendOptions;
-  readonly #ranges: readonly Range[];
+  readonly #reader: EtcdReader;
   /** By the id of the service. */
   readonly #written = new Map<string, Written>();
   #lease: Promise<string> | undefined;
-  /** The cluster that was read last, and its revision. */
-  #seen = { cluster: '', revision: 0 };
 
   constructor(client: EtcdClient, options: EtcdBackendOptions) {
     this.#client = client;
     this.#options = options;
-    this.#ranges = rangesOf(options);
+    this.#reader = new EtcdReader(client, options);
     this.renewMs = Math.floor(options.ttlMs / 3);
   }
 
@@ -66,33 +66,17 @@ export class EtcdBackend implements Backend {
     return peer === undefined ? local : unbracketed(new URL(peer).hostname);
   }
 
-  async follow(sink: Sink, signal: AbortSignal): Promise<void> {
-    const { prefixes } = this.#options;
-    const { entries, revision } = await this.#readAll(sink, signal);
-    sink.all(entries);
-    sink.current();
-    const watches = this.#ranges.map((range, index) => ({
-      ...range,
-      watch_id: `${index + 1}`,
-      start_revision: `${revision + 1}`,
-      fragment: true,
-    }));
-    for await (const answer of this.#client.watch(watches, signal)) {
-      const { events = [], canceled, cancel_reason, compact_revision } = answer;
-      if (canceled === true) {
-        // The next session reads everything again.
-        const missed = `changes up to revision ${compact_revision} were compacted`;
-        throw new Error(compact_revision === undefined ? cancel_reason : missed);
-      }
-      for (const { type, kv } of events) {
-        const key = textOf(kv.key);
-        this.#seen.revision = Math.max(this.#seen.revision, Number(kv.mod_revision));
-        sink.entry(key, type === 'DELETE' ? undefined : readKeyValue(prefixes, key, kv));
-      }
-    }
+  follow(sink: Sink, signal: AbortSignal): Promise<void> {
+    return this.#reader.follow(sink, signal);
   }
 
   async put(entry: Entry, signal: AbortSignal): Promise<void> {
+    const isPut = (await this.#put(entry, signal)) || (await this.#put(entry, signal));
+    if (!isPut) throw new Error('a new lease has run out at once');
+  }
+
+  /** Returns false if the lease has run out, and the next attempt gets a new one. */
+  async #put(entry: Entry, signal: AbortSignal): Promise<boolean> {
     const { prefixes } = this.#options;
     const { id } = entry.record;
     const key = serviceKey(prefixes, entry);
@@ -112,12 +96,13 @@ export class EtcdBackend implements Backend {
     this.#written.set(id, { keys: keys.add(key), lease });
     const answer = await this.#client.send('kv/txn', { success }, signal);
     if (isUnknownLease(answer)) {
-      // All entries are gone; the next renewal finds it out.
+      // The other entries are gone too; the next renewal finds it out.
       if (this.#lease === pending) this.#lease = undefined;
-      throw new Error('the lease has run out');
+      return false;
     }
     if (answer.status >= 300) throw refusal('kv/txn', answer);
     this.#written.set(id, { keys: new Set([key]), lease });
+    return true;
   }
 
   /** Deletes the entry unless it was replaced since it was written or read. */
@@ -138,19 +123,43 @@ export class EtcdBackend implements Backend {
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const pending = this.#lease;
     if (pending === undefined) {
-      // Any reading that is not `serializable` needs a leader.
-      const range = { ...this.#ranges[0], limit: '1', keys_only: true };
-      await this.#client.ask('kv/range', range, signal);
+      await this.#reader.probe(signal);
       return entries;
     }
     const lease = await pending;
     const answer = await this.#client.ask('lease/keepalive', { ID: lease }, signal);
     // The answer is that of a stream, of which there is one line.
-    const { result, error } = answer as { result?: { TTL?: string }; error?: object };
-    if (result === undefined) throw new Error(`no lease was renewed: ${JSON.stringify(error)}`);
-    const isGone = Number(result.TTL ?? 0) <= 0;
+    const { result } = answer as { readonly result?: { readonly TTL?: string } };
+    const isGone = Number(result?.TTL ?? 0) <= 0;
     if (isGone && this.#lease === pending) this.#lease = undefined;
     return entries.filter(({ record }) => isGone || this.#written.get(record.id)?.lease !== lease);
+  }
+
+  async audit({ entries, has }: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
+    const lease = await this.#lease;
+    if (lease === undefined) return [];
+    const { prefixes } = this.#options;
+    const answer = await this.#client.ask('lease/timetolive', { ID: lease, keys: true }, signal);
+    const leased = ((answer as { readonly keys?: readonly string[] }).keys ?? []).map(textOf);
+    const wanted = entries.flatMap((entry) => this.#bothKeys(serviceKey(prefixes, entry)));
+    const found = await this.#read([...new Set([...leased, ...wanted])], signal);
+    for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
+    await this.#deleteStrays(
+      [...found.values()].filter((kv) => kv.lease === lease),
+      signal,
+    );
+    const isStored = (key: string, value: string | undefined): boolean => {
+      const kv = found.get(key);
+      if (kv === undefined || value === undefined) return kv === value;
+      return kv.lease === lease && kv.value === base64(value);
+    };
+    return entries.filter((entry) => {
+      const key = serviceKey(prefixes, entry);
+      const isRight =
+        isStored(key, serviceValue(entry)) &&
+        isStored(endpointKey(prefixes, entry), endpointValue(entry));
+      return !isRight && !isOfNewerProcess(textOf(found.get(key)?.value ?? ''), entry);
+    });
   }
 
   async close(): Promise<void> {
@@ -163,40 +172,28 @@ export class EtcdBackend implements Backend {
     this.#client.close();
   }
 
-  /** Reads all keys as of one revision. */
-  async #readAll(
-    sink: Sink,
-    signal: AbortSignal,
-  ): Promise<{ readonly entries: ReadonlyMap<string, Entry>; readonly revision: number }> {
-    const { prefixes } = this.#options;
-    const entries = new Map<string, Entry>();
-    let revision = 0;
-    for (const { key: first, range_end } of this.#ranges) {
-      let next: string | undefined = first;
-      while (next !== undefined) {
-        const request = { key: next, range_end, limit: pageKeys, revision: `${revision}` };
-        const answer = (await this.#client.ask('kv/range', request, signal)) as RangeAnswer;
-        if (revision === 0) revision = this.#note(answer.header, sink);
-        const { kvs = [], more = false } = answer;
-        for (const kv of kvs) {
-          const key = textOf(kv.key);
-          const entry = readKeyValue(prefixes, key, kv);
-          if (entry !== undefined) entries.set(key, entry);
-        }
-        const last = kvs.at(-1);
-        next = more && last !== undefined ? after(last.key) : undefined;
+  /** What etcd has at these keys. */
+  async #read(keys: readonly string[], signal: AbortSignal): Promise<Map<string, KeyValue>> {
+    const found = new Map<string, KeyValue>();
+    for (let at = 0; at < keys.length; at += operationsMax) {
+      const part = keys.slice(at, at + operationsMax);
+      const success = part.map((key) => ({ request_range: { key: base64(key) } }));
+      const answer = (await this.#client.ask('kv/txn', { success }, signal)) as ReadsAnswer;
+      for (const { response_range } of answer.responses ?? []) {
+        for (const kv of response_range.kvs ?? []) found.set(textOf(kv.key), kv);
       }
     }
-    return { entries, revision };
+    return found;
   }
 
-  /** Notes what was read, and reports if the cluster has lost what it knew. */
-  #note({ cluster_id: cluster, revision: text }: EtcdHeader, sink: Sink): number {
-    const revision = Number(text);
-    const { cluster: former, revision: last } = this.#seen;
-    if (former !== '' && (cluster !== former || revision < last)) sink.restarted();
-    this.#seen = { cluster, revision };
-    return revision;
+  /** Deletes those keys of the lease that belong to no service, unless they are written again meanwhile. */
+  async #deleteStrays(leased: readonly KeyValue[], signal: AbortSignal): Promise<void> {
+    const written = [...this.#written.values()].flatMap(({ keys }) => [...keys]);
+    const wanted = new Set(written.flatMap((key) => this.#bothKeys(key)));
+    for (const { key, mod_revision } of leased.filter((kv) => !wanted.has(textOf(kv.key)))) {
+      const compare = [{ key, target: 'MOD', mod_revision }];
+      await this.#client.ask('kv/txn', { compare, success: [deletionOf(textOf(key))] }, signal);
+    }
   }
 
   #grant(signal: AbortSignal): Promise<string> {
@@ -212,54 +209,12 @@ export class EtcdBackend implements Backend {
 
   /** Deletes an instance from both layouts. */
   #deletions(key: string): readonly object[] {
-    const { services, grpc } = this.#options.prefixes;
-    return [deletionOf(key), deletionOf(grpc + key.slice(services.length))];
+    return this.#bothKeys(key).map(deletionOf);
   }
-}
 
-/** How long the end of the lease may take when a registry is closed. */
-const closeMsMax = 1_000;
-
-interface Range {
-  readonly key: string;
-  readonly range_end: string;
-}
-
-/** The keys to follow. */
-function rangesOf({ prefixes, services }: EtcdBackendOptions): readonly Range[] {
-  const below = Object.values(prefixes) as readonly string[];
-  if (services === undefined) return below.map(rangeOf);
-  return below.flatMap((prefix) =>
-    pathNamesOf(services).map((name) => rangeOf(`${prefix}${name}/`)),
-  );
-}
-
-/** All keys with a prefix that ends with a slash: up to the same one with the character after it. */
-function rangeOf(prefix: string): Range {
-  return { key: base64(prefix), range_end: base64(`${prefix.slice(0, -1)}0`) };
-}
-
-/** The smallest key after this one. */
-function after(key: string): string {
-  return Buffer.concat([Buffer.from(key, 'base64'), Buffer.of(0)]).toString('base64');
-}
-
-function putOf(key: string, value: string, lease: string): object {
-  return { request_put: { key: base64(key), value: base64(value), lease } };
-}
-
-function deletionOf(key: string): object {
-  return { request_delete_range: { key: base64(key) } };
-}
-
-function readKeyValue(prefixes: EtcdPrefixes, key: string, kv: KeyValue): Entry | undefined {
-  return readEntry(prefixes, key, textOf(kv.value ?? ''), Number(kv.mod_revision));
-}
-
-function base64(text: string): string {
-  return Buffer.from(text).toString('base64');
-}
-
-function textOf(encoded: string): string {
-  return Buffer.from(encoded, 'base64').toString();
+  /** The key of an instance, and that of its endpoint. */
+  #bothKeys(key: string): readonly string[] {
+    const { services, grpc } = this.#options.prefixes;
+    return [key, grpc + key.slice(services.length)];
+  }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Login } from '../backends/access-options.ts';
-import { firstLine, HttpServers } from '../backends/http-servers.ts';
+import { firstLine, HttpServers, jsonOf } from '../backends/http-servers.ts';
 import type { ServerAnswer, HttpRequest } from '../backends/http-servers.ts';
 import { objectOf, parseJson } from '../backends/entry-json.ts';
 import type { CheckTls } from '../checks/check-spec.ts';
@@ -18,20 +18,17 @@ export interface EtcdClientOptions {
   readonly timeoutMs: number;
 }
 
-export interface EtcdHeader {
-  readonly cluster_id: string;
-  readonly revision?: string;
-}
-
 export interface KeyValue {
   readonly key: string;
   readonly value?: string;
   readonly mod_revision: string;
+  readonly lease?: string;
 }
 
 /** What a watch reports. Fields with their default are left out. */
 export interface WatchAnswer {
   readonly events?: readonly { readonly type?: 'DELETE'; readonly kv: KeyValue }[];
+  readonly created?: boolean;
   readonly canceled?: boolean;
   readonly cancel_reason?: string;
   readonly compact_revision?: string;
@@ -40,14 +37,16 @@ export interface WatchAnswer {
 /** gRPC's codes, as far as they matter here. */
 const codes = { notFound: 5, unauthenticated: 16 };
 
-/** Codes of errors that may pass: etcd is overloaded, or has no leader, or has lost the request. */
-const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 13, 14, 15]);
+/** Codes of errors that may pass: etcd is overloaded, or has no leader, has lost the request, or has compacted a revision. */
+const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
 
 /**
  * The extra time for a login. etcd hashes each password slowly, and after an outage all clients log in at once:
  * one that gives up and asks again only adds to the queue.
  */
 const loginMs = 3_000;
+
+const promptConnectionsMax = 8;
 
 export class EtcdClient {
   readonly #servers: HttpServers;
@@ -59,7 +58,7 @@ export class EtcdClient {
   #token: Promise<string> | undefined;
 
   constructor({ urls, tls, login, timeoutMs }: EtcdClientOptions) {
-    this.#servers = new HttpServers({ urls, tls, timeoutMs });
+    this.#servers = new HttpServers({ urls, tls, timeoutMs, promptConnectionsMax });
     this.#login = login;
   }
 
@@ -75,8 +74,8 @@ export class EtcdClient {
    */
   async ask(method: string, body: object, signal: AbortSignal): Promise<unknown> {
     const answer = await this.send(method, body, signal);
-    if (answer.status < 300) return JSON.parse(answer.text);
-    throw refusal(method, answer);
+    if (faultOf(answer) !== undefined) throw refusal(method, answer);
+    return jsonOf(firstMessage(answer.text));
   }
 
   /** As `ask`, but returns refusals as well. */
@@ -88,27 +87,30 @@ export class EtcdClient {
     });
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
-    return this.#send(method, body, signal, await this.#logIn(signal));
+    const again = await this.#send(method, body, signal, await this.#logIn(signal));
+    // Users have changed once more, which is no refusal.
+    if (isOldToken(again)) throw new Error(`${method}: ${reasonIn(again)}`);
+    return again;
   }
 
   /**
-   * Yields what the watches report, until the signal is aborted. They end if the server loses its leader.
+   * Yields what a watch reports, until the signal is aborted. It ends if the server loses its leader. Each watch needs
+   * a request of its own: Go's HTTP server drops the rest of a body once it has begun to answer.
    *
    * @throws as `ask`.
    */
-  async *watch(watches: readonly object[], signal: AbortSignal): AsyncGenerator<WatchAnswer> {
+  async *watch(watch: object, signal: AbortSignal): AsyncGenerator<WatchAnswer> {
     const token = this.#login === undefined ? undefined : await this.#logIn(signal);
-    const body = watches.map((watch) => JSON.stringify({ create_request: watch })).join('\n');
+    const body = JSON.stringify({ create_request: watch });
     const request = requestOf('watch', body, { 'Grpc-Metadata-hasleader': 'true' }, token);
-    const refused = (answer: ServerAnswer): Error =>
+    const failure = (answer: Answer): Error =>
       isServed(answer) && !isOldToken(answer)
         ? refusal('watch', answer)
         : new Error(`watch: ${reasonIn(answer)}`);
     try {
-      for await (const line of this.#servers.lines(request, signal, refused)) {
-        const { result, error } = objectOf(JSON.parse(line));
-        if (error !== undefined) throw new Error(`watch: ${firstLine(JSON.stringify(error))}`);
-        yield result as WatchAnswer;
+      for await (const text of this.#servers.lines(request, signal, failure)) {
+        if (faultOf({ status: 200, text }) !== undefined) throw failure({ status: 200, text });
+        yield objectOf(objectOf(jsonOf(text))['result']);
       }
     } finally {
       if (!signal.aborted) this.#token = undefined;
@@ -160,31 +162,68 @@ function requestOf(
   return { method: 'POST', path: `/v3/${method}`, headers: { ...headers, ...access }, body };
 }
 
-function isServed({ status, text }: ServerAnswer): boolean {
-  if (status < 300) return true;
-  const { code } = objectOf(parseJson(text));
-  return code === undefined ? status < 500 && status !== 429 : !passing.has(code);
+type Answer = Pick<ServerAnswer, 'status' | 'text'>;
+
+interface Fault {
+  /** gRPC's code; none if something else than etcd has answered. */
+  readonly code: unknown;
+  readonly message: string;
 }
 
+/** A stream has one message in each line. */
+function firstMessage(text: string): string {
+  return /^\{"(?:result|error)":.*\}(?=\n)/.exec(text)?.[0] ?? text;
+}
+
+/**
+ * The error in an answer, if it is one. That of a stream, as watches and renewals are, is nested and may come with
+ * status 200; its code is `grpc_code` before etcd 3.6.
+ */
+function faultOf({ status, text }: Answer): Fault | undefined {
+  if (status < 300 && !text.startsWith('{"error"')) return undefined;
+  const outer = objectOf(parseJson(firstMessage(text)));
+  const { code, grpc_code, message, error } = { ...outer, ...objectOf(outer['error']) };
+  const said = [message, error, text].find((each) => typeof each === 'string');
+  return { code: grpc_code ?? code, message: firstLine(String(said)) };
+}
+
+function isServed(answer: Answer): boolean {
+  const fault = faultOf(answer);
+  if (fault === undefined || isOldToken(answer)) return true;
+  const { status } = answer;
+  return fault.code === undefined ? status < 500 && status !== 429 : !passing.has(fault.code);
+}
+
+/** What etcd says when users or roles have changed, in older and newer releases, or access control was turned on. */
+const outdatedLogin = /revision in header is old|revision of auth store is old|user name is empty/;
+
 /** Tokens end after a while, with the server that gave them, and when users or roles change. */
-function isOldToken({ status, text }: ServerAnswer): boolean {
-  if (status < 300) return false;
-  const isOld = /auth: revision|user name is empty/.test(text);
-  return isOld || objectOf(parseJson(text))['code'] === codes.unauthenticated;
+function isOldToken(answer: Answer): boolean {
+  const { code, message = '' } = faultOf(answer) ?? {};
+  return code === codes.unauthenticated || outdatedLogin.test(message);
 }
 
 /** Whether the lease that was named is gone. */
-export function isUnknownLease({ status, text }: ServerAnswer): boolean {
-  return status >= 300 && objectOf(parseJson(text))['code'] === codes.notFound;
+export function isUnknownLease(answer: Answer): boolean {
+  return faultOf(answer)?.code === codes.notFound;
 }
 
-function reasonIn({ status, text }: ServerAnswer): string {
-  const { message, error } = objectOf(parseJson(text));
-  const reason = [message, error, text].find((each) => typeof each === 'string');
-  return `${status} ${firstLine(String(reason))}`.trim();
+function reasonIn(answer: Answer): string {
+  const { status } = answer;
+  return `${status < 300 ? '' : status} ${faultOf(answer)?.message ?? ''}`.trim();
 }
 
-export function refusal(method: string, answer: ServerAnswer): FolkmootError {
+/** The error of a watch that etcd has ended. */
+export function cancellation({ cancel_reason = '', compact_revision }: WatchAnswer): Error {
+  if (compact_revision !== undefined) {
+    return new Error(`changes up to revision ${compact_revision} were compacted`);
+  }
+  const isRefused = cancel_reason.includes('permission denied');
+  if (isRefused) return refusal('watch', { status: 403, text: cancel_reason });
+  return new Error(`etcd ended a watch: ${firstLine(cancel_reason)}`);
+}
+
+export function refusal(method: string, answer: Answer): FolkmootError {
   const request = `POST /v3/${method}`;
   const reason = reasonIn(answer);
   const remedy = /auth|permission|user|password/.test(reason)

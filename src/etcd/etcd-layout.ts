@@ -52,15 +52,16 @@ export function endpointValue({ record }: Entry): string | undefined {
   return JSON.stringify({ Op: 0, Addr: `${host}:${port}`, Metadata: mark });
 }
 
-/** Reads a key of either layout; `undefined`: it is no service, or an endpoint of ours. */
+/** Reads a key of either layout; `undefined`: it is no service; `null`: it repeats a key of the other layout. */
 export function readEntry(
   prefixes: EtcdPrefixes,
   key: string,
   value: string,
   version: number,
-): Entry | undefined {
+): Entry | null | undefined {
   const stored = parseJson(value);
   const isEndpoint = key.startsWith(prefixes.grpc);
+  if (isEndpoint && objectOf(stored)['Metadata'] === mark) return null;
   return isEndpoint
     ? fromEndpoint(key.slice(prefixes.grpc.length), stored, version)
     : fromStored(stored, version);
@@ -70,7 +71,7 @@ function fromEndpoint(path: string, value: unknown, version: number): Entry | un
   const { Addr, Metadata } = objectOf(value);
   const { host, port } = (typeof Addr === 'string' ? parseHostPort(Addr) : undefined) ?? {};
   const at = path.indexOf('/');
-  if (at < 1 || Metadata === mark || !isUsableAddress(host) || !isPort(port)) return undefined;
+  if (at < 1 || !isUsableAddress(host) || !isPort(port)) return undefined;
   const service = path.slice(0, at);
   return fromStored(
     {

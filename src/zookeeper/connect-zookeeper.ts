@@ -11,6 +11,7 @@ import type { Registry } from '../registry/api.ts';
 import { ZkClient } from './zk-client.ts';
 import type { ZkServer } from './zk-client.ts';
 import { ZooKeeperBackend } from './zookeeper-backend.ts';
+import { isPath } from './zookeeper-layout.ts';
 
 export interface ZooKeeperOptions extends ServerRegistryOptions {
   /** Hosts and ports, such as `'zk-1:2181,zk-2:2181/chroot'`. Default `'127.0.0.1:2181'`. */
@@ -98,7 +99,6 @@ function parseServers(input: unknown): {
 /** Checks a path by ZooKeeper's rules, and removes a slash at its end. */
 function parsePath(option: string, value: unknown): string {
   const path = typeof value === 'string' ? value.replace(/\/$/, '') : '';
-  const isValid = /^(?:\/(?!\.{1,2}(?:\/|$))[^/\p{Cc}\p{Cs}\p{Co}]+)+$/u.test(path);
-  if (isValid) return path;
+  if (isPath(path)) return path;
   throw optionError(option, value, "Give a path such as '/folkmoot'.");
 }

@@ -102,7 +102,10 @@ export class Frames {
       if (this.#length < 4) return frames;
       if ((this.#parts[0]?.length ?? 0) < 4) this.#parts = [Buffer.concat(this.#parts)];
       const length = this.#parts[0]?.readInt32BE() ?? 0;
-      if (length < 0 || length > this.#bytesMax) throw new Error(`a message of ${length} bytes`);
+      if (length < 0 || length > this.#bytesMax) {
+        const limit = `the limit is ${this.#bytesMax}`;
+        throw new Error(`a message of ${length} bytes (${limit}): this may not be ZooKeeper`);
+      }
       if (this.#length < 4 + length) return frames;
       const all =
         this.#parts.length === 1 ? (this.#parts[0] as Buffer) : Buffer.concat(this.#parts);

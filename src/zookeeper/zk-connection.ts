@@ -21,6 +21,7 @@ export const operations = {
   sync: 9,
   createContainer: 19,
   auth: 100,
+  getEphemerals: 103,
   addWatch: 106,
   closeSession: -11,
 } as const;
@@ -31,10 +32,15 @@ export const errors = {
   noNode: -101,
   noAuth: -102,
   badVersion: -103,
+  noChildrenForEphemerals: -108,
   nodeExists: -110,
+  sessionExpired: -112,
   invalidAcl: -114,
   authFailed: -115,
+  sessionMoved: -118,
+  authenticationRequired: -124,
   quotaExceeded: -125,
+  throttled: -127,
 } as const;
 
 /** The numbers of messages that are no replies to an ordinary request. */
@@ -91,8 +97,6 @@ export class ZkConnection {
   #xid = 0;
   #silence: NodeJS.Timeout | undefined;
   #welcome: ((reader: JuteReader) => void) | undefined;
-  /** The last change that the server had made when it answered last. */
-  zxid = 0n;
   /** Called with the path of each node below a watch that has changed. */
   changed: (path: string) => void = ignore;
 
@@ -133,6 +137,9 @@ export class ZkConnection {
       }
       if (login !== undefined) await connection.#logIn(login);
       return connection;
+    } catch (error) {
+      connection.end(error as Error);
+      throw error;
     } finally {
       clearTimeout(timer);
       signal.removeEventListener('abort', stop);
@@ -238,17 +245,17 @@ export class ZkConnection {
       return welcome(reader);
     }
     const xid = reader.int();
-    const zxid = reader.long();
+    reader.long(); // The server's last change.
     const code = reader.int();
     if (xid === eventXid) {
       reader.int(); // What has happened to the node: it is read again in any case.
       reader.int();
       return this.changed(reader.text());
     }
-    if (zxid > 0n) this.zxid = zxid;
-    const request = this.#pending.shift();
-    this.#expect();
+    const [request] = this.#pending;
     if (request?.xid !== xid) throw new Error('an answer to another request');
+    this.#pending.shift();
+    this.#expect();
     if (code === 0) request.resolve(reader);
     else request.reject(new ZkError(code));
   }

@@ -1,21 +1,18 @@
 /** ZooKeeper as the server of a registry. All that a registry writes is ephemeral, and vanishes with its session. */
 
-import { pathNamesOf } from '../backends/server-options.ts';
-import type { Backend, Entry, Sink } from '../backends/backend.ts';
+import type { Backend, Entry, Sink, Wanted } from '../backends/backend.ts';
+import { isOfNewerProcess } from '../backends/entry-json.ts';
 import { isLoopback, unmapIp } from '../model/address.ts';
-import { FolkmootError } from '../model/error.ts';
-import { abortable } from '../node/abort.ts';
-import type { JuteReader } from './jute.ts';
 import type { ZkClient } from './zk-client.ts';
-import { errors, ZkError } from './zk-connection.ts';
+import { errors } from './zk-connection.ts';
 import type { ZkConnection } from './zk-connection.ts';
-import { curatorData, pathOf, readEntry, serviceData } from './zookeeper-layout.ts';
-import type { ZkPaths } from './zookeeper-layout.ts';
+import { deleteNode, isError, readNode, request, statOf } from './zk-nodes.ts';
+import type { ZkNode } from './zk-nodes.ts';
+import { curatorData, pathOf, serviceData } from './zookeeper-layout.ts';
+import { followServices } from './zookeeper-reader.ts';
+import type { ZooKeeperReaderOptions } from './zookeeper-reader.ts';
 
-export interface ZooKeeperBackendOptions {
-  readonly paths: ZkPaths;
-  /** Which services to follow; `undefined`: all. */
-  readonly services: readonly string[] | undefined;
+export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
   /** The address of this machine, for a server on it. */
   ownAddress(this: void): string;
 }
@@ -27,25 +24,8 @@ interface Written {
   readonly session: bigint;
 }
 
-interface Stat {
-  readonly version: number;
-  readonly changedAt: number;
-  readonly owner: bigint;
-}
-
-/** Errors that will not pass by themselves. */
-const refusals: ReadonlySet<number> = new Set([
-  errors.unimplemented,
-  errors.badArguments,
-  errors.noAuth,
-  errors.invalidAcl,
-  errors.authFailed,
-  errors.quotaExceeded,
-]);
-
 const ephemeral = 1;
 const container = 4;
-const recursive = 1;
 const permissions = { read: 1, all: 31 };
 
 /** So many times a node may be created or deleted by others while it is written. */
@@ -57,8 +37,8 @@ export class ZooKeeperBackend implements Backend {
   readonly #options: ZooKeeperBackendOptions;
   /** By the id of the service. */
   readonly #written = new Map<string, Written>();
-  /** The last change that was seen. */
-  #seen = 0n;
+  /** Whether the server can have anything of this registry. */
+  #hasWritten = false;
 
   constructor(client: ZkClient, options: ZooKeeperBackendOptions) {
     this.#client = client;
@@ -76,43 +56,7 @@ export class ZooKeeperBackend implements Backend {
   }
 
   async follow(sink: Sink, signal: AbortSignal): Promise<void> {
-    const connection = await this.#client.connect(signal);
-    if (connection.zxid < this.#seen) sink.restarted();
-    this.#seen = connection.zxid;
-    const { paths, services } = this.#options;
-    const entries = new Map<string, Entry>();
-    let isRead = false;
-    // Answers come in the order of the requests, so the last one about a path is the latest.
-    const read = async (path: string): Promise<void> => {
-      const entry = await this.#read(connection, path);
-      if (isRead) sink.entry(path, entry);
-      else if (entry === undefined) entries.delete(path);
-      else entries.set(path, entry);
-    };
-    connection.changed = (path) => {
-      const isFollowed = !signal.aborted && this.#isInstance(path);
-      if (isFollowed) read(path).catch((error: unknown) => connection.end(error as Error));
-    };
-    const roots = Object.values(paths).flatMap((root: string) =>
-      services === undefined ? [root] : pathNamesOf(services).map((name) => `${root}/${name}`),
-    );
-    await request('addWatch', () =>
-      Promise.all(
-        roots.map((root) => connection.ask('addWatch', (body) => body.text(root).int(recursive))),
-      ),
-    );
-    const all = await Promise.all(
-      roots.map(async (root) => {
-        if (services !== undefined) return childrenOf(connection, root);
-        const names = await childrenOf(connection, root);
-        return (await Promise.all(names.map((name) => childrenOf(connection, name)))).flat();
-      }),
-    );
-    await Promise.all(all.flat().map(read));
-    isRead = true;
-    sink.all(entries);
-    sink.current();
-    await abortable(connection.ended, signal);
+    await followServices(await this.#client.connect(signal), this.#options, sink, signal);
   }
 
   async put(entry: Entry, signal: AbortSignal): Promise<void> {
@@ -122,6 +66,7 @@ export class ZooKeeperBackend implements Backend {
     const session = connection.session.id;
     const path = pathOf(entry);
     const before = this.#written.get(id)?.paths ?? [];
+    this.#hasWritten = true;
     // An answer may be lost after the server has done it.
     this.#written.set(id, { paths: new Set([...before, path]), session });
     await request('create', async () => {
@@ -157,34 +102,48 @@ export class ZooKeeperBackend implements Backend {
 
   /** Any answer renews the session; this one comes from the leader, whose changes the server then has as well. */
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
-    const connection = await this.#client.connect(signal);
+    const connection = await request('connect', () => this.#client.connect(signal));
     await request('sync', () => connection.ask('sync', (body) => body.text('/')));
     const { id } = connection.session;
     return entries.filter(({ record }) => this.#written.get(record.id)?.session !== id);
+  }
+
+  async audit({ entries, has }: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
+    if (!this.#hasWritten) return [];
+    const connection = await this.#client.connect(signal);
+    await request('delete', () => this.#deleteStrays(connection, has));
+    const { services, curator } = this.#options.paths;
+    const isStored = (node: ZkNode | undefined, data: string | undefined): boolean =>
+      node?.data === data && (node === undefined || node.owner === connection.session.id);
+    const wrong = entries.map(async (entry) => {
+      const path = pathOf(entry);
+      const [whole, offered] = await Promise.all([
+        readNode(connection, services + path),
+        readNode(connection, curator + path),
+      ]);
+      const isRight = isStored(whole, serviceData(entry)) && isStored(offered, curatorData(entry));
+      return isRight || isOfNewerProcess(whole?.data ?? '', entry) ? [] : [entry];
+    });
+    return (await request('getData', () => Promise.all(wrong))).flat();
   }
 
   close(): Promise<void> {
     return this.#client.close();
   }
 
-  async #read(connection: ZkConnection, path: string): Promise<Entry | undefined> {
-    try {
-      const reply = await connection.ask('getData', (body) => body.text(path).flag(false));
-      const data = reply.text();
-      const { changedAt } = readStat(reply);
-      if (connection.zxid > this.#seen) this.#seen = connection.zxid;
-      return readEntry(this.#options.paths, path, data, changedAt);
-    } catch (error) {
-      if (isError(error, errors.noNode) || isError(error, errors.noAuth)) return undefined;
-      throw error;
-    }
-  }
-
-  /** Whether a path is that of an instance, and not of a service or of a root. */
-  #isInstance(path: string): boolean {
-    return Object.values(this.#options.paths).some(
-      (root: string) =>
-        path.startsWith(`${root}/`) && path.slice(root.length + 1).split('/').length === 2,
+  /** Deletes the nodes of this session that belong to no service, unless they are written again meanwhile. */
+  async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
+    const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
+    for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
+    const { services, curator } = this.#options.paths;
+    const written = [...this.#written.values()].flatMap(({ paths }) => [...paths]);
+    const wanted = new Set(written.flatMap((path) => [services + path, curator + path]));
+    const strays = reply.texts().filter((path) => !wanted.has(path));
+    await Promise.all(
+      strays.map(async (path) => {
+        const stat = await statOf(connection, path);
+        if (stat?.owner === connection.session.id) await deleteNode(connection, path, stat.version);
+      }),
     );
   }
 
@@ -217,8 +176,9 @@ export class ZooKeeperBackend implements Backend {
       try {
         await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
-        const isThere = (await statOf(connection, parent)) !== undefined;
-        if (!isThere) throw error;
+        if (isError(error, errors.nodeExists)) continue;
+        // ZooKeeper checks the right to create before it looks whether the node is there.
+        if (!(await isThere(connection, parent))) throw error;
       }
     }
   }
@@ -247,61 +207,12 @@ export class ZooKeeperBackend implements Backend {
   }
 }
 
-/** Paths of the children of a node, which need not exist. */
-async function childrenOf(connection: ZkConnection, path: string): Promise<readonly string[]> {
+/** Newer releases refuse to describe a node that may not be read, which tells that it is there. */
+async function isThere(connection: ZkConnection, path: string): Promise<boolean> {
   try {
-    const reply = await connection.ask('getChildren', (body) => body.text(path).flag(false));
-    return reply.texts().map((name) => `${path}/${name}`);
+    return (await statOf(connection, path)) !== undefined;
   } catch (error) {
-    if (isError(error, errors.noNode)) return [];
+    if (isError(error, errors.noAuth)) return true;
     throw error;
-  }
-}
-
-async function statOf(connection: ZkConnection, path: string): Promise<Stat | undefined> {
-  try {
-    return readStat(await connection.ask('exists', (body) => body.text(path).flag(false)));
-  } catch (error) {
-    if (isError(error, errors.noNode)) return undefined;
-    throw error;
-  }
-}
-
-async function deleteNode(connection: ZkConnection, path: string): Promise<void> {
-  try {
-    await connection.ask('delete', (body) => body.text(path).int(-1));
-  } catch (error) {
-    if (!isError(error, errors.noNode)) throw error;
-  }
-}
-
-function readStat(reply: JuteReader): Stat {
-  reply.long();
-  const changedAt = Number(reply.long());
-  reply.long();
-  reply.long();
-  const version = reply.int();
-  reply.int();
-  reply.int();
-  return { version, changedAt, owner: reply.long() };
-}
-
-function isError(error: unknown, code: number): boolean {
-  return error instanceof ZkError && error.code === code;
-}
-
-/** Makes an error of a refusal. */
-async function request<T>(name: string, ask: () => Promise<T>): Promise<T> {
-  try {
-    return await ask();
-  } catch (error) {
-    if (!(error instanceof ZkError) || !refusals.has(error.code)) throw error;
-    const reason = error.message;
-    const remedy = isError(error, errors.unimplemented)
-      ? 'It has to be ZooKeeper 3.6 or later.'
-      : 'Check the user, the password, and the access control lists of the paths.';
-    const details = { server: 'ZooKeeper', request: name, reason };
-    const message = `ZooKeeper refused ${name}: ${reason}. ${remedy}`;
-    throw new FolkmootError('ERR_BACKEND', message, details, { cause: error });
   }
 }

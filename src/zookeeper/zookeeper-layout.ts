@@ -13,6 +13,11 @@ export interface ZkPaths {
   readonly curator: string;
 }
 
+/** Whether ZooKeeper takes a path. */
+export function isPath(path: string): boolean {
+  return /^(?:\/(?!\.{1,2}(?:\/|$))[^/\p{Cc}\uD800-\uF8FF\uFFF0-\u{10FFFF}]+)+$/u.test(path);
+}
+
 /** The path of an instance below either of them. Commas in names are encoded. */
 export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `/${encodeURIComponent(record.service)}/${idOf({ node, record })}`;
@@ -48,22 +53,20 @@ export function curatorData(entry: Entry): string | undefined {
   });
 }
 
-/** Reads a node of either layout; `undefined`: it is no service, or stands in the other one too. */
+/** Reads a node of either layout; `undefined`: it is no service; `null`: it repeats a node of the other layout. */
 export function readEntry(
   paths: ZkPaths,
   path: string,
   data: string,
   version: number,
-): Entry | undefined {
+): Entry | null | undefined {
   const value = parseJson(data);
-  return path.startsWith(`${paths.curator}/`)
-    ? fromCurator(value, version)
-    : fromStored(value, version);
+  if (!path.startsWith(`${paths.curator}/`)) return fromStored(value, version);
+  return objectOf(value)['folkmoot'] === true ? null : fromCurator(value, version);
 }
 
 function fromCurator(value: unknown, version: number): Entry | undefined {
-  const { name, id, address, port, sslPort, payload, enabled, folkmoot } = objectOf(value);
-  if (folkmoot === true) return undefined;
+  const { name, id, address, port, sslPort, payload, enabled } = objectOf(value);
   // Spring puts its metadata into the payload; Jackson adds the name of the class.
   const all = objectOf(payload);
   const { '@class': _class, ...meta } = objectOf(all['metadata'] ?? all);

@@ -96,7 +96,7 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
     const instances = (query = ''): Promise<unknown> => consul.get(`health/service/api${query}`);
     await using node = await member('api-1');
     await node.join([lan]);
-    const registry = await connectConsul({ ...options, node, logger: false });
+    const registry = await connectConsul({ ...options, node, ttlMs: 2_000, logger: false });
     const run = () => ({ status: 'warning' as const, output: 'slow' });
     const checks = [{ name: 'ready', run }];
     const api = await registry.register({ service: 'api', port: 1, tags: ['v1'], checks });
@@ -118,6 +118,19 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
     expect(await instances('?passing')).toEqual([]);
     await api.maintenance(false);
     expect(await instances('?passing')).toMatchObject([{ Service: { Port: 1 } }]);
+
+    // As from a snapshot: an older port, and a service that was deregistered since.
+    const [{ Service }] = (await instances()) as [{ readonly Service: object }];
+    for (const older of [{ Port: 9 }, { ID: 'api-1/gone' }]) {
+      const at = { Node: 'api-1', Address: '127.0.0.1', SkipNodeUpdate: true };
+      expect(
+        await consul.put('catalog/register', { ...at, Service: { ...Service, ...older } }),
+      ).toBe(200);
+    }
+    await waitFor(async () => {
+      expect(await instances()).toMatchObject([{ Service: { ID: 'api-1/api', Port: 1 } }]);
+      return true;
+    });
 
     const other = { name: 'api-2', bind: '127.0.0.1:0', encryptKey, consul: dc1 };
     const service = { service: 'api', port: 2 };

@@ -1,12 +1,18 @@
 /** The registry on a real Consul: what every registry keeps, and what others read and write there. */
 
+import { randomUUID } from 'node:crypto';
+
 import { connectConsul } from 'folkmoot/consul';
+import type { ConsulOptions } from 'folkmoot/consul';
+import type { Registry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
 import { consulPeer, ConsulServer, consulToken as token } from '../support/consul-server.ts';
+import { keptWarnings } from '../support/kept-log.ts';
 import { describeRegistry, resolved } from '../support/registry-contract.ts';
 import type { World } from '../support/registry-contract.ts';
-import { TcpGate } from '../support/tcp-gate.ts';
+import { consulWorld } from '../support/server-worlds.ts';
+import { waitFor } from '../support/wait-for.ts';
 
 const { status, version, reason } = consulPeer ?? {};
 let consul: ConsulServer;
@@ -59,7 +65,7 @@ describeRegistry({
       const [seen] = await resolved(a, 'Old_Service', 1);
       const checks = [{ name: 'theirs', status: 'warning' }];
       const there = { node: 'consul-1', id: 'old 1', address: '127.0.0.1', port: 99 };
-      expect(seen).toMatchObject({ ...there, weight: 2, epoch: 0, checks });
+      expect(seen).toMatchObject({ ...there, weight: 10, warningWeight: 2, epoch: 0, checks });
       await consul.put('agent/service/maintenance/old%201?enable=true');
       await resolved(a, 'Old_Service', 0);
       await consul.put('agent/service/deregister/old%201');
@@ -76,17 +82,135 @@ describeRegistry({
       await log.deregister();
     });
 
+    it.concurrent(
+      'puts right what the agent has otherwise, but not what an operator has added',
+      async () => {
+        const { warnings, logger } = keptWarnings();
+        await using owner = await connect({
+          name: 'blind',
+          services: ['other'],
+          ttlMs: 1_000,
+          logger,
+        });
+        const checks = [
+          { name: 'beat', notes: 'n', ttlMs: 600_000, initialStatus: 'passing' },
+        ] as const;
+        const taggedAddresses = { grpc: { address: '10.1.2.3', port: 9 } };
+        const kept = await owner.register({
+          service: 'unseen',
+          id: 'kept',
+          tags: ['a'],
+          taggedAddresses,
+          weight: 0,
+          checks,
+        });
+        await owner.register({ service: 'unseen', id: 'drains', port: 1, mode: 'draining' });
+        await owner.register({ service: 'unseen', id: 'moved', port: 2 });
+        const atAgent = async (list: string) =>
+          (await consul.get(`agent/${list}`)) as Record<string, Record<string, unknown>>;
+        const { Meta } = (await atAgent('services'))['blind/moved'] ?? {};
+        await consul.put(`agent/service/maintenance/blind%2F${kept.id}?enable=true`);
+        await consul.put('agent/service/register', { ID: 'blind/gone', Name: 'unseen', Meta });
+        await waitFor(async () => !('blind/gone' in (await atAgent('services'))));
+        expect(warnings).toEqual([]);
+        expect(await atAgent('checks')).toHaveProperty(['_service_maintenance:blind/kept']);
+        await consul.put('agent/service/register', {
+          ID: 'blind/moved',
+          Name: 'unseen',
+          Port: 9,
+          Meta,
+        });
+        await consul.put('agent/check/fail/blind%2Fkept%2Fcheck%2Fbeat');
+        await waitFor(async () => (await atAgent('services'))['blind/moved']?.['Port'] === 2);
+        await waitFor(
+          async () => (await atAgent('checks'))['blind/kept/check/beat']?.['Status'] === 'passing',
+        );
+      },
+    );
+
+    it.concurrent(
+      'takes ids that no path could have, and refuses such a name at once',
+      async () => {
+        const { b } = registries();
+        await using owner = await connect({ name: '/odd', ttlMs: 1_000 });
+        const checks = [{ name: 'http://x/../up', ttlMs: 600_000 }];
+        const web = await owner.register({
+          service: 'odd',
+          id: 'http://10.0.0.5:80/',
+          port: 80,
+          checks,
+        });
+        await web.report('http://x/../up', 'passing');
+        expect(await resolved(b, 'odd', 1)).toMatchObject([
+          { node: '/odd', id: 'http://10.0.0.5:80/' },
+        ]);
+        await web.deregister();
+        await resolved(b, 'odd', 0, { healthy: false });
+        await expect(owner.register({ service: 'a//b', port: 1 })).rejects.toThrow("without '//'");
+      },
+    );
+
+    it.concurrent('skips a service of others that Consul cannot be asked for', async () => {
+      await consul.put('agent/service/register', { ID: 'slashed', Name: '/api/orders', Port: 80 });
+      await waitFor(
+        async () => '/api/orders' in ((await consul.get('catalog/services')) as object),
+      );
+      const { warnings, logger } = keptWarnings();
+      await using reader = await connect({ logger });
+      expect(reader.resolve('consul')).toHaveLength(1);
+      expect(warnings).toMatchObject([{ key: '/api/orders' }]);
+      await consul.put('agent/service/deregister/slashed');
+    });
+
+    it.concurrent('needs no more of a token than the manual says', async () => {
+      await using owner = await connect({ token: await tokenFor('write') });
+      await owner.register({ service: 'least', port: 80 });
+      expect(await resolved(registries().b, 'least', 1)).toMatchObject([{ address: '127.0.0.1' }]);
+    });
+
+    it('shows eight processes every kind of change among more services than connections', async () => {
+      const names = Array.from({ length: 32 }, (_, index) => `quiet-${index}`);
+      const put = (Name: string, more = {}) =>
+        consul.put('agent/service/register', { Name, Port: 80, ...more });
+      const [last = '', ...others] = names.toReversed();
+      for (const name of others) await put(name);
+      const readers = [await connect({ services: names })];
+      while (readers.length < 8) readers.push(await connect({}));
+      // Well within the time for which Consul holds a quiet query.
+      const seen = (name: string, ports: readonly number[]) =>
+        waitFor(() =>
+          readers.every(
+            (reader) =>
+              reader
+                .resolve(name)
+                .map(({ port }) => port)
+                .join() === ports.join(),
+          ),
+        );
+      await put(last, { Check: { CheckID: 'last', TTL: '1h', Status: 'passing' } });
+      await put('quiet-0', { Port: 81 });
+      await seen(last, [80]);
+      await seen('quiet-0', [81]);
+      await consul.put('agent/check/fail/last');
+      await seen(last, []);
+      await consul.put('agent/check/register', { Name: 'of-node', TTL: '1h' });
+      await seen('quiet-1', []);
+      await consul.put('agent/check/deregister/of-node');
+      await seen('quiet-1', [80]);
+      expect(readers.filter(({ freeze }) => freeze.isFrozen)).toEqual([]);
+      for (const reader of readers) await reader.close();
+      for (const name of names) await consul.put(`agent/service/deregister/${name}`);
+    });
+
     it('says what is refused, and keeps nothing of it', async () => {
       const { a } = registries();
       const url = consul.url;
-      const limits = { metaBytesMax: 1_000 };
-      const large = await connectConsul({ url, token, limits, name: 'large', logger: false });
-      const meta = { 'not plain': 'x'.repeat(600) };
-      const refused = large.register({ service: 'refused', port: 1, meta });
+      const reading = await connect({ token: await tokenFor('read') });
+      const refused = reading.register({ service: 'refused', port: 1 });
       await expect(refused).rejects.toMatchObject({ code: 'ERR_BACKEND' });
-      expect(large.resolve('refused', { healthy: false })).toEqual([]);
-      expect(large.registrations.size).toBe(0);
-      await large.close();
+      expect(reading.resolve('refused', { healthy: false })).toEqual([]);
+      expect(reading.registrations.size).toBe(0);
+      await reading.close();
       const stranger = connectConsul({ url, name: 'stranger', logger: false, token: 'wrong' });
       await expect(stranger).rejects.toMatchObject({ code: 'ERR_BACKEND' });
       const nobody = connectConsul({ url: 'http://127.0.0.1:1', connectTimeoutMs: 300 });
@@ -111,28 +235,20 @@ describeRegistry({
   },
 });
 
+/** A new token with this right on all services, which can read nodes too. */
+async function tokenFor(right: 'read' | 'write'): Promise<string> {
+  const Rules = `service_prefix "" { policy = "${right}" } node_prefix "" { policy = "read" }`;
+  const SecretID = randomUUID();
+  await consul.put('acl/policy', { Name: right, Rules });
+  await consul.put('acl/token', { SecretID, Policies: [{ Name: right }] });
+  return SecretID;
+}
+
+function connect(more: ConsulOptions): Promise<Registry> {
+  return connectConsul({ url: consul.url, token, logger: false, ...more });
+}
+
 async function startWorld(): Promise<World> {
   consul = await ConsulServer.start();
-  const gate = await TcpGate.inFrontOf(consul.port);
-  const options = { url: `http://127.0.0.1:${gate.port}`, token, ttlMs: 2_000 };
-  return {
-    open: (name, more) => connectConsul({ ...options, logger: false, name, ...more }),
-    processSetting: async (name) => ({
-      module: 'folkmoot/consul',
-      open: 'connectConsul',
-      options: { ...options, name },
-    }),
-    server: {
-      cut: () => gate.shut(),
-      mend: () => gate.open(),
-      restart: async () => {
-        await consul.kill();
-        await consul.start();
-      },
-    },
-    [Symbol.asyncDispose]: async () => {
-      await gate[Symbol.asyncDispose]();
-      await consul[Symbol.asyncDispose]();
-    },
-  };
+  return consulWorld(consul);
 }

@@ -1,20 +1,23 @@
 /** The registry on a real etcd: what every registry keeps, and what others read and write there. */
 
+import { cp, rename, rm } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 
 import { connectEtcd } from 'folkmoot/etcd';
+import type { EtcdOptions } from 'folkmoot/etcd';
+import type { Registry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { certificates } from '../support/certificates.ts';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/etcd-server.ts';
+import { keptWarnings } from '../support/kept-log.ts';
 import { describeRegistry, resolved } from '../support/registry-contract.ts';
 import type { World } from '../support/registry-contract.ts';
 import { RunningSubcommand } from '../support/running-subcommand.ts';
-import { TcpGate } from '../support/tcp-gate.ts';
+import { etcdAccess as access, etcdWorld } from '../support/server-worlds.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const { status, version, reason } = etcdPeer ?? {};
-const access = { ...etcdLogin, tls: { ca: certificates.ca } };
 let etcd: EtcdServer;
 
 describeRegistry({
@@ -62,6 +65,7 @@ describeRegistry({
       expect(await resolved(a, 'least', 1)).toMatchObject([{ ...least, weight: 1, epoch: 0 }]);
       await etcd.put('folkmoot/services/least/1', 'no service');
       await resolved(a, 'least', 0, { healthy: false });
+      await etcd.delete('folkmoot/services/least/1');
     });
 
     it('registers again what somebody else has deleted', async () => {
@@ -72,6 +76,84 @@ describeRegistry({
       const tough = await b.waitFor('tough', { signal: AbortSignal.timeout(10_000) });
       expect(tough).toMatchObject([{ epoch: before.epoch }]);
       await log.deregister();
+    });
+
+    it('follows each of many listed services and no other, and skips what is no service', async () => {
+      const services = Array.from({ length: 20 }, (_, index) => `listed-${index}`);
+      const { warnings, logger } = keptWarnings();
+      await using reader = await connect({ services, logger });
+      const least = { address: '10.0.0.1', port: 1 };
+      await etcd.put('folkmoot/services/listed-1/junk', 'no service');
+      const all = ['listed-1x', ...services];
+      await etcd.putAll(
+        all.map((service) => [`folkmoot/services/${service}/x`, { service, ...least }]),
+      );
+      await waitFor(() => services.every((name) => reader.services.has(name)));
+      expect(reader.services.size).toBe(20);
+      expect(warnings).toMatchObject([{ key: 'folkmoot/services/listed-1/junk' }]);
+      await etcd.deleteAll('folkmoot/services/listed-');
+    });
+
+    it('puts right both layouts of services that it does not follow', async () => {
+      await using owner = await connect({ name: 'blind', services: ['other'], ttlMs: 2_000 });
+      await owner.register({ service: 'unseen', id: 'changed', port: 1 });
+      await owner.register({ service: 'unseen', id: 'deleted', port: 2 });
+      const read = async () => ({
+        ...(await etcd.read('folkmoot/services/unseen/')),
+        ...(await etcd.read('folkmoot/grpc/unseen/')),
+      });
+      const right = await read();
+      expect(Object.keys(right)).toHaveLength(4);
+      await etcd.put('folkmoot/services/unseen/blind/changed', 'by hand');
+      await etcd.delete('folkmoot/grpc/unseen/blind/deleted');
+      await waitFor(async () => isDeepStrictEqual(await read(), right));
+    });
+
+    it('loses nothing while etcd stands still for longer than the leases', async () => {
+      const { a, b } = registries();
+      await using _paused = await a.register({ service: 'paused', port: 1 });
+      await using reader = await connect({ ttlMs: 6_000 });
+      const counts = new Set<number>();
+      reader.watch('paused').subscribe(({ instances }) => counts.add(instances.length));
+      etcd.child?.signal('SIGSTOP');
+      await waitFor(() => reader.freeze.isFrozen);
+      etcd.child?.signal('SIGCONT');
+      await waitFor(() => [a, b, reader].every(({ freeze }) => !freeze.isFrozen));
+      // etcd looks for leases that have run out only twice a second: this is what it does then.
+      const { json } = await etcd.ask('kv/range', {
+        key: btoa('folkmoot/services/paused/a/paused'),
+      });
+      await etcd.ask('lease/revoke', { ID: json.kvs?.[0]?.lease });
+      await waitFor(
+        async () => Object.keys(await etcd.read('folkmoot/services/paused/')).length === 1,
+      );
+      await waitFor(() => reader.resolve('paused')[0]?.isStale === false);
+      expect([...counts]).toEqual([1]);
+    });
+
+    it('puts right what a backup of etcd brings back', async () => {
+      const { a, b } = registries();
+      // The lease in the backup has to be the present one.
+      await using owner = await connect({ ttlMs: 6_000 });
+      const gone = await owner.register({ service: 'restored', id: 'gone', port: 1 });
+      const moved = await owner.register({ service: 'restored', id: 'moved', port: 2 });
+      const backup = `${etcd.dataFolder}-backup`;
+      etcd.child?.signal('SIGSTOP');
+      await cp(etcd.dataFolder, backup, { recursive: true });
+      etcd.child?.signal('SIGCONT');
+      await gone.deregister();
+      await moved.update({ port: 3 });
+      await etcd.kill();
+      await rm(etcd.dataFolder, { recursive: true });
+      await rename(backup, etcd.dataFolder);
+      await etcd.start({ keepData: true });
+      await waitFor(async () => {
+        expect(Object.values(await etcd.read('folkmoot/services/restored/'))).toMatchObject([
+          { port: 3 },
+        ]);
+        expect(Object.keys(await etcd.read('folkmoot/grpc/restored/'))).toHaveLength(1);
+        return [a, b].every(({ freeze }) => !freeze.isFrozen);
+      });
     });
 
     it('reads more services than fit into one answer', async () => {
@@ -130,28 +212,11 @@ describeRegistry({
   },
 });
 
+function connect(more: EtcdOptions): Promise<Registry> {
+  return connectEtcd({ url: `https://127.0.0.1:${etcd.port}`, ...access, logger: false, ...more });
+}
+
 async function startWorld(): Promise<World> {
   etcd = await EtcdServer.start();
-  const gate = await TcpGate.inFrontOf(etcd.port);
-  const options = { url: `https://127.0.0.1:${gate.port}`, ...access, ttlMs: 2_000 };
-  return {
-    open: (name, more) => connectEtcd({ ...options, logger: false, name, ...more }),
-    processSetting: async (name) => ({
-      module: 'folkmoot/etcd',
-      open: 'connectEtcd',
-      options: { ...options, name },
-    }),
-    server: {
-      cut: () => gate.shut(),
-      mend: () => gate.open(),
-      restart: async () => {
-        await etcd.kill();
-        await etcd.start();
-      },
-    },
-    [Symbol.asyncDispose]: async () => {
-      await gate[Symbol.asyncDispose]();
-      await etcd[Symbol.asyncDispose]();
-    },
-  };
+  return etcdWorld(etcd);
 }

@@ -8,18 +8,19 @@ import { fileURLToPath } from 'node:url';
 import { connectZooKeeper } from 'folkmoot/zookeeper';
 import { expect, it } from 'vitest';
 
-import { certificates } from '../support/certificates.ts';
+import { ZkClient } from '../../src/zookeeper/zk-client.ts';
+import { childrenOf, deleteNode, readNode } from '../../src/zookeeper/zk-nodes.ts';
 import { Child } from '../support/child.ts';
+import { keptWarnings } from '../support/kept-log.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
 import { describeRegistry, resolved } from '../support/registry-contract.ts';
 import type { World } from '../support/registry-contract.ts';
 import { RunningSubcommand } from '../support/running-subcommand.ts';
-import { TcpGate } from '../support/tcp-gate.ts';
+import { zooKeeperAccess as access, zooKeeperWorld } from '../support/server-worlds.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../support/zookeeper-server.ts';
 
-const access = { user: 'registry', password: 'of services', tls: { ca: certificates.ca } };
 const curator = ['x-discovery', 'recipes', 'framework', 'client'].map((name) => `curator-${name}`);
 const jars = [...curator, 'zookeeper', 'guava', 'slf4j-api']
   .concat(['core', 'databind', 'annotations'].map((name) => `jackson-${name}`))
@@ -123,6 +124,42 @@ describeRegistry({
       },
     );
 
+    it.concurrent('skips a service of others that it may not list', async () => {
+      await using owner = await connectZooKeeper(below('shared'));
+      await owner.register({ service: 'web', port: 80 });
+      await using other = await byHand();
+      await other.connection.ask('create', (body) => {
+        body.text('/shared/curator/billing').text('');
+        body.int(1).int(31).text('digest').text('billing:AAAAAAAAAAAAAAAAAAAAAAAAAAA=').int(0);
+      });
+      for (const more of [{}, { services: ['web', 'billing', '/no/path'] }]) {
+        const { warnings, logger } = keptWarnings();
+        await using reader = await connectZooKeeper({ ...below('shared'), ...more, name: 'reader', logger });
+        expect(reader.resolve('web')).toHaveLength(1);
+        expect(warnings).toMatchObject([{ key: '/shared/curator/billing' }]);
+      }
+    });
+
+    it.concurrent('puts right both layouts of services that it does not follow', async () => {
+      await using owner = await connectZooKeeper({ ...below('blind'), services: ['other'] });
+      await using other = await byHand();
+      const { connection } = other;
+      await owner.register({ service: 'web', id: 'kept', port: 1 });
+      const gone = await owner.register({ service: 'web', id: 'gone', port: 2 });
+      const [whole, offered] = ['/blind/services/web/o,kept', '/blind/curator/web/o,kept'];
+      const right = await readNode(connection, whole);
+      await connection.ask('setData', (body) => body.text(whole).text('by hand').int(-1));
+      await waitFor(async () => (await readNode(connection, whole))?.data === right?.data);
+      await deleteNode(connection, offered);
+      // Without this node, a deregistration leaves the other one.
+      await deleteNode(connection, '/blind/services/web/o,gone');
+      await gone.deregister();
+      await waitFor(
+        async () => (await childrenOf(connection, '/blind/curator/web')).join() === offered,
+      );
+      expect(await childrenOf(connection, '/blind/services/web')).toEqual([whole]);
+    });
+
     it('says what is refused, and uses the next server', async () => {
       const { a } = registries();
       const nobody = connectZooKeeper({ servers: '127.0.0.1:1', connectTimeoutMs: 300 });
@@ -152,28 +189,27 @@ interface Targets {
   };
 }
 
+/** The options of a registry without a user, below a path of its own. */
+function below(root: string) {
+  const paths = { path: `/${root}/services`, curatorPath: `/${root}/curator` };
+  return {
+    servers: `127.0.0.1:${zooKeeper.port}`,
+    ...paths,
+    name: 'o',
+    ttlMs: 2_000,
+    logger: false,
+  } as const;
+}
+
+/** A connection for what somebody else does. */
+async function byHand() {
+  const servers = [{ host: '127.0.0.1', port: zooKeeper.port }];
+  const client = new ZkClient({ servers, tls: undefined, login: undefined, timeoutMs: 10_000 });
+  const connection = await client.connect(new AbortController().signal);
+  return { connection, [Symbol.asyncDispose]: () => client.close() };
+}
+
 async function startWorld(): Promise<World> {
   zooKeeper = await ZooKeeperServer.start();
-  const gate = await TcpGate.inFrontOf(zooKeeper.tlsPort);
-  const options = { servers: `127.0.0.1:${gate.port}`, ...access, ttlMs: 2_000 };
-  return {
-    open: (name, more) => connectZooKeeper({ ...options, logger: false, name, ...more }),
-    processSetting: async (name) => ({
-      module: 'folkmoot/zookeeper',
-      open: 'connectZooKeeper',
-      options: { ...options, name },
-    }),
-    server: {
-      cut: () => gate.shut(),
-      mend: () => gate.open(),
-      restart: async () => {
-        await zooKeeper.kill();
-        await zooKeeper.start();
-      },
-    },
-    [Symbol.asyncDispose]: async () => {
-      await gate[Symbol.asyncDispose]();
-      await zooKeeper[Symbol.asyncDispose]();
-    },
-  };
+  return zooKeeperWorld(zooKeeper);
 }

@@ -23,7 +23,11 @@ export const etcdPeer = peerRecords.find(({ id }) => id === 'etcd');
 export const etcdLogin = { user: 'registry', password: 'of services' };
 
 interface Answer {
-  readonly kvs?: readonly { readonly key: string; readonly value: string }[];
+  readonly kvs?: readonly {
+    readonly key: string;
+    readonly value: string;
+    readonly lease?: string;
+  }[];
   readonly token?: string;
 }
 

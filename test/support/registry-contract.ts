@@ -13,6 +13,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from './child.ts';
 import { LogCluster, moveLogExample } from './log-server.ts';
 import { expectLogSurvives } from './log-story.ts';
+import { expectServedUntilStopped } from './serving-contract.ts';
 import { waitFor } from './wait-for.ts';
 
 /** How a process of its own opens a registry: what `offering-process.mjs` takes. */
@@ -144,6 +145,10 @@ export function describeRegistry(contract: Contract): void {
       await resolved(b, fields.service, 0, { healthy: false });
     });
 
+    it('serves a server, follows it, and stops in order', async () => {
+      await expectServedUntilStopped('served', { owner: await world.open('serves'), reader: b });
+    });
+
     it('is ready', async () => {
       await b.ready();
       expect(b.isReady).toBe(true);
@@ -161,8 +166,8 @@ export function describeRegistry(contract: Contract): void {
       const [seen] = await resolved(b, 'checked', 1);
       expect(seen.status).toBe('warning');
       expect(seen.checks).toEqual([
-        { name: 'beat', status: 'passing' },
-        { name: 'fn', status: 'warning' },
+        { name: 'beat', status: 'passing', kind: 'ttl' },
+        { name: 'fn', status: 'warning', kind: 'function' },
       ]);
       await waitFor(async () => {
         const outputs = await b.outputs(seen);

@@ -60,6 +60,17 @@ export class FakeServer {
         demandUp('renew');
         return entries.filter((entry) => !this.entries.has(keyOf(entry)));
       },
+      audit: async ({ node, epoch, entries, has }) => {
+        if (this.isDown) throw new Error('no connection');
+        for (const [key, entry] of this.entries) {
+          if (entry.node === node && entry.epoch === epoch && !has(entry.record.id))
+            this.delete(key);
+        }
+        return entries.filter((entry) => {
+          const found = this.entries.get(keyOf(entry));
+          return found !== entry && (found?.epoch ?? 0) <= epoch;
+        });
+      },
       close: async () => {
         this.log.push('close');
       },

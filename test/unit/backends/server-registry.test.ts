@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 
 import type { Entry } from '../../../src/backends/backend.ts';
-import { reconnectDelay, reconnectMsMax } from '../../../src/backends/server-link.ts';
 import { resolveServerOptions } from '../../../src/backends/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
+import { keptWarnings } from '../../support/kept-log.ts';
 import { recordOf } from '../../support/service-record.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeClock } from '../registry/fake-clock.ts';
@@ -18,11 +18,13 @@ const ttlMs = 15_000;
 interface Opened {
   readonly registry: Registry;
   readonly clock: FakeClock;
+  readonly warnings: readonly Record<string, unknown>[];
 }
 
 async function open(server: FakeServer, name = 'a'): Promise<Opened> {
   const clock = new FakeClock();
-  const options = resolveServerOptions({ name, ttlMs, logger: false });
+  const { warnings, logger } = keptWarnings();
+  const options = resolveServerOptions({ name, ttlMs, logger });
   const pause = (ms: number, signal: AbortSignal | undefined): Promise<void> =>
     new Promise((resolve, reject) => {
       const onAbort = (): void => {
@@ -40,7 +42,7 @@ async function open(server: FakeServer, name = 'a'): Promise<Opened> {
     random: () => 0.5,
     pause,
   });
-  return { registry, clock };
+  return { registry, clock, warnings };
 }
 
 function entryOf(node: string, more: Partial<Entry> = {}): Entry {
@@ -57,6 +59,14 @@ async function passUntil(clock: FakeClock, check: () => boolean): Promise<void> 
   });
 }
 
+/** Lets time pass while the server answers. */
+async function pass(clock: FakeClock, ms: number): Promise<void> {
+  for (let passed = 0; passed < ms; passed += 500) {
+    clock.pass(500);
+    await new Promise(setImmediate);
+  }
+}
+
 describe('a registry on a server', () => {
   it('waits longer and longer for a lost server, and writes what changed meanwhile', async () => {
     const server = new FakeServer();
@@ -67,10 +77,7 @@ describe('a registry on a server', () => {
     expect(registry.resolve('log')).toEqual([log.instance]);
     expect(server.entries.size).toBe(0);
     const before = server.log.length;
-    for (let count = 0; count < 120; count += 1) {
-      clock.pass(500);
-      await new Promise(setImmediate);
-    }
+    await pass(clock, 60_000);
     // Within a minute: some while the wait doubles, and then one each 7.5 s.
     expect(server.log.length - before).toBeGreaterThan(8);
     expect(server.log.length - before).toBeLessThan(20);
@@ -97,12 +104,97 @@ describe('a registry on a server', () => {
     expect(registry.resolve('log')).toMatchObject([{ isStale: true }]);
     server.set(entryOf('b'));
     expect(registry.resolve('log')).toMatchObject([{ isStale: false }]);
-    clock.pass(ttlMs);
+    await pass(clock, ttlMs);
     expect(registry.resolve('log')).toHaveLength(1);
     // Without a lost connection, it counts at once.
     server.set(entryOf('b', { isAlive: false }));
     expect(registry.resolve('log')).toEqual([]);
     expect(Math.min(...counts.slice(0, -1))).toBe(1);
+    await registry.close();
+  });
+
+  it('holds what a server drops after a silence too short for a timeout, for one TTL', async () => {
+    const server = new FakeServer();
+    for (const node of ['dropped', 'dead', 'back']) server.set(entryOf(node));
+    const { registry, clock } = await open(server);
+    const shown = () =>
+      Object.fromEntries(
+        registry
+          .resolve('log', { healthy: false })
+          .map(({ node, isStale, nodeStatus }) => [node, isStale ? 'stale' : nodeStatus]),
+      );
+    // No answer can come within one step of the clock.
+    clock.pass(0.6 * ttlMs);
+    server.delete('dropped/log');
+    await pass(clock, 500);
+    server.delete('back/log');
+    server.set(entryOf('dead', { isAlive: false }));
+    expect(shown()).toEqual({ dropped: 'stale', dead: 'stale', back: 'stale' });
+    server.set(entryOf('back'));
+    await pass(clock, ttlMs - 1_000);
+    expect(shown()).toEqual({ dropped: 'stale', dead: 'stale', back: 'alive' });
+    await pass(clock, 1_500);
+    expect(shown()).toEqual({ dead: 'failed', back: 'alive' });
+    await registry.close();
+  });
+
+  it('notices a silence that ends only the shorter lease of another owner', async () => {
+    const server = new FakeServer();
+    server.set(entryOf('b', { ttlMs: 3_000 }));
+    const { registry, clock } = await open(server);
+    await pass(clock, ttlMs / 3);
+    clock.pass(2_000);
+    server.delete('b/log');
+    expect(registry.resolve('log')).toMatchObject([{ node: 'b', isStale: true }]);
+    await registry.close();
+  });
+
+  it("does not believe the maintenance in a backup, but the owner's next word", async () => {
+    const server = new FakeServer();
+    const known = entryOf('b', { version: 9 });
+    const record = { ...known.record, mode: 'maintenance' } as const;
+    server.set(known);
+    const { registry, clock } = await open(server);
+    server.fail();
+    await waitFor(() => registry.freeze.isFrozen);
+    server.set({ ...known, record, version: 3 });
+    server.isDown = false;
+    await passUntil(clock, () => !registry.freeze.isFrozen);
+    expect(registry.resolve('log')).toMatchObject([{ isStale: true }]);
+    server.set({ ...known, record, version: 4 });
+    expect(registry.resolve('log')).toEqual([]);
+    await registry.close();
+  });
+
+  it('goes on holding while the connection is lost once more', async () => {
+    const server = new FakeServer();
+    server.set(entryOf('b'));
+    const { registry, clock } = await open(server);
+    server.fail();
+    await waitFor(() => registry.freeze.isFrozen);
+    server.entries.clear();
+    server.isDown = false;
+    await passUntil(clock, () => !registry.freeze.isFrozen);
+    server.fail();
+    await pass(clock, 2 * ttlMs);
+    expect(registry.resolve('log')).toMatchObject([{ node: 'b', isStale: true }]);
+    await registry.close();
+  });
+
+  it('puts right what a backup has brought back, and logs repeats once with a count', async () => {
+    const server = new FakeServer();
+    const { registry, clock, warnings } = await open(server);
+    const gone = await registry.register({ service: 'log', id: 'gone', port: 1 });
+    const moved = await registry.register({ service: 'log', id: 'moved', port: 2 });
+    const backup = [...server.entries.values()];
+    await gone.deregister();
+    await moved.update({ port: 3 });
+    for (let round = 0; round < 13; round += 1) {
+      for (const entry of backup) server.set(entry);
+      await pass(clock, ttlMs / 3);
+      expect([...server.entries.values()]).toMatchObject([{ record: { id: 'moved', port: 3 } }]);
+    }
+    expect(warnings.map(({ unsaid }) => unsaid)).toEqual([undefined, 11]);
     await registry.close();
   });
 
@@ -160,17 +252,5 @@ describe('a registry on a server', () => {
     server.set(entryOf('a', { record: { ...foreign, id: 'log' }, epoch: 0 }));
     expect(new Set(registry.resolve('log').map(({ port }) => port))).toEqual(new Set([80, 81]));
     await registry.close();
-  });
-});
-
-describe('the wait between two sessions', () => {
-  it('doubles up to its bound, and half of it is random', () => {
-    expect([0, 1, 2, 50].map((failures) => reconnectDelay(failures, () => 0))).toEqual([
-      50,
-      100,
-      200,
-      reconnectMsMax / 2,
-    ]);
-    expect(reconnectDelay(50, () => 1)).toBe(reconnectMsMax);
   });
 });

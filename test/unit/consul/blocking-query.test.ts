@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { answersAtOnceMax, followQuery, pacedMs } from '../../../src/consul/blocking-query.ts';
 
 /** Follows answers with these indexes until there are no more. */
-async function follow(indexes: readonly number[], seen?: number) {
+async function follow(indexes: readonly number[]) {
   const asked: number[] = [];
   const taken: string[] = [];
   const pauses: number[] = [];
@@ -26,7 +26,7 @@ async function follow(indexes: readonly number[], seen?: number) {
       now += ms;
     },
   };
-  await expect(followQuery(query, seen)).rejects.toThrow('no more');
+  await expect(followQuery(query)).rejects.toThrow('no more');
   return { asked, taken, pauses };
 }
 
@@ -41,11 +41,6 @@ describe('a blocking query', () => {
     const { asked, taken } = await follow([50, 3, 3, 4]);
     expect(asked).toEqual([0, 50, 0, 3, 4]);
     expect(taken).toEqual(['50', '3 back', '3', '4']);
-  });
-
-  it('knows after a lost connection that the index went back', async () => {
-    expect((await follow([3], 50)).taken).toEqual(['3 back']);
-    expect((await follow([50], 50)).taken).toEqual(['50']);
   });
 
   it('never waits for index 0, which would not wait', async () => {

@@ -1,0 +1,24 @@
+/** The error of a first connection that fails, with advice that fits its cause. */
+
+import { reasonOf } from '../model/check-result.ts';
+import { FolkmootError } from '../model/error.ts';
+
+const remedies: readonly (readonly [RegExp, string])[] = [
+  [/wrong version number|packet length too long/, 'It does not speak TLS at this port.'],
+  [/certificate|handshake failure/, 'Check the option tls, and the certificates that it names.'],
+  [/ENOTFOUND|EAI_AGAIN/, 'Check its host name.'],
+  [/ECONNREFUSED|UNREACH|ETIMEDOUT|not answer|no answer/, 'Check that it runs, and its address.'],
+  [
+    /ECONNRESET|hang up|closed the connection/,
+    'Check whether it expects TLS, and whether this machine has reached its limit of connections.',
+  ],
+];
+
+/** `cause`: why the last attempt failed; `undefined` if the first one has not ended. */
+export function connectionError(server: string, timeoutMs: number, cause: unknown): FolkmootError {
+  const reason = reasonOf(cause ?? 'no answer');
+  // A server that says what is wrong needs no guess beside it.
+  const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? '';
+  const message = `No connection to ${server} within ${timeoutMs} ms: ${reason}. ${remedy}`.trim();
+  return new FolkmootError('ERR_BACKEND_CONNECTION', message, { server, reason }, { cause });
+}

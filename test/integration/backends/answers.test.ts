@@ -1,0 +1,157 @@
+/** Answers that the servers of the other tests do not give: those of other releases, of proxies, and too large ones. */
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+import { connectConsul } from 'folkmoot/consul';
+import { connectEtcd } from 'folkmoot/etcd';
+import { describe, expect, it } from 'vitest';
+
+import { keptWarnings } from '../../support/kept-log.ts';
+import { waitFor } from '../../support/wait-for.ts';
+
+type Handler = (request: IncomingMessage, response: ServerResponse, body: string) => unknown;
+
+async function mock(handle: Handler) {
+  const server = createServer((request, response) => {
+    text(request).then(
+      (body) => handle(request, response, body),
+      () => undefined,
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    [Symbol.asyncDispose]: async () => {
+      server.closeAllConnections();
+      await once(server.close(), 'close');
+    },
+  };
+}
+
+const line = (value: unknown) => `${JSON.stringify(value)}\n`;
+const header = { revision: '1' };
+const options = { address: '127.0.0.1', ttlMs: 1_000, logger: false } as const;
+
+/** Answers as an empty etcd does. */
+const emptyEtcd: Handler = ({ url }, response) => {
+  if (url === '/v3/watch') return response.write(line({ result: { created: true } }));
+  const lease = { header, ID: '7', TTL: '3' };
+  return response.end(line(url === '/v3/lease/keepalive' ? { result: lease } : lease));
+};
+
+describe.concurrent('a registry on etcd', () => {
+  const invalid = 'etcdserver: invalid auth token';
+  it.each([
+    ['in a stream of 3.6', 401, { error: { code: 16, message: invalid } }],
+    ['in a stream of 3.5', 200, { error: { grpc_code: 16, http_code: 401, message: invalid } }],
+    ['by the revision of 3.4', 500, { code: 2, message: 'auth: revision in header is old' }],
+    [
+      'by the revision of 3.5',
+      400,
+      { code: 3, message: 'etcdserver: revision of auth store is old' },
+    ],
+  ])(
+    'logs in again and renews its lease when its token is refused %s',
+    async (_how, status, error) => {
+      let valid = 'first';
+      const renewedBy = new Set<unknown>();
+      const watches: string[] = [];
+      await using etcd = await mock((request, response, body) => {
+        const { url, headers } = request;
+        if (url === '/v3/auth/authenticate') return response.end(line({ token: valid }));
+        if (url === '/v3/watch') watches.push(body);
+        if (url !== '/v3/lease/keepalive') return emptyEtcd(request, response, body);
+        if (headers.authorization !== valid) return response.writeHead(status).end(line(error));
+        renewedBy.add(valid);
+        return emptyEtcd(request, response, body);
+      });
+      await using registry = await connectEtcd({
+        ...options,
+        url: etcd.url,
+        user: 'u',
+        password: 'p',
+      });
+      await registry.register({ service: 'web', port: 80 });
+      await waitFor(() => renewedBy.has('first'));
+      valid = 'second';
+      await waitFor(() => renewedBy.has('second'));
+      // One for each layout, each in a request of its own: the session was never lost.
+      expect(watches.map((body) => Object.keys(JSON.parse(body)))).toEqual([
+        ['create_request'],
+        ['create_request'],
+      ]);
+    },
+  );
+
+  it('is refused at once if it may read but not watch', async () => {
+    const cancel_reason = 'rpc error: code = PermissionDenied desc = etcdserver: permission denied';
+    await using etcd = await mock((request, response, body) =>
+      request.url === '/v3/watch'
+        ? response.write(line({ result: { created: true, canceled: true, cancel_reason } }))
+        : emptyEtcd(request, response, body),
+    );
+    await expect(connectEtcd({ ...options, url: etcd.url })).rejects.toThrow(
+      /permissions of its roles/,
+    );
+  });
+
+  it('moves its watches away from a member that fails a write', async () => {
+    let watched = 0;
+    await using first = await mock((request, response, body) =>
+      request.url === '/v3/lease/grant'
+        ? response.writeHead(503).end()
+        : emptyEtcd(request, response, body),
+    );
+    await using second = await mock((request, response, body) => {
+      if (request.url === '/v3/watch') watched += 1;
+      return emptyEtcd(request, response, body);
+    });
+    await using registry = await connectEtcd({ ...options, url: [first.url, second.url] });
+    await registry.register({ service: 'web', port: 80 });
+    await waitFor(() => watched === 2);
+    expect(registry.resolve('web')).toHaveLength(1);
+  });
+});
+
+describe.concurrent('a registry on Consul', () => {
+  it('skips an instance that it cannot read and a service that is too large, and keeps the others', async () => {
+    const Service = { ID: 'w', Service: 'web', Address: '', Port: 80, ModifyIndex: 1 };
+    const Node = { Node: 'n', Address: '10.0.0.1' };
+    const answers: Record<string, unknown> = {
+      'status/leader': '10.0.0.1:8300',
+      'catalog/services': { web: [], huge: [] },
+      'health/service/web': [
+        { Node },
+        { Node, Service: { ...Service, ID: 'x', Port: 70_000 } },
+        { Node, Service },
+      ],
+    };
+    await using consul = await mock(({ url = '' }, response) => {
+      if (url.includes('index=')) return;
+      const answer = answers[url.slice('/v1/'.length)];
+      response.writeHead(200, { 'X-Consul-Index': 1 });
+      response.end(answer === undefined ? Buffer.alloc(64 * 1024 * 1024 + 1) : line(answer));
+    });
+    const { warnings, logger } = keptWarnings();
+    await using registry = await connectConsul({ ...options, url: consul.url, logger });
+    expect(registry.resolve('web')).toMatchObject([{ id: 'w', port: 80 }]);
+    expect(warnings).toContainEqual(
+      expect.objectContaining({ key: 'huge', reason: expect.stringContaining('64 MiB') }),
+    );
+    expect(await registry.stats()).toMatchObject({ recordsUnreadable: 3 });
+  });
+
+  it.each([
+    [200, '""', /: the cluster has no leader\.$/],
+    [200, '<html>Sign in</html>', /not JSON: <html>Sign in<\/html>\.$/],
+    [429, 'too many concurrent connections', /429: too many concurrent connections\.$/],
+  ])('names the cause when the answer is %i %s', async (status, body, message) => {
+    await using consul = await mock((_request, response) => response.writeHead(status).end(body));
+    const connecting = connectConsul({ ...options, url: consul.url, connectTimeoutMs: 1_500 });
+    await expect(connecting).rejects.toThrow(message);
+  });
+});
