@@ -18,6 +18,8 @@ export class Starvation implements Disposable {
   readonly #pids: () => readonly number[];
   readonly #timer = setInterval(() => this.#sample(), sampleEveryMs);
   readonly #samples: Sample[] = [];
+  /** When each thread was first seen; those of the first sample were always there. */
+  readonly #seenAt = new Map<string, number>();
   #totals: ReadonlyMap<string, number> | undefined;
   #sampledAt = performance.now();
 
@@ -26,14 +28,18 @@ export class Starvation implements Disposable {
     this.#pids = pids;
   }
 
-  /** The longest that any one thread has waited in all, since this time of `performance.now()`. */
-  since(time: number): number {
+  /**
+   * The longest that any one thread has waited in all, since this time of `performance.now()`. Threads that began
+   * after `bornBefore` are left out.
+   */
+  since(time: number, bornBefore = Infinity): number {
     this.#sample();
     const sums = new Map<string, number>();
     for (const { waitedMs } of this.#samples.filter(({ at }) => at > time)) {
       for (const [thread, ms] of waitedMs) sums.set(thread, (sums.get(thread) ?? 0) + ms);
     }
-    return Math.max(0, ...sums.values());
+    const older = [...sums].filter(([thread]) => (this.#seenAt.get(thread) ?? -Infinity) < bornBefore);
+    return Math.max(0, ...older.map(([, ms]) => ms));
   }
 
   [Symbol.dispose](): void {
@@ -46,6 +52,7 @@ export class Starvation implements Disposable {
     const before = this.#totals ?? totals;
     const waitedMs = new Map([['timer', Math.max(0, at - this.#sampledAt - sampleEveryMs)]]);
     for (const [thread, ms] of totals) {
+      if (!before.has(thread)) this.#seenAt.set(thread, at);
       const more = ms - (before.get(thread) ?? 0);
       if (more > 0) waitedMs.set(thread, more);
     }

@@ -54,8 +54,12 @@ export class Trial implements Witness, AsyncDisposable {
     this.history = new History({
       graceMs: ttlMs,
       nameOf: (port) => this.#instances[port - firstPort] ?? `port ${port}`,
-      // Owners renew after a third of the TTL, so no shorter wait can make one miss it.
-      wasStarved: () => this.#starvation.since(performance.now() - 2 * ttlMs) > ttlMs / 2,
+      // Owners renew after a third of the TTL, so no shorter wait can make one miss it. A process that is starting
+      // always waits on a busy machine, and has nothing to renew yet.
+      wasStarved: () => {
+        const now = performance.now();
+        return this.#starvation.since(now - 1.25 * ttlMs, now - 2 * ttlMs) > ttlMs / 2;
+      },
     });
   }
 
