@@ -33,8 +33,6 @@ const recordOf = (id: PeerRecord['id']) => peerRecords.find((record) => record.i
 /** What is needed and could not be had. */
 export const missingForKubernetes = needed.filter((id) => recordOf(id)?.status !== 'ready');
 
-export const kubernetesVersion = recordOf('kube-apiserver')?.version;
-
 export const apiPort = 6_443;
 
 /** The namespace that kubectl works in. It is not `default`, which a program might only guess. */
