@@ -55,8 +55,7 @@ export interface ServiceParser {
   ): ResolvedService;
 }
 
-export interface RegistryParts extends Omit<ServiceParser, 'resolveNodeRecord'> {
-  readonly resolveNodeRecord?: ServiceParser['resolveNodeRecord'];
+export interface RegistryParts extends ServiceParser {
   readonly options: Pick<ResolvedRegistryOptions, 'limits' | 'minHealthy'>;
   readonly clock: Clock;
   readonly view: RegistryView;

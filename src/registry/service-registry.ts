@@ -60,9 +60,7 @@ export class ServiceRegistry implements Registry {
 
   constructor(parts: RegistryParts) {
     this.#parts = parts;
-    this.own = new OwnRegistrations(
-      parts as RegistryParts & Required<Pick<RegistryParts, 'resolveNodeRecord'>>,
-    );
+    this.own = new OwnRegistrations(parts);
     this.#reader = new Reader(parts);
     const judge = (input: ServiceInput): void => this.judge(input);
     this[lifetimes] = [new Lifetime({ ...parts.host, judge, close: () => this.close() })];
