@@ -38,7 +38,9 @@ export class Starvation implements Disposable {
     for (const { waitedMs } of this.#samples.filter(({ at }) => at > time)) {
       for (const [thread, ms] of waitedMs) sums.set(thread, (sums.get(thread) ?? 0) + ms);
     }
-    const older = [...sums].filter(([thread]) => (this.#seenAt.get(thread) ?? -Infinity) < bornBefore);
+    const older = [...sums].filter(
+      ([thread]) => (this.#seenAt.get(thread) ?? -Infinity) < bornBefore,
+    );
     return Math.max(0, ...older.map(([, ms]) => ms));
   }
 

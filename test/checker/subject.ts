@@ -30,6 +30,8 @@ export interface Subject<S extends Stage = Stage> {
   readonly instancesEach: number;
   /** How long an owner may be silent before others take it for dead. */
   readonly ttlMs: number;
+  /** How long readers have to agree, not counting the time in which a process had no CPU. Default 30 s. */
+  readonly settleMsMax?: number;
   readonly faults: Readonly<Record<string, Fault<S>>>;
   open(witness: Witness): Promise<S>;
 }

@@ -16,8 +16,6 @@ import { Starvation } from './starvation.ts';
 import { instancesOf } from './subject.ts';
 import type { Repair, Stage, Subject, Witness } from './subject.ts';
 
-/** How long readers have to agree, not counting the time in which a process had no CPU. */
-const settleMsMax = 30_000;
 const lookEveryMs = 100;
 const firstPort = 1_000;
 /** How many lines of each process a failure shows. */
@@ -208,6 +206,7 @@ export class Trial implements Witness, AsyncDisposable {
   }
 
   async #settle(inspected: Stage | undefined): Promise<void> {
+    const { settleMsMax = 30_000 } = this.#subject;
     const since = performance.now();
     for (;;) {
       const differences = await this.#differences(inspected);

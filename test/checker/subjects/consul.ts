@@ -114,6 +114,8 @@ class OperatedConsul implements Operated {
 
 export const consul: Subject<ServerStage<OperatedConsul>> = {
   ...serverShape,
+  // An agent whose write to the catalog was refused tries again only at its next anti-entropy, within two minutes.
+  settleMsMax: 135_000,
   missing:
     consulPeer?.status === 'ready' ? undefined : (consulPeer?.reason ?? 'Consul is not set up'),
   faults: {
