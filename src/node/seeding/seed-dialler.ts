@@ -1,5 +1,5 @@
 /**
- * Dials seeds, a few at a time. While none answers, their number doubles, so that a live seed is soon reached among
+ * Dials seeds, a few at a time. While none answers, their number grows, so that a live seed is soon reached among
  * silent ones. After an answer it pauses, because most of the other seeds have just become members.
  */
 
@@ -27,6 +27,9 @@ export interface DiallerSetting {
 }
 
 const firstWave = 2;
+
+/** The waves are few and far apart, so that a seed that is only busy has time to answer. */
+const growth = 4;
 
 export class SeedDialler {
   readonly #setting: DiallerSetting;
@@ -67,7 +70,7 @@ export class SeedDialler {
     this.#timer = undefined;
     this.#dial(this.#wave);
     if (this.#waiting.size === 0) this.#wave = firstWave;
-    else this.#pause(Math.min(2 * this.#wave, joinConcurrencyMax));
+    else this.#pause(Math.min(growth * this.#wave, joinConcurrencyMax));
   }
 
   #pause(wave: number): void {

@@ -7,7 +7,6 @@ import { BehaviorSubject, filter, firstValueFrom, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { JoinTarget } from '../../core/input.ts';
-import { widenAfterMs } from '../../core/join-pace.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { SeedSource } from '../../seeds/source.ts';
 import type { SeedStats } from '../api.ts';
@@ -114,7 +113,7 @@ export class Seeder implements NodeSeeder {
 
   #settingOf(live: LiveMembers): SearchSetting {
     const { options, runtime } = this.#parts;
-    const waveMs = widenAfterMs(options.runtime.engine);
+    const waveMs = options.runtime.engine.probeTimeoutMs / 2;
     return {
       intervalMs: options.seeding.intervalMs,
       live,

@@ -14,7 +14,7 @@ describe('joins in the background', () => {
 describe('addresses to join', () => {
   it('are warned of if they are none, by who said them', async () => {
     const { join, warnings } = await resolve({ startJoin: ['a', ''], retryJoin: ['a b'] });
-    expect(join).toMatchObject({ start: ['a', ''], retry: ['a b'] });
+    expect(join).toMatchObject({ start: ['a', ''], retry: [], hasRetry: true });
     expect(warnings).toEqual([
       "a.json: start_join: '' is no address to join: it is passed over.",
       "a.json: retry_join: 'a b' is no address to join: it is passed over.",
