@@ -28,6 +28,7 @@ export type Target =
 
 export type ServiceTarget = Extract<Target, { readonly kind: 'service' }>;
 
+/** Characters of a DNS name, without its final dot. */
 const nameLengthMax = 253;
 
 const nothing: Target = { kind: 'nothing' };

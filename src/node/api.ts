@@ -2,7 +2,6 @@
 
 import type { Observable } from 'rxjs';
 
-import type { ExchangeFailure } from '../core/input.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
@@ -14,6 +13,7 @@ import type { StateObservable } from '../streams/state-observable.ts';
 import type { RuntimeStats } from '../workers/runtime.ts';
 import type { WaitOptions } from './abort.ts';
 import type { Follower, Following, FollowOptions } from './follow.ts';
+import type { FailedAddress, SeedStats } from './join-reports.ts';
 import type { MessageStats } from './inbox.ts';
 import type { Messaging } from './messaging.ts';
 import type { ObservingApi } from './observing.ts';
@@ -26,7 +26,7 @@ export type CloseReason =
   /** By a fatal error: `ERR_NAME_CONFLICT` or `ERR_WORKER`. */
   | { readonly kind: 'failed'; readonly error: FolkmootError };
 
-export type { WaitOptions };
+export type { FailedAddress, SeedStats, WaitOptions };
 
 export interface JoinOptions extends WaitOptions {
   /** Ignore user events from before the join. Default false, as in Serf. */
@@ -41,19 +41,6 @@ export interface ForceLeaveOptions extends WaitOptions {
 export interface StopOptions {
   /** The longest time that the whole stop may take. Default 25,000. */
   readonly timeoutMs?: number | undefined;
-}
-
-/** One address that could not be joined. */
-export interface FailedAddress {
-  /** The address as it was passed to `join`. */
-  readonly address: string;
-  /** The IP address and port that were dialled; `undefined` if the host name could not be resolved. */
-  readonly dialled: Address | undefined;
-  readonly reason: Exclude<ExchangeFailure['reason'], 'itself'> | 'address-unknown';
-  /** A description of the failure. */
-  readonly text: string;
-  /** The most frequent cause, and what to do about it. */
-  readonly remedy: string;
 }
 
 export interface JoinResult {
@@ -78,24 +65,6 @@ export type JournalView = Pick<
   Journal,
   'lastIndex' | 'base' | 'entries' | 'since' | 'about' | 'replay'
 >;
-
-/** What one source of seeds has given, and what became of it. */
-export interface SeedStats {
-  /** The host name, `provider=k8s`, `exec=PROGRAM`, `function NAME`, `snapshot`, or `addresses` for all IP addresses. */
-  readonly source: string;
-  readonly lookUps: number;
-  readonly lookUpFailures: number;
-  /** Dials that a member has answered. Addresses of live members are not dialled. */
-  readonly joins: number;
-  readonly joinFailures: number;
-  /** How many addresses the last look-up gave, and the first 16 of them. */
-  readonly addressCount: number;
-  readonly addresses: readonly string[];
-  /** Why the last look-up failed, if it did. */
-  readonly error?: string;
-  /** Up to 16 of its present seeds that could not be resolved or joined. */
-  readonly failures: readonly FailedAddress[];
-}
 
 /** Statistics of the running node. Counters never decrease. */
 export interface NodeStats extends RuntimeStats, MessageStats {

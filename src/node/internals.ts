@@ -7,7 +7,7 @@ import type { ProtocolTiming } from '../core/options.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Cause } from '../model/fact.ts';
 import type { SeedSource } from '../seeds/source.ts';
-import type { SeedStats } from './api.ts';
+import type { SeedStats } from './join-reports.ts';
 import { optionError } from './option-values.ts';
 import type { NodeLogger } from './logger.ts';
 import type { Commander } from './pending-commands.ts';
