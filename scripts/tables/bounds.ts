@@ -245,6 +245,13 @@ const sections: Sections = {
       bounds: { 'snapshot/snapshot-fold.ts': ['beyond {failedMax} failed members'] },
     },
     {
+      seen: "a registry's connection counts as lost; on Consul, that service is skipped",
+      bounds: {
+        'backends/http-servers.ts': ['{bodyBytesMax} of an answer of Consul or etcd'],
+        'zookeeper/zk-connection.ts': ['{frameBytesMax} of a message of ZooKeeper'],
+      },
+    },
+    {
       seen: 'a leave is spread by gossip alone',
       bounds: {
         'core/leaving.ts': ['beyond {farewellsMax} members; fewer are notified directly'],

@@ -46,6 +46,7 @@ const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
  */
 const loginMs = 3_000;
 
+/** Connections for requests that are answered at once. */
 const promptConnectionsMax = 8;
 
 export class EtcdClient {

@@ -83,16 +83,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'types:workers',
   ],
   // Registries on other servers than gossip's members.
-  backends: [
-    'system',
-    'model',
-    'wire',
-    'checks',
-    'node',
-    'registry',
-    'types:coordinates',
-    'core',
-  ],
+  backends: ['system', 'model', 'wire', 'checks', 'node', 'registry', 'types:coordinates', 'core'],
   consul: ['model', 'checks', 'node', 'registry', 'backends'],
   etcd: ['model', 'checks', 'node', 'registry', 'backends'],
   zookeeper: ['model', 'checks', 'node', 'registry', 'backends'],
