@@ -44,7 +44,7 @@ const needed = [
 ];
 /** The only other things that belong into it, besides what is compiled. */
 const others =
-  /^(?:docs\/.*\.md|packaging\/(?:folkmoot\.service|config\/[\w.-]+\.json|prometheus\/[\w-]+\.(?:json|yml)))$/;
+  /^(?:docs\/.*\.md|packaging\/(?:folkmoot\.service|config\/[\w.-]+\.json|prometheus\/[\w-]+\.(?:json|yml)|(?:kubernetes|compose)\/(?:\w+\.yaml|Dockerfile)))$/;
 
 const peers = ['undici', '@grpc/grpc-js', '@opentelemetry/api', 'fastify', 'fast-check'];
 const verbTimeoutMs = 30_000;

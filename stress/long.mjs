@@ -91,8 +91,12 @@ function byMinute(samples) {
 }
 
 function curveOf(samples, pace) {
-  const points = byMinute(samples).map(({ at, value }) => `${Math.round(at * pace)} h ${value.toFixed(1)}`);
-  return points.filter((_, index) => index % Math.ceil(points.length / curvePoints) === 0).join(', ');
+  const points = byMinute(samples).map(
+    ({ at, value }) => `${Math.round(at * pace)} h ${value.toFixed(1)}`,
+  );
+  return points
+    .filter((_, index) => index % Math.ceil(points.length / curvePoints) === 0)
+    .join(', ');
 }
 
 async function hostGuests(folder, members, until) {

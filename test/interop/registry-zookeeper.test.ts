@@ -134,7 +134,12 @@ describeRegistry({
       });
       for (const more of [{}, { services: ['web', 'billing', '/no/path'] }]) {
         const { warnings, logger } = keptWarnings();
-        await using reader = await connectZooKeeper({ ...below('shared'), ...more, name: 'reader', logger });
+        await using reader = await connectZooKeeper({
+          ...below('shared'),
+          ...more,
+          name: 'reader',
+          logger,
+        });
         expect(reader.resolve('web')).toHaveLength(1);
         expect(warnings).toMatchObject([{ key: '/shared/curator/billing' }]);
       }

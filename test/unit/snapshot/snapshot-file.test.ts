@@ -332,7 +332,9 @@ describe('a disk that fails', () => {
     expect(world.state.nodes).toEqual({ a: '127.0.0.1:1' });
     world.disk.room = Infinity;
     await world.pass(recoveryIntervalMs);
-    expect(world.text).toBe('alive: a 127.0.0.1:1\nalive: b 127.0.0.1:2\nnot-alive: a\n# failed: a 127.0.0.1:1\n');
+    expect(world.text).toBe(
+      'alive: a 127.0.0.1:1\nalive: b 127.0.0.1:2\nnot-alive: a\n# failed: a 127.0.0.1:1\n',
+    );
     expect(world.file.stats.isBehind).toBe(false);
   });
 
