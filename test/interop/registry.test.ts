@@ -254,7 +254,8 @@ async function expectOutputs(
 ): Promise<void> {
   if (instance === undefined) throw new Error('nothing is offered to ask for');
   const outputs = await asker.outputs(instance);
-  expect(outputs.map(({ name, status }) => ({ name, status }))).toEqual(instance.checks);
+  const verdict = ({ name, status }: { name: string; status: string }) => ({ name, status });
+  expect(outputs.map(verdict)).toEqual(instance.checks.map(verdict));
 }
 
 /** Waits until each of ours knows exactly what each owner offers, to the version; returns all of it. */
