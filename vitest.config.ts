@@ -43,13 +43,15 @@ const compiledSource: Plugin = {
   },
 };
 const isCompiled = process.env['FOLKMOOT_TEST_COMPILED'] === 'true';
+/** Files that end in `.long.ts` are run by `npm run stress`. */
+const suffix = process.env['FOLKMOOT_TEST_LONG'] === 'true' ? 'long' : 'test';
 
 const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
   plugins: isCompiled ? [compiledSource] : [],
   test: {
     server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
     name,
-    include: [`test/${name}/**/*.test.ts`],
+    include: [`test/${name}/**/*.${suffix}.ts`],
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     // Projects run beside each other, and each has ports of its own.

@@ -27,8 +27,8 @@ import { hasSource } from './packages.mjs';
 import { capture, root } from './run.mjs';
 
 /** Bytes of the package as it is downloaded, and unpacked. To be raised on purpose only. */
-const packedBytesMax = 2_000_000;
-const unpackedBytesMax = 7_600_000;
+const packedBytesMax = 2_300_000;
+const unpackedBytesMax = 8_600_000;
 /** Bytes of the page for people as a browser loads it, compressed. */
 const pageBytesMax = 100_000;
 

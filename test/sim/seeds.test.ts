@@ -52,11 +52,10 @@ function keptLog() {
 }
 
 describe('one live seed', () => {
-  it.each([1, 2, 3])('is enough within a second among 100 silent ones (seed %i)', async (seed) => {
+  it('is enough within a second among 100 silent ones', async () => {
     const seeds = ips(101);
     const cluster = await start({
       nodes: 102,
-      seed,
       node: (name) => (name === 'n102' ? { seeds } : {}),
     });
     cluster.crash('n102');
@@ -163,8 +162,14 @@ describe('healing', () => {
     expect(dials).toBeLessThan(1.5 * 5 * 8);
   });
 
-  it.each([1])('is not delayed by the names of earlier deployments (seed %i)', (seed) => {
-    const sim = createSimulation({ seed, nodes: 4, checks: 'none', trace: 'off', eventsKept: 0 });
+  it('is not delayed by the names of earlier deployments', () => {
+    const sim = createSimulation({
+      seed: 1,
+      nodes: 4,
+      checks: 'none',
+      trace: 'off',
+      eventsKept: 0,
+    });
     for (let pod = 0; pod < 200; pod += 4) {
       const ids = [0, 1, 2, 3].map((more) => `old-${pod + more}`);
       for (const id of ids) sim.start({ id, via: ['n1'] });

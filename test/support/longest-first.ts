@@ -8,7 +8,6 @@ import type { TestSpecification } from 'vitest/node';
 
 /** Files that take more than about 25 s. */
 const longest = [
-  'sim/thousand-nodes',
   'sim/registry-scale',
   'property/catalogue/replication',
   'integration/registry/distributed-log',
