@@ -1,11 +1,11 @@
-/** How quickly silent addresses are passed over, by a join and by seeds. */
+/** How many addresses a node dials at once when it joins, and how soon it adds more. */
 
 import type { ProtocolTiming } from './options.ts';
 
 /** Addresses that are tried at once. */
 export const joinConcurrencyMax = 256;
 
-/** How long silent targets are waited for before more are tried beside them. */
+/** How long a join waits for silent targets before it dials more beside them. */
 export function widenAfterMs({ probeTimeoutMs }: Pick<ProtocolTiming, 'probeTimeoutMs'>): number {
   return probeTimeoutMs / 5;
 }

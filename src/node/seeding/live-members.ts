@@ -29,7 +29,7 @@ export class LiveMembers {
       this.#addresses = undefined;
       if (isLive(from) === isLive(to)) return;
       this.#count += isLive(to) ? 1 : -1;
-      // A member that comes makes up for one that has failed: a deployment is no partition.
+      // Each join cancels one failure, so that a rolling deployment is not taken for a partition.
       if (to === 'failed') this.#failed += 1;
       else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);
       const isMany = this.#failed >= lostShare * (this.#count + this.#failed);

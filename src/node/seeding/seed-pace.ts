@@ -27,7 +27,7 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
   }
   if (intervalMs === 0) return Infinity;
   const firstMs = Math.max(clusterFirstMsMin, clusterFirstMsPerMember * members);
-  // The jitter only lengthens the interval, which is a promise to those who run the source.
+  // The jitter only lengthens the interval, so that a source is never asked more often than configured.
   if (firstMs * 2 ** (lookUps - 1) >= intervalMs) return intervalMs * (1 + random() / 4);
   return backOffMs(lookUps, { firstMs, maxMs: intervalMs }, random);
 }

@@ -156,7 +156,7 @@ export class SeedSearch {
     if (this.#isClosed || live.addresses.has(address)) return false;
     if (live.isAlone) return true;
     if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
-    // It is probably an alias too.
+    // Several addresses of this source have led to known members, so this one probably does too.
     this.#tried.add(address);
     return false;
   }
