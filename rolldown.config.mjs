@@ -179,19 +179,19 @@ function bundle(input, { external = [], prefix = '', minify = 'dce-only', plugin
           // Most programs need no metrics and no other server, so these are files of their own.
           {
             name: 'shared',
-            test: /^(?!.*\/src\/(?:metrics|backends)\/)/,
+            test: /^(?!.*\/src\/(?:diagnostics\/metrics\/|backends\/))/,
             minShareCount: 2,
             tags: ['$initial'],
           },
           {
             name: 'shared-backends',
-            test: /\/src\/backends\//,
+            test: /\/src\/backends\/[^/]+$/,
             minShareCount: 2,
             tags: ['$initial'],
           },
           {
             name: 'shared-metrics',
-            test: /\/src\/metrics\//,
+            test: /\/src\/diagnostics\/metrics\//,
             minShareCount: 2,
             tags: ['$initial'],
           },
@@ -248,24 +248,19 @@ const withoutInlineEngine = {
   load: { filter: { id: /workers\/inline-host\.ts$/ }, handler: () => 'export let startInline;' },
 };
 
-const clients = ['fastify/index', 'grpc/index', 'http/index', 'undici/index'];
+/** The entry `dist/NAME/index.js` of each of these folders in `src/GROUP`. */
+const entriesIn = (group, ...names) =>
+  Object.fromEntries(names.map((name) => [`${name}/index`, `./src/${group}/${name}/index.ts`]));
 
 export default defineConfig([
   bundle(
-    sources(
-      'index',
-      'registry/index',
-      'rpc/index',
-      'dns/index',
-      'consul/index',
-      'consul-http/index',
-      'etcd/index',
-      'metrics/index',
-      'observer/index',
-      'opentelemetry/index',
-      'zookeeper/index',
-      ...clients,
-    ),
+    {
+      ...sources('index', 'registry/index'),
+      ...entriesIn('clients', 'fastify', 'grpc', 'http', 'undici'),
+      ...entriesIn('backends', 'consul', 'etcd', 'zookeeper'),
+      ...entriesIn('ports', 'consul-http', 'dns', 'observer', 'rpc'),
+      ...entriesIn('diagnostics', 'metrics', 'opentelemetry'),
+    },
     {
       external: ['@grpc/grpc-js', '@opentelemetry/api', 'fastify', 'undici'],
     },
@@ -288,6 +283,6 @@ export default defineConfig([
   commonJs({ 'folkmoot-thread': './src/loader/thread-entry.ts' }, {}),
   commonJs({ thread: './src/workers/folkmoot-thread.ts' }, { prefix: 'thread-' }),
   bundle({ 'one-file': './src/workers/one-file.ts' }, { minify: dense }),
-  bundle({ 'page-files': './src/ui/page-files.ts' }),
+  bundle({ 'page-files': './src/ports/ui/page-files.ts' }),
   commonJs({ worker: packaged('piscina/dist/worker.js') }, { external: ['@napi-rs/nice'] }),
 ]);

@@ -4,8 +4,8 @@ import { launchGoAgent } from '../test/support/go-agent.ts';
 import { launchOurAgent } from '../test/support/our-agent.ts';
 import type { Child } from '../test/support/child.ts';
 import type { Peer } from '../test/support/peer-records.ts';
-import { connectRpc } from '../src/rpc/index.ts';
-import type { RpcClient } from '../src/rpc/index.ts';
+import { connectRpc } from '../src/ports/rpc/index.ts';
+import type { RpcClient } from '../src/ports/rpc/index.ts';
 import { pause } from './pause.ts';
 
 export type AgentKind = 'go' | 'ours';

@@ -7,7 +7,7 @@ import { pause, until } from './pause.ts';
 import { startCrowd } from './rpc/crowd.ts';
 import type { Crowd } from './rpc/crowd.ts';
 import type { Peer } from '../test/support/peer-records.ts';
-import type { RpcClient } from '../src/rpc/index.ts';
+import type { RpcClient } from '../src/ports/rpc/index.ts';
 
 export interface CrowdedOptions {
   readonly kind: 'go' | 'ours';

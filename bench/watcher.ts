@@ -4,7 +4,7 @@
  */
 
 import type { Subscription } from 'rxjs';
-import type { RpcClient } from '../src/rpc/index.ts';
+import type { RpcClient } from '../src/ports/rpc/index.ts';
 import { whenReady } from './agent.ts';
 import type { Agent } from './agent.ts';
 

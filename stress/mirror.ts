@@ -6,7 +6,7 @@
 import { fileURLToPath } from 'node:url';
 
 import { pause } from '../bench/pause.ts';
-import { connectConsul } from '../src/consul/connect-consul.ts';
+import { connectConsul } from '../src/backends/consul/connect-consul.ts';
 import type { Registry } from '../src/registry/api.ts';
 import { Child } from '../test/support/child.ts';
 import { consulPeer, ConsulServer, consulToken as token } from '../test/support/consul-server.ts';

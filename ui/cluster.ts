@@ -7,7 +7,7 @@ import type {
   ShownInstance,
   ShownNode,
   ShownStep,
-} from '../src/ui/protocol.ts';
+} from '../src/ports/ui/protocol.ts';
 import { placeOf, summaryOfNode, summaryOfService } from './summaries.ts';
 import type { NodeSummary, ServiceOverview } from './summaries.ts';
 

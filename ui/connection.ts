@@ -1,7 +1,7 @@
 /** Requests to the agent: single ones, and the stream of news, which is opened again when it breaks. */
 
-import { beatMs } from '../src/ui/protocol.ts';
-import type { LiveMessage } from '../src/ui/protocol.ts';
+import { beatMs } from '../src/ports/ui/protocol.ts';
+import type { LiveMessage } from '../src/ports/ui/protocol.ts';
 
 /** Kept until the tab is closed. */
 const tokenKey = 'folkmoot-token';

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import type { ShownPlace } from '../src/ui/protocol.ts';
+import type { ShownPlace } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { labelsFor } from './labels.ts';
 import { layOut } from './lay-out.ts';

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 
-import type { ShownStep } from '../src/ui/protocol.ts';
+import type { ShownStep } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { ask } from './connection.ts';
 import { Mark, search, Search, When, wordsOf } from './parts.tsx';

@@ -4,7 +4,7 @@
  */
 
 import { difference, distance, magnitude } from '../src/coordinates/coordinate.ts';
-import type { ShownPlace } from '../src/ui/protocol.ts';
+import type { ShownPlace } from '../src/ports/ui/protocol.ts';
 
 export interface Placed {
   readonly name: string;

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 
 import { troubleOf } from '../src/model/service-summary.ts';
-import type { ShownReasons } from '../src/ui/protocol.ts';
+import type { ShownReasons } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { Outputs } from './outputs.tsx';
 import { Mark, Rows, Tags, When } from './parts.tsx';

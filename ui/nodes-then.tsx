@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact';
 
-import type { ShownStep, ShownThen } from '../src/ui/protocol.ts';
+import type { ShownStep, ShownThen } from '../src/ports/ui/protocol.ts';
 import { Mark, Rows, search, Search, When, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 
 import type { CheckOutput } from '../src/model/service.ts';
-import type { ShownInstance } from '../src/ui/protocol.ts';
+import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Mark, When } from './parts.tsx';
 import { useAnswer } from './use-answer.ts';
 

@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { troubleOf } from '../src/model/service-summary.ts';
-import type { ShownInstance } from '../src/ui/protocol.ts';
+import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Outputs } from './outputs.tsx';
 import { Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';

@@ -2,7 +2,7 @@
 
 import { conditionOf, troubleOf, troublesText } from '../src/model/service-summary.ts';
 import type { ServiceCondition } from '../src/model/service-summary.ts';
-import type { ShownInstance, ShownNode } from '../src/ui/protocol.ts';
+import type { ShownInstance, ShownNode } from '../src/ports/ui/protocol.ts';
 
 export interface ServiceOverview extends ServiceCondition {
   readonly tags: readonly string[];

@@ -51,8 +51,10 @@ const sections: Sections = {
         'core/catalogue/owner.ts': ['{putsWaitingMax} registrations'],
         'registry/local-registration.ts': ['{registrationCallsMax} of one service'],
         'clients/chooser.ts': ['{waitingMax} requests that wait for an instance'],
-        'http/service-sockets.ts': ['{connectingMax} connections that one `node:http` agent opens'],
-        'rpc/limits.ts': ['{requestsWaitingMax} unanswered requests of an RPC client'],
+        'clients/http/service-sockets.ts': [
+          '{connectingMax} connections that one `node:http` agent opens',
+        ],
+        'ports/rpc/limits.ts': ['{requestsWaitingMax} unanswered requests of an RPC client'],
         'workers/port-protocol.ts': ['{requestsPendingMax} unanswered commands of a node'],
       },
     },
@@ -248,7 +250,7 @@ const sections: Sections = {
       seen: "a registry's connection counts as lost; on Consul, that service is skipped",
       bounds: {
         'backends/http-servers.ts': ['{bodyBytesMax} of an answer of Consul or etcd'],
-        'zookeeper/zk-connection.ts': ['{frameBytesMax} of a message of ZooKeeper'],
+        'backends/zookeeper/zk-connection.ts': ['{frameBytesMax} of a message of ZooKeeper'],
       },
     },
     {
@@ -281,7 +283,7 @@ const sections: Sections = {
     },
     {
       seen: '`node.why` leaves out the middle',
-      bounds: { 'journal/explanation.ts': ['{stepsMax} steps'] },
+      bounds: { 'diagnostics/journal/explanation.ts': ['{stepsMax} steps'] },
     },
   ],
   ...portSections,

@@ -1,6 +1,6 @@
 /** The metrics of a node. */
 
-import { metrics } from '../../src/metrics/table.ts';
+import { metrics } from '../../src/diagnostics/metrics/table.ts';
 import { code, tableOf } from './markdown.ts';
 
 export function metricsTable(): string {

@@ -6,20 +6,22 @@ export const portSections: Sections = {
   'The DNS port': [
     {
       seen: 'an answer is cut, and says so (TC)',
-      bounds: { 'dns/dns-limits.ts': ['{udpBytesMax} by UDP, or fewer if the asker takes fewer'] },
+      bounds: {
+        'ports/dns/dns-limits.ts': ['{udpBytesMax} by UDP, or fewer if the asker takes fewer'],
+      },
     },
     {
       seen: 'a connection is closed, and counted (`refused`)',
-      bounds: { 'dns/dns-limits.ts': ['{connectionsMax} connections'] },
+      bounds: { 'ports/dns/dns-limits.ts': ['{connectionsMax} connections'] },
     },
     {
       seen: 'it is closed',
-      bounds: { 'dns/dns-limits.ts': ['{idleMs} without a complete query'] },
+      bounds: { 'ports/dns/dns-limits.ts': ['{idleMs} without a complete query'] },
     },
     {
       seen: 'SERVFAIL',
       bounds: {
-        'dns/dns-limits.ts': [
+        'ports/dns/dns-limits.ts': [
           '{readyMsMax} for the node to become ready',
           '{unreadyQueriesMax} queries that wait for that',
         ],
@@ -29,16 +31,18 @@ export const portSections: Sections = {
   "The port for Consul's clients": [
     {
       seen: '413',
-      bounds: { 'consul-http/consul-http-limits.ts': ["{bodyBytesMax} of a request's body"] },
+      bounds: { 'ports/consul-http/consul-http-limits.ts': ["{bodyBytesMax} of a request's body"] },
     },
     {
       seen: '431',
-      bounds: { 'consul-http/consul-http-limits.ts': ['{headerBytesMax} of its URL and headers'] },
+      bounds: {
+        'ports/consul-http/consul-http-limits.ts': ['{headerBytesMax} of its URL and headers'],
+      },
     },
     {
       seen: '408',
       bounds: {
-        'consul-http/consul-http-limits.ts': [
+        'ports/consul-http/consul-http-limits.ts': [
           '{headerMsMax} to send them',
           '{requestMsMax} for a whole request',
         ],
@@ -47,23 +51,23 @@ export const portSections: Sections = {
     {
       seen: '503',
       bounds: {
-        'consul-http/consul-http-limits.ts': ['{readyMsMax} for the node to become ready'],
+        'ports/consul-http/consul-http-limits.ts': ['{readyMsMax} for the node to become ready'],
       },
     },
     {
       seen: '429',
       bounds: {
-        'consul-http/consul-http-limits.ts': [
+        'ports/consul-http/consul-http-limits.ts': [
           '{waitersMax} requests that wait for news',
           '{connectionsMax} connections',
         ],
-        'ui/ui-limits.ts': ['{pagesMax} open [pages](PAGE.md)'],
+        'ports/ui/ui-limits.ts': ['{pagesMax} open [pages](PAGE.md)'],
       },
     },
     {
       seen: '400',
       bounds: {
-        'consul-http/consul-http-limits.ts': [
+        'ports/consul-http/consul-http-limits.ts': [
           '{filterLengthMax} characters of a filter',
           '{filterStepsMax} steps of its regular expressions',
         ],
@@ -72,7 +76,7 @@ export const portSections: Sections = {
     {
       seen: 'a connection is closed',
       bounds: {
-        'consul-http/consul-http-limits.ts': [
+        'ports/consul-http/consul-http-limits.ts': [
           '{unreadBytesMax} of the log that a client has not read',
         ],
       },
@@ -81,12 +85,12 @@ export const portSections: Sections = {
   'The RPC port': [
     {
       seen: 'a connection is closed at once, and counted (`overflowed`)',
-      bounds: { 'rpc/limits.ts': ['{connectionsMax} clients'] },
+      bounds: { 'ports/rpc/limits.ts': ['{connectionsMax} clients'] },
     },
     {
       seen: 'it is closed, and counted (`refused`)',
       bounds: {
-        'rpc/limits.ts': [
+        'ports/rpc/limits.ts': [
           "{requestBytesMax} of a request's header or body",
           '{strangerBytesMax} before handshake and auth key',
           '{handshakeTimeoutMs} for these',
@@ -98,7 +102,7 @@ export const portSections: Sections = {
     {
       seen: 'it is closed',
       bounds: {
-        'rpc/limits.ts': [
+        'ports/rpc/limits.ts': [
           '{filterTagsMax} tags in `members-filtered`',
           "{filterProgramMax} steps of one expression's program",
           '{wrongKeysMax} wrong auth keys, each counted in `wrongKeys`',
@@ -108,7 +112,7 @@ export const portSections: Sections = {
     {
       seen: 'refused with an error',
       bounds: {
-        'rpc/limits.ts': [
+        'ports/rpc/limits.ts': [
           '{streamsPerConnectionMax} streams and queries of one connection, a monitor besides',
           '{readyWaitMs} of a command about services for a node that is not ready',
         ],
@@ -116,12 +120,12 @@ export const portSections: Sections = {
     },
     {
       seen: 'records are left out and counted (`recordsDropped`); the next request waits',
-      bounds: { 'rpc/limits.ts': ['{unsentBytesMax} that a client has not read'] },
+      bounds: { 'ports/rpc/limits.ts': ['{unsentBytesMax} that a client has not read'] },
     },
     {
       seen: 'a watch skips to the latest state',
       bounds: {
-        'rpc/limits.ts': [
+        'ports/rpc/limits.ts': [
           '{unsentBytesMax} unread; states larger than {promptStateBytesMax} are sent at {stateBytesPerSecondMax} a second',
         ],
       },

@@ -20,11 +20,11 @@ export const tables: Readonly<Record<string, () => string>> = {
   bounds: boundsTables,
   'config-keys': configKeysTable,
   conformance: conformanceTable,
-  'consul-options': () => optionsTable(['consul/connect-consul.ts', 'ConsulOptions']),
+  'consul-options': () => optionsTable(['backends/consul/connect-consul.ts', 'ConsulOptions']),
   'consul-differences': consulDifferencesTable,
   'drop-reasons': dropReasonsTable,
   errors: errorsTable,
-  'etcd-options': () => optionsTable(['etcd/connect-etcd.ts', 'EtcdOptions']),
+  'etcd-options': () => optionsTable(['backends/etcd/connect-etcd.ts', 'EtcdOptions']),
   lifecycle: lifecycleTable,
   metrics: metricsTable,
   'node-limits': nodeLimitsTable,
@@ -36,5 +36,6 @@ export const tables: Readonly<Record<string, () => string>> = {
   sizing: sizingTable,
   subcommands: subcommandsTable,
   timing: timingTable,
-  'zookeeper-options': () => optionsTable(['zookeeper/connect-zookeeper.ts', 'ZooKeeperOptions']),
+  'zookeeper-options': () =>
+    optionsTable(['backends/zookeeper/connect-zookeeper.ts', 'ZooKeeperOptions']),
 };

@@ -4,10 +4,10 @@ import type { Observable } from 'rxjs';
 
 import type { Tags } from '../model/member.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import type { AgentEvent } from '../rpc/backend.ts';
-import type { LogLevel } from '../rpc/log-level.ts';
-import type { ExtensionContext } from '../rpc/extensions/node-extensions.ts';
-import type { RpcExtensions } from '../rpc/server/extensions.ts';
+import type { AgentEvent } from '../ports/rpc/backend.ts';
+import type { LogLevel } from '../ports/rpc/log-level.ts';
+import type { ExtensionContext } from '../ports/rpc/extensions/node-extensions.ts';
+import type { RpcExtensions } from '../ports/rpc/server/extensions.ts';
 import type { Mdns, MdnsOptions } from '../seeds/mdns/mdns.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -4,7 +4,7 @@ import { Command, CommanderError, Option } from 'commander';
 import type { HelpConfiguration } from 'commander';
 
 import { nearestText } from '../model/known-options.ts';
-import type { RpcClientOptions } from '../rpc/client/rpc-options.ts';
+import type { RpcClientOptions } from '../ports/rpc/client/rpc-options.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { escapedAsJson } from './commands/printable.ts';
 import type { Subcommand } from './commands/subcommand.ts';

@@ -76,7 +76,8 @@ const host: Omit<ProgramHost, 'terminal'> = {
   argumentBytes,
   version,
   interrupts,
-  connect: async (options) => (await import('../rpc/client/rpc-client.ts')).connectRpc(options),
+  connect: async (options) =>
+    (await import('../ports/rpc/client/rpc-client.ts')).connectRpc(options),
   // The node is loaded on demand, because other subcommands end in less time than that takes.
   start: async (flags) => {
     becomeService();

@@ -1,7 +1,7 @@
 /** What the command line needs from its process. Tests replace it. */
 
-import type { RpcClient } from '../rpc/client/rpc-client.ts';
-import type { RpcClientOptions } from '../rpc/client/rpc-options.ts';
+import type { RpcClient } from '../ports/rpc/client/rpc-client.ts';
+import type { RpcClientOptions } from '../ports/rpc/client/rpc-options.ts';
 import type { Terminal } from './commands/command-context.ts';
 import type { StartFlags } from './start-flags.ts';
 

@@ -1,6 +1,6 @@
 /** The parts of an agent in production. */
 
-import { nodeExtensions } from '../rpc/extensions/node-extensions.ts';
+import { nodeExtensions } from '../ports/rpc/extensions/node-extensions.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { openEventHandlers } from './handlers/event-handlers.ts';
 import { openAgentLog } from './log/agent-log.ts';

@@ -2,7 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
-import type { Journal } from '../journal/journal.ts';
+import type { Journal } from '../diagnostics/journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
 import type { FolkmootError } from '../model/error.ts';

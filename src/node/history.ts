@@ -1,7 +1,7 @@
 /** What users can read from the journal: past facts, and the members as this node knew them at an earlier time. */
 
-import type { Journal, JournalEntry } from '../journal/journal.ts';
-import { timeText } from '../journal/time-text.ts';
+import type { Journal, JournalEntry } from '../diagnostics/journal/journal.ts';
+import { timeText } from '../diagnostics/journal/time-text.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { FactKind } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';

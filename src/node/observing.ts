@@ -3,7 +3,7 @@
  * recordings.
  */
 
-import type { JournalEntry } from '../journal/journal.ts';
+import type { JournalEntry } from '../diagnostics/journal/journal.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Member } from '../model/member.ts';
 import { historyOf, membersAt } from './history.ts';

@@ -3,7 +3,7 @@
 import { hostname, networkInterfaces } from 'node:os';
 
 import type { ProtocolLimits, ProtocolTiming } from '../core/options.ts';
-import { journalEntriesMaxDefault } from '../journal/journal.ts';
+import { journalEntriesMaxDefault } from '../diagnostics/journal/journal.ts';
 import { isIpAllowed } from '../model/address.ts';
 import { consulGossipPort, gossipPort } from '../model/default-ports.ts';
 import { openResolver } from '../seeds/name-resolver.ts';

@@ -8,7 +8,7 @@ import { processNow } from '../system/process-now.ts';
 import type { DelegateRequest, Verdict } from '../core/delegate-request.ts';
 import type { Checkpoint } from '../core/options.ts';
 import type { Note, ReceivedEvent, ReceivedQuery } from '../core/output.ts';
-import { Journal } from '../journal/journal.ts';
+import { Journal } from '../diagnostics/journal/journal.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Fact } from '../model/fact.ts';

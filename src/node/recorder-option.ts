@@ -1,7 +1,7 @@
 /** The option that turns the flight recorder on. */
 
-import { recorderDefaults } from '../recorder/bounds.ts';
-import type { RecorderBounds } from '../recorder/bounds.ts';
+import { recorderDefaults } from '../diagnostics/recorder/bounds.ts';
+import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';
 import { optionError, parseInteger, refuseUnknown } from './option-values.ts';
 
 /** `true` means the defaults: 100,000 inputs or 16 MiB, whichever is reached first. */

@@ -3,7 +3,7 @@
 import type { Observable } from 'rxjs';
 
 import type { Command } from '../core/input.ts';
-import type { Journal } from '../journal/journal.ts';
+import type { Journal } from '../diagnostics/journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
 import { formatAddress } from '../model/address.ts';

@@ -1,10 +1,10 @@
 /** The result of `node.why(name)`: the reasons as data, which can be converted to a text. */
 
 import { processNow } from '../system/process-now.ts';
-import { reasonsFor } from '../journal/explanation.ts';
-import type { Reasons, Step } from '../journal/explanation.ts';
-import { explanationText } from '../journal/explanation-text.ts';
-import type { Journal } from '../journal/journal.ts';
+import { reasonsFor } from '../diagnostics/journal/explanation.ts';
+import type { Reasons, Step } from '../diagnostics/journal/explanation.ts';
+import { explanationText } from '../diagnostics/journal/explanation-text.ts';
+import type { Journal } from '../diagnostics/journal/journal.ts';
 
 /** Why a member has its status. As text: {@link Explanation.explain}, or in a template string. */
 export class Explanation implements Reasons {

@@ -6,7 +6,7 @@
 import type { CheckRun, RegistrarReply } from '../checks/registrar-protocol.ts';
 import type { DelegateRequest } from '../core/delegate-request.ts';
 import type { CommandValue } from '../core/output.ts';
-import { factsBetween } from '../journal/difference.ts';
+import { factsBetween } from '../diagnostics/journal/difference.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';

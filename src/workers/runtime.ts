@@ -18,7 +18,7 @@ import type { DropReason } from '../core/codec.ts';
 import type { Address } from '../model/address.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Fact } from '../model/fact.ts';
-import type { RecorderBounds } from '../recorder/bounds.ts';
+import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';
 import type { SnapshotStats } from '../snapshot/snapshot-file.ts';
 import type { Stage } from '../wire/security.ts';
 import type { RuntimeMeasures } from './driver-tally.ts';

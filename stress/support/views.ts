@@ -1,6 +1,6 @@
 /** What members see of each other, and whether they agree. */
 
-import { connectRpc } from '../../src/rpc/index.ts';
+import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { until } from '../../bench/pause.ts';
 
 /** `ADDRESS STATUS` by name. */

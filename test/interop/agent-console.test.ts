@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 
-import { connectRpc } from '../../src/rpc/index.ts';
-import type { RpcClient } from '../../src/rpc/index.ts';
+import { connectRpc } from '../../src/ports/rpc/index.ts';
+import type { RpcClient } from '../../src/ports/rpc/index.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';

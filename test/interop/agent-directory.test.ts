@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
-import { connectRpc } from '../../src/rpc/index.ts';
+import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { startOurAgent } from '../support/our-agent.ts';

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 
 import { describe, expect, it } from 'vitest';
 
-import type { Examination, Finding } from '../../src/rpc/extensions/doctor/examination.ts';
+import type { Examination, Finding } from '../../src/diagnostics/doctor/examination.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { createNetwork } from '../support/namespaces.ts';

@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { connectZooKeeper } from 'folkmoot/zookeeper';
 import { expect, it } from 'vitest';
 
-import { ZkClient } from '../../src/zookeeper/zk-client.ts';
-import { childrenOf, deleteNode, readNode } from '../../src/zookeeper/zk-nodes.ts';
+import { ZkClient } from '../../src/backends/zookeeper/zk-client.ts';
+import { childrenOf, deleteNode, readNode } from '../../src/backends/zookeeper/zk-nodes.ts';
 import { Child } from '../support/child.ts';
 import { keptWarnings } from '../support/kept-log.ts';
 import { serverProgram } from '../support/peer-records.ts';

@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 
 import { runProgram } from '../../src/agent/program.ts';
-import { connectRpc } from '../../src/rpc/index.ts';
+import { connectRpc } from '../../src/ports/rpc/index.ts';
 
 export interface SubcommandOutcome {
   readonly exitCode: number;

@@ -2,7 +2,7 @@
 
 import type { Terminal } from '../../src/agent/commands/command-context.ts';
 import { runProgram } from '../../src/agent/program.ts';
-import { connectRpc } from '../../src/rpc/index.ts';
+import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { noHost } from '../unit/agent/commands/cli.ts';
 
 export class RunningSubcommand {

@@ -2,8 +2,8 @@
 
 import type { Observable } from 'rxjs';
 
-import type { RpcClient } from '../../rpc/client/rpc-client.ts';
-import type { RpcClientOptions } from '../../rpc/client/rpc-options.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
+import type { RpcClientOptions } from '../../ports/rpc/client/rpc-options.ts';
 
 /** A terminal that shows the output to a person. */
 export interface Terminal {

@@ -1,8 +1,8 @@
 /** The differences between two registries as a table. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
-import type { Both, Report } from '../../mirror/follow-differences.ts';
-import type { LastingDifference } from '../../mirror/ledger.ts';
+import type { Both, Report } from '../../backends/mirror/follow-differences.ts';
+import type { LastingDifference } from '../../backends/mirror/ledger.ts';
 import { endpointOf } from '../../model/endpoint.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';

@@ -14,7 +14,7 @@ import {
 } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import type { Both, Report } from '../../mirror/follow-differences.ts';
+import type { Both, Report } from '../../backends/mirror/follow-differences.ts';
 import type { CommandContext } from './command-context.ts';
 import { compareText } from './compare-view.ts';
 import { formatOption } from './flags.ts';
@@ -64,7 +64,7 @@ export const compareSubcommand: SubcommandSpec<CompareFlags> = {
     const names = demandSides(flags);
     try {
       await using sides = await openSides(context, names, flags.service);
-      const { followDifferences } = await import('../../mirror/follow-differences.ts');
+      const { followDifferences } = await import('../../backends/mirror/follow-differences.ts');
       const report$ = followDifferences(sides, settleMs, Date.now).pipe(
         takeUntil(aborted(context.signal)),
       );

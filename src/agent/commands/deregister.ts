@@ -1,6 +1,6 @@
 /** `folkmoot deregister`: ends a service that the agent offers. */
 
-import type { RegisteredAnswer } from '../../rpc/extensions/registry-commands.ts';
+import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import { askOwn } from './own.ts';
 import { printable } from './printable.ts';
 import { misuse } from './subcommand.ts';

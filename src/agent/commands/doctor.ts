@@ -4,7 +4,7 @@ import { styleText } from 'node:util';
 
 import { Option } from 'commander';
 
-import type { Examination, Finding } from '../../rpc/extensions/doctor/examination.ts';
+import type { Examination, Finding } from '../../diagnostics/doctor/examination.ts';
 import { inKeys } from '../config/in-keys.ts';
 import type { CommandContext } from './command-context.ts';
 import { formatOption } from './flags.ts';

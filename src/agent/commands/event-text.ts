@@ -1,8 +1,8 @@
 /** Formats an event of the cluster for `monitor`: for people, or for programs as Serf does. */
 
 import { formatAddress, ipToBytes } from '../../model/address.ts';
-import type { AgentMember } from '../../rpc/client/agent-member.ts';
-import type { StreamEvent } from '../../rpc/client/stream-event.ts';
+import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
+import type { StreamEvent } from '../../ports/rpc/client/stream-event.ts';
 import { sorted } from './go-json.ts';
 import { goValue } from './go-value.ts';
 import type { GoValue } from './go-value.ts';

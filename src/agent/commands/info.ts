@@ -2,7 +2,7 @@
 
 import { Option } from 'commander';
 
-import type { RefusalsAnswer } from '../../rpc/extensions/refusals-command.ts';
+import type { RefusalsAnswer } from '../../ports/rpc/extensions/refusals-command.ts';
 import type { CommandContext } from './command-context.ts';
 import { badFormat, formatOption } from './flags.ts';
 import { goJson, sorted } from './go-json.ts';

@@ -3,8 +3,8 @@
 import { Option } from 'commander';
 
 import { FolkmootError } from '../../model/error.ts';
-import type { RpcKeyReport } from '../../rpc/answers.ts';
-import type { RpcClient } from '../../rpc/client/rpc-client.ts';
+import type { RpcKeyReport } from '../../ports/rpc/answers.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { columns } from './columns.ts';
 import type { CommandContext } from './command-context.ts';
 import { byBytes } from './go-json.ts';

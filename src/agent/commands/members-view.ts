@@ -3,7 +3,7 @@
 import { styleText } from 'node:util';
 
 import { formatAddress } from '../../model/address.ts';
-import type { AgentMember } from '../../rpc/client/agent-member.ts';
+import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
 import { columns } from './columns.ts';
 import type { Terminal } from './command-context.ts';
 import type { GoJson } from './go-json.ts';

@@ -10,8 +10,8 @@ import {
   throttleTime,
 } from 'rxjs';
 
-import type { AgentMember } from '../../rpc/client/agent-member.ts';
-import type { RpcClient } from '../../rpc/client/rpc-client.ts';
+import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import { enterScreen, leaveScreen, screen } from './screen.ts';
 

@@ -2,8 +2,8 @@
 
 import { Option } from 'commander';
 
-import type { AgentMember } from '../../rpc/client/agent-member.ts';
-import type { MemberFilter, RpcClient } from '../../rpc/client/rpc-client.ts';
+import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
+import type { MemberFilter, RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import {
   badFormat,

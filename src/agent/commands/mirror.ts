@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { Option } from 'commander';
 import { fromEvent, of } from 'rxjs';
 
-import type { MirrorState } from '../../mirror/run-mirror.ts';
+import type { MirrorState } from '../../backends/mirror/run-mirror.ts';
 import { badFlag } from './flags.ts';
 import { durationMs, ownFailure } from './own.ts';
 import { printable } from './printable.ts';
@@ -65,7 +65,7 @@ export const mirrorSubcommand: SubcommandSpec<MirrorFlags> = {
     const name = randomBytes(3).toString('hex');
     try {
       await using sides = await openSides(context, names, services);
-      const { runMirror } = await import('../../mirror/run-mirror.ts');
+      const { runMirror } = await import('../../backends/mirror/run-mirror.ts');
       await runMirror({
         sides,
         name,

@@ -6,9 +6,9 @@ import { Option } from 'commander';
 import type { Observable, Subscription } from 'rxjs';
 
 import { FolkmootError } from '../../model/error.ts';
-import type { RpcClient } from '../../rpc/client/rpc-client.ts';
-import type { LogLevel } from '../../rpc/log-level.ts';
-import { parseLogLevel } from '../../rpc/log-level.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
+import type { LogLevel } from '../../ports/rpc/log-level.ts';
+import { parseLogLevel } from '../../ports/rpc/log-level.ts';
 import type { CommandContext } from './command-context.ts';
 import { eventText, goEventText } from './event-text.ts';
 import { printable } from './printable.ts';

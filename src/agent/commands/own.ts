@@ -3,8 +3,8 @@
 import { Option } from 'commander';
 
 import { FolkmootError } from '../../model/error.ts';
-import type { RpcClient } from '../../rpc/client/rpc-client.ts';
-import { rpcErrors } from '../../rpc/protocol.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
+import { rpcErrors } from '../../ports/rpc/protocol.ts';
 import { parseGoDuration } from '../../model/go-duration.ts';
 import type { CommandContext } from './command-context.ts';
 import { badFlag, badFormat, repeated } from './flags.ts';

@@ -1,6 +1,6 @@
 /** How answers to a query are shown: as text when they arrive, or as JSON at the end. */
 
-import type { RpcAnswer } from '../../rpc/client/rpc-client.ts';
+import type { RpcAnswer } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import type { GoJson } from './go-json.ts';
 import { byBytes, goJson, sorted } from './go-json.ts';

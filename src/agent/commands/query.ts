@@ -3,7 +3,7 @@
 import { Option } from 'commander';
 import type { Observable } from 'rxjs';
 
-import type { RpcAnswer, RpcClient, RpcQueryOptions } from '../../rpc/client/rpc-client.ts';
+import type { RpcAnswer, RpcClient, RpcQueryOptions } from '../../ports/rpc/client/rpc-client.ts';
 import { parseGoDuration } from '../../model/go-duration.ts';
 import type { CommandContext } from './command-context.ts';
 import { payloadOf, tooMany } from './event.ts';

@@ -2,7 +2,7 @@
 
 import { Option } from 'commander';
 
-import type { RpcAnswer, RpcClient } from '../../rpc/client/rpc-client.ts';
+import type { RpcAnswer, RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import { byBytes } from './go-json.ts';
 import { printable } from './printable.ts';

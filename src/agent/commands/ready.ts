@@ -5,8 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Option } from 'commander';
 
 import { FolkmootError } from '../../model/error.ts';
-import type { ReadyAnswer } from '../../rpc/extensions/readiness.ts';
-import { rpcErrors } from '../../rpc/protocol.ts';
+import type { ReadyAnswer } from '../../ports/rpc/extensions/readiness.ts';
+import { rpcErrors } from '../../ports/rpc/protocol.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { CommandContext } from './command-context.ts';
 import { durationMs } from './own.ts';

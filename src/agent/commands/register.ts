@@ -4,7 +4,7 @@ import { Option } from 'commander';
 
 import type { TaggedAddress } from '../../model/service.ts';
 import { parseHostPort } from '../../node/host-port.ts';
-import type { RegisteredAnswer } from '../../rpc/extensions/registry-commands.ts';
+import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import { badFlag, repeated } from './flags.ts';
 import { askOwn, durationMs, wholeNumber } from './own.ts';
 import { printable } from './printable.ts';

@@ -2,7 +2,7 @@
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import { areCompatible, distance } from '../../coordinates/coordinate.ts';
-import type { RpcClient } from '../../rpc/client/rpc-client.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import { printable, shownOn } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';

@@ -4,8 +4,8 @@ import { Option } from 'commander';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import type { Both } from '../../mirror/follow-differences.ts';
-import type { Side } from '../../mirror/side.ts';
+import type { Both } from '../../backends/mirror/follow-differences.ts';
+import type { Side } from '../../backends/mirror/side.ts';
 import type { CommandContext } from './command-context.ts';
 import { badFlag, repeated } from './flags.ts';
 import { printable } from './printable.ts';
@@ -47,7 +47,7 @@ export async function openSides(
   services: readonly string[] | undefined,
 ): Promise<Both<Side> & AsyncDisposable> {
   // Most subcommands need no other server.
-  const { openSide } = await import('../../mirror/open-side.ts');
+  const { openSide } = await import('../../backends/mirror/open-side.ts');
   const { environment } = context;
   const tools = {
     environment,

@@ -2,7 +2,7 @@
 
 import { styleText } from 'node:util';
 
-import type { TopRecord } from '../../rpc/extensions/top-command.ts';
+import type { TopRecord } from '../../ports/rpc/extensions/top-command.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 import { clipped, wrapped } from './wrapped.ts';

@@ -4,7 +4,7 @@ import { Option } from 'commander';
 import { EMPTY, filter, firstValueFrom, fromEvent, merge, of, takeUntil, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import type { TopRecord } from '../../rpc/extensions/top-command.ts';
+import type { TopRecord } from '../../ports/rpc/extensions/top-command.ts';
 import type { CommandContext, Terminal } from './command-context.ts';
 import { ownFailure } from './own.ts';
 import { enterScreen, leaveScreen, screen } from './screen.ts';

@@ -7,7 +7,7 @@ import { fromEvent, ignoreElements, lastValueFrom, of, takeUntil, tap } from 'rx
 import type { Observable } from 'rxjs';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { WatchRecord } from '../../rpc/extensions/registry-commands.ts';
+import type { WatchRecord } from '../../ports/rpc/extensions/registry-commands.ts';
 import { endpointOf } from '../../model/endpoint.ts';
 import type { CommandContext } from './command-context.ts';
 import { formatOption } from './flags.ts';

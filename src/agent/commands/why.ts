@@ -1,6 +1,6 @@
 /** `folkmoot why`: explains how a member came to its status. */
 
-import type { WhyAnswer } from '../../rpc/extensions/why-command.ts';
+import type { WhyAnswer } from '../../ports/rpc/extensions/why-command.ts';
 import { formatOption } from './flags.ts';
 import { askOwn, demandFormat, json } from './own.ts';
 import { printable, printableLines } from './printable.ts';

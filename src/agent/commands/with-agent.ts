@@ -1,8 +1,8 @@
 /** Runs the work of a subcommand with an agent: connects, handles interrupts and words the errors. */
 
 import { FolkmootError } from '../../model/error.ts';
-import type { RpcClient } from '../../rpc/client/rpc-client.ts';
-import { rpcErrors } from '../../rpc/protocol.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
+import { rpcErrors } from '../../ports/rpc/protocol.ts';
 import type { CommandContext } from './command-context.ts';
 import { fail } from './subcommand.ts';
 

@@ -1,7 +1,7 @@
 /** Reads services and checks as Consul's configuration files define them. */
 
-import { checkOfDefinition } from '../../consul-http/check-body.ts';
-import { serviceOfDefinition } from '../../consul-http/service-body.ts';
+import { checkOfDefinition } from '../../ports/consul-http/check-body.ts';
+import { serviceOfDefinition } from '../../ports/consul-http/service-body.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import { isObject, isText } from '../../registry/service-values.ts';

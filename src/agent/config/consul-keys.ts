@@ -3,7 +3,7 @@
  * of a real Consul cluster.
  */
 
-import { dnsDefaults, ttlSecondsMax } from '../../dns/dns-limits.ts';
+import { dnsDefaults, ttlSecondsMax } from '../../ports/dns/dns-limits.ts';
 import type { ConfigKey } from './config-key.ts';
 
 export const consulKeys = {

@@ -10,8 +10,8 @@ import ipaddr from 'ipaddr.js';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { isLoopback, parseIp } from '../../model/address.ts';
-import { consulHttpPort } from '../../consul-http/access.ts';
-import { dnsPort } from '../../dns/dns-limits.ts';
+import { consulHttpPort } from '../../ports/consul-http/access.ts';
+import { dnsPort } from '../../ports/dns/dns-limits.ts';
 import { consulGossipPort, gossipPort, rpcPort } from '../../model/default-ports.ts';
 import type { Address } from '../../model/address.ts';
 import type { Interfaces } from '../../node/advertise.ts';

@@ -12,9 +12,9 @@ import {
   parseName,
   parseTags,
 } from '../../node/option-values.ts';
-import { logLevels, parseLogLevel } from '../../rpc/log-level.ts';
-import type { LogLevel } from '../../rpc/log-level.ts';
-import type { RpcServerOptions } from '../../rpc/server/rpc-server.ts';
+import { logLevels, parseLogLevel } from '../../ports/rpc/log-level.ts';
+import type { LogLevel } from '../../ports/rpc/log-level.ts';
+import type { RpcServerOptions } from '../../ports/rpc/server/rpc-server.ts';
 import { logFormats } from '../agent-parts.ts';
 import type { LogFormat } from '../agent-parts.ts';
 import type { AgentConfig } from './agent-config.ts';

@@ -1,8 +1,8 @@
 /** Validates where, and for which domains, an agent answers DNS. */
 
-import { dnsDefaults } from '../../dns/dns-limits.ts';
-import { resolveZone } from '../../dns/dns-options.ts';
-import type { ZoneOptions } from '../../dns/zone.ts';
+import { dnsDefaults } from '../../ports/dns/dns-limits.ts';
+import { resolveZone } from '../../ports/dns/dns-options.ts';
+import type { ZoneOptions } from '../../ports/dns/zone.ts';
 import type { Address } from '../../model/address.ts';
 import { named } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';

@@ -1,9 +1,9 @@
 /** Validates where an agent serves Consul's HTTP API, and who may use it. */
 
-import { isOpenToOthers, resolveAccess } from '../../consul-http/access.ts';
-import type { ConsulApiOptions } from '../../consul-http/open-consul-http.ts';
-import { resolveServerTls } from '../../consul-http/server-tls.ts';
-import type { ServerTls, ServerTlsOptions } from '../../consul-http/server-tls.ts';
+import { isOpenToOthers, resolveAccess } from '../../ports/consul-http/access.ts';
+import type { ConsulApiOptions } from '../../ports/consul-http/open-consul-http.ts';
+import { resolveServerTls } from '../../ports/consul-http/server-tls.ts';
+import type { ServerTls, ServerTlsOptions } from '../../ports/consul-http/server-tls.ts';
 import type { Address } from '../../model/address.ts';
 import { readBytes } from '../../system/read-text.ts';
 import { configError, named } from './config-error.ts';

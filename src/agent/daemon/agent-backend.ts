@@ -3,9 +3,9 @@
 import { errorMessage } from '../../model/error-message.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import type { BackendAnswer, BackendQuery } from '../../rpc/backend.ts';
-import { NodeBackend } from '../../rpc/node-backend.ts';
-import type { NodeBackendOptions } from '../../rpc/node-backend.ts';
+import type { BackendAnswer, BackendQuery } from '../../ports/rpc/backend.ts';
+import { NodeBackend } from '../../ports/rpc/node-backend.ts';
+import type { NodeBackendOptions } from '../../ports/rpc/node-backend.ts';
 import type { Observable } from 'rxjs';
 import { joinOnce } from './joining.ts';
 

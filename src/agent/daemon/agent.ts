@@ -4,9 +4,9 @@
  */
 
 import { errorMessage } from '../../model/error-message.ts';
-import type { AgentActions } from '../../consul-http/agent-actions.ts';
-import type { ConsulHttpServer } from '../../consul-http/consul-http-server.ts';
-import type { DnsServer } from '../../dns/dns-server.ts';
+import type { AgentActions } from '../../ports/consul-http/agent-actions.ts';
+import type { ConsulHttpServer } from '../../ports/consul-http/consul-http-server.ts';
+import type { DnsServer } from '../../ports/dns/dns-server.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { withoutConsulTags } from '../../node/consul-option.ts';
@@ -14,10 +14,10 @@ import { parseTags } from '../../node/option-values.ts';
 import { resolveOptions } from '../../node/options.ts';
 import { startNode } from '../../node/running-node.ts';
 import { runtimeStarter } from '../../node/start-runtime.ts';
-import { parseLogLevel } from '../../rpc/log-level.ts';
-import { demandListenable } from '../../rpc/server/listening.ts';
-import { RpcServer } from '../../rpc/server/rpc-server.ts';
-import type { RpcServerStats } from '../../rpc/server/rpc-server.ts';
+import { parseLogLevel } from '../../ports/rpc/log-level.ts';
+import { demandListenable } from '../../ports/rpc/server/listening.ts';
+import { RpcServer } from '../../ports/rpc/server/rpc-server.ts';
+import type { RpcServerStats } from '../../ports/rpc/server/rpc-server.ts';
 import type { Mdns } from '../../seeds/mdns/mdns.ts';
 import type { AgentHost } from '../agent-host.ts';
 import type { AgentLog, EventHandlers, Metrics } from '../agent-parts.ts';
@@ -275,7 +275,7 @@ async function openDns(
   const { dns: plan } = resolved;
   if (plan === undefined) return undefined;
   // Loaded on demand, because most agents do not answer DNS.
-  const dns = await import('../../dns/open-dns.ts');
+  const dns = await import('../../ports/dns/open-dns.ts');
   const server = await dns.openDns(node, plan.listen, plan.zone);
   closers.add(() => server.close());
   return server;
@@ -297,7 +297,7 @@ async function openHttp(
     end: () => leaving.finish(),
     reword: inKeys,
   };
-  const { openConsulHttp } = await import('../../consul-http/open-consul-http.ts');
+  const { openConsulHttp } = await import('../../ports/consul-http/open-consul-http.ts');
   const server = await openConsulHttp(node, plan, plan.consul, actions);
   closers.add(() => server.close());
   return server;

@@ -4,8 +4,8 @@ import type { Buffer } from 'node:buffer';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { scriptFault } from '../../system/script-fault.ts';
-import type { AgentEvent } from '../../rpc/backend.ts';
-import { matchesEvent } from '../../rpc/event-filter.ts';
+import type { AgentEvent } from '../../ports/rpc/backend.ts';
+import { matchesEvent } from '../../ports/rpc/event-filter.ts';
 import type { EventHandlers, EventHandlersOptions } from '../agent-parts.ts';
 import type { HandlerLimits } from './handler-limits.ts';
 import { handlerLimits } from './handler-limits.ts';

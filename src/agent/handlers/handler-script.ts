@@ -1,8 +1,8 @@
 /** Parses event handlers, which have Serf's format `[filter[,filter…]=]script`. */
 
 import { FolkmootError } from '../../model/error.ts';
-import type { EventFilter } from '../../rpc/event-filter.ts';
-import { parseEventFilters } from '../../rpc/event-filter.ts';
+import type { EventFilter } from '../../ports/rpc/event-filter.ts';
+import { parseEventFilters } from '../../ports/rpc/event-filter.ts';
 
 export interface HandlerScript {
   readonly filter: EventFilter;

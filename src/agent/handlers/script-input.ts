@@ -4,7 +4,7 @@ import { Buffer } from 'node:buffer';
 
 import { unmapIp } from '../../model/address.ts';
 import type { Member, Tags } from '../../model/member.ts';
-import type { AgentEvent } from '../../rpc/backend.ts';
+import type { AgentEvent } from '../../ports/rpc/backend.ts';
 import type { Environment } from '../agent-parts.ts';
 
 /** This node, as described to scripts. */

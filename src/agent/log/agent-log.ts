@@ -5,8 +5,8 @@ import type { Observable } from 'rxjs';
 
 import { distinctFields } from '../../node/logger.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import type { LogLevel } from '../../rpc/log-level.ts';
-import { isShown } from '../../rpc/log-level.ts';
+import type { LogLevel } from '../../ports/rpc/log-level.ts';
+import { isShown } from '../../ports/rpc/log-level.ts';
 import type { AgentLog, AgentLogOptions } from '../agent-parts.ts';
 import { fieldsInKeys, inKeys } from '../config/in-keys.ts';
 import { LogGate } from './log-gate.ts';

@@ -2,7 +2,7 @@
 
 import { styleText } from 'node:util';
 
-import type { LogLevel } from '../../rpc/log-level.ts';
+import type { LogLevel } from '../../ports/rpc/log-level.ts';
 
 export interface LogRecord {
   readonly level: LogLevel;

@@ -2,8 +2,8 @@
 
 import { Observable, Subject } from 'rxjs';
 
-import type { LogLevel } from '../../rpc/log-level.ts';
-import { isShown } from '../../rpc/log-level.ts';
+import type { LogLevel } from '../../ports/rpc/log-level.ts';
+import { isShown } from '../../ports/rpc/log-level.ts';
 
 /** Maximum number of lines kept, of all levels. Serf's agent keeps as many. */
 export const ringLinesMax = 512;

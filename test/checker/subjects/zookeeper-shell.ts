@@ -3,7 +3,7 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
-import { Frames, JuteReader, JuteWriter } from '../../../src/zookeeper/jute.ts';
+import { Frames, JuteReader, JuteWriter } from '../../../src/backends/zookeeper/jute.ts';
 import { zooKeeperAccess } from '../../support/server-worlds.ts';
 
 const operations = { delete: 2, setAcl: 7, getChildren: 8, auth: 100, closeSession: -11 };

@@ -5,7 +5,7 @@ import { parseAgentFlags } from '../../../src/agent/config/agent-flags.ts';
 import { parseHandlerScripts } from '../../../src/agent/handlers/handler-script.ts';
 import { compileMatch } from '../../../src/checks/body-match.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { parseEventFilters } from '../../../src/rpc/event-filter.ts';
+import { parseEventFilters } from '../../../src/ports/rpc/event-filter.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { isUsableExpression } from '../../../src/wire/filters.ts';
 import { demand, words } from '../fuzz-target.ts';

@@ -2,11 +2,11 @@
 
 import { EventEmitter } from 'node:events';
 
-import { agentMember } from '../../../src/rpc/client/agent-member.ts';
-import { callOf, RpcConnection } from '../../../src/rpc/client/rpc-connection.ts';
-import { streamEvent } from '../../../src/rpc/client/stream-event.ts';
-import { decodeValue } from '../../../src/rpc/messages.ts';
-import { logRecord, queryRecord, streamRecord } from '../../../src/rpc/protocol.ts';
+import { agentMember } from '../../../src/ports/rpc/client/agent-member.ts';
+import { callOf, RpcConnection } from '../../../src/ports/rpc/client/rpc-connection.ts';
+import { streamEvent } from '../../../src/ports/rpc/client/stream-event.ts';
+import { decodeValue } from '../../../src/ports/rpc/messages.ts';
+import { logRecord, queryRecord, streamRecord } from '../../../src/ports/rpc/protocol.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';

@@ -2,7 +2,7 @@
 
 import { ScriptedBackend, namedMember } from '../../unit/rpc/scripted-backend.ts';
 import { Conversation } from '../../unit/rpc/conversation.ts';
-import { commands } from '../../../src/rpc/protocol.ts';
+import { commands } from '../../../src/ports/rpc/protocol.ts';
 import { words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { textOf } from '../dictionary.ts';

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { Examination, Finding } from '../../../src/rpc/extensions/doctor/examination.ts';
-import { connectRpc } from '../../../src/rpc/index.ts';
+import type { Examination, Finding } from '../../../src/diagnostics/doctor/examination.ts';
+import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import { runProgram } from '../../../src/agent/program.ts';
 import { Crew } from '../../support/crew.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';

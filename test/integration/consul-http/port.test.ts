@@ -13,7 +13,7 @@ import type { TLSSocket } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { createNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
-import { ConsulHttpServer } from '../../../src/consul-http/consul-http-server.ts';
+import { ConsulHttpServer } from '../../../src/ports/consul-http/consul-http-server.ts';
 import { certificates } from '../../support/certificates.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';

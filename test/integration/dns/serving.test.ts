@@ -8,10 +8,10 @@ import { decode, streamEncode } from 'dns-packet';
 import type { DecodedPacket, Packet } from 'dns-packet';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
-import { dnsLimits } from '../../../src/dns/dns-limits.ts';
-import type { DnsLimits } from '../../../src/dns/dns-limits.ts';
-import { DnsServer } from '../../../src/dns/dns-server.ts';
-import type { DnsAnswer, DnsQuestion } from '../../../src/dns/message.ts';
+import { dnsLimits } from '../../../src/ports/dns/dns-limits.ts';
+import type { DnsLimits } from '../../../src/ports/dns/dns-limits.ts';
+import { DnsServer } from '../../../src/ports/dns/dns-server.ts';
+import type { DnsAnswer, DnsQuestion } from '../../../src/ports/dns/message.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { query } from '../../unit/dns/questions.ts';
 

@@ -9,7 +9,7 @@ import { createNode } from 'folkmoot';
 import { metricsText } from 'folkmoot/metrics';
 import { createRegistry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
-import { metrics } from '../../../src/metrics/table.ts';
+import { metrics } from '../../../src/diagnostics/metrics/table.ts';
 import { peerRecords } from '../../support/peer-records.ts';
 
 const record = peerRecords.find(({ id }) => id === 'promtool');

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { connectRpc } from '../../../src/rpc/index.ts';
-import type { RpcClient } from '../../../src/rpc/index.ts';
+import { connectRpc } from '../../../src/ports/rpc/index.ts';
+import type { RpcClient } from '../../../src/ports/rpc/index.ts';
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -8,11 +8,11 @@ import type { RpcExtension } from 'folkmoot/rpc';
 import { Subject } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
-import { gossipSide } from '../../../src/mirror/gossip-side.ts';
-import { runMirror } from '../../../src/mirror/run-mirror.ts';
+import { gossipSide } from '../../../src/backends/mirror/gossip-side.ts';
+import { runMirror } from '../../../src/backends/mirror/run-mirror.ts';
 import { refuseUnknown } from '../../../src/model/known-options.ts';
 import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
-import { connectRpc } from '../../../src/rpc/index.ts';
+import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { embed } from '../node/embedded.ts';
 

@@ -8,8 +8,8 @@ import { createRegistry } from 'folkmoot/registry';
 import { NodeBackend, RpcServer, serveRpc } from 'folkmoot/rpc';
 import { describe, expect, it } from 'vitest';
 
-import { gossipSide } from '../../../src/mirror/gossip-side.ts';
-import { connectRpc } from '../../../src/rpc/index.ts';
+import { gossipSide } from '../../../src/backends/mirror/gossip-side.ts';
+import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import { freePort } from '../../support/ports.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -3,9 +3,9 @@
 import { decode } from 'dns-packet';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readQuery } from '../../../src/dns/read-query.ts';
-import { writeResponse } from '../../../src/dns/write-response.ts';
-import { Zone } from '../../../src/dns/zone.ts';
+import { readQuery } from '../../../src/ports/dns/read-query.ts';
+import { writeResponse } from '../../../src/ports/dns/write-response.ts';
+import { Zone } from '../../../src/ports/dns/zone.ts';
 
 const zone = new Zone({ domains: ['consul'], datacenter: 'dc1', ttl: 1 });
 const self = { name: 'a', ip: '10.0.0.1', status: 'alive', tags: new Map() };

@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { MetricValues } from '../../../src/metrics/metric.ts';
-import { textOf } from '../../../src/metrics/text-format.ts';
+import type { MetricValues } from '../../../src/diagnostics/metrics/metric.ts';
+import { textOf } from '../../../src/diagnostics/metrics/text-format.ts';
 
 const label = fc.oneof(
   fc.string({ unit: 'grapheme' }),

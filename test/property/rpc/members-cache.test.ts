@@ -3,12 +3,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { Journal } from '../../../src/journal/journal.ts';
+import { Journal } from '../../../src/diagnostics/journal/journal.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { encodeValues, valueOf } from '../../../src/rpc/messages.ts';
-import { commands } from '../../../src/rpc/protocol.ts';
-import { memberFilter } from '../../../src/rpc/server/member-filter.ts';
-import { MembersCache, rpcMember } from '../../../src/rpc/server/members-cache.ts';
+import { encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
+import { commands } from '../../../src/ports/rpc/protocol.ts';
+import { memberFilter } from '../../../src/ports/rpc/server/member-filter.ts';
+import { MembersCache, rpcMember } from '../../../src/ports/rpc/server/members-cache.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { Walk, histories } from '../machines/walk.ts';
 import { ScriptedBackend } from '../../unit/rpc/scripted-backend.ts';

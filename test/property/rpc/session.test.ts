@@ -3,12 +3,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { rpcLimits } from '../../../src/rpc/limits.ts';
-import { encodeValues, valueOf } from '../../../src/rpc/messages.ts';
-import { commands, requestHeader, responseHeader } from '../../../src/rpc/protocol.ts';
-import type { CommandName } from '../../../src/rpc/protocol.ts';
-import type { ValueShape } from '../../../src/rpc/shape.ts';
-import { ValueReader } from '../../../src/rpc/value-reader.ts';
+import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
+import { encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
+import { commands, requestHeader, responseHeader } from '../../../src/ports/rpc/protocol.ts';
+import type { CommandName } from '../../../src/ports/rpc/protocol.ts';
+import type { ValueShape } from '../../../src/ports/rpc/shape.ts';
+import { ValueReader } from '../../../src/ports/rpc/value-reader.ts';
 import { Conversation } from '../../unit/rpc/conversation.ts';
 import { ScriptedBackend, namedMember } from '../../unit/rpc/scripted-backend.ts';
 import { fromHex, loadVectors, outcome, toHex } from '../../unit/wire/vectors.ts';

@@ -8,14 +8,14 @@ import Fastify from 'fastify';
 import { interceptors, request } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import folkmoot from '../../../src/fastify/index.ts';
+import folkmoot from '../../../src/clients/fastify/index.ts';
 import {
   RegistryAgent,
   timeLeftMs,
   withDeadline,
   withDeadlineOf,
   withoutDeadline,
-} from '../../../src/http/index.ts';
+} from '../../../src/clients/http/index.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { dispatcherOf, open, start, url } from './dispatchers.ts';
 

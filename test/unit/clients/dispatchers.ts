@@ -4,8 +4,11 @@ import { fetch as undiciFetch } from 'undici';
 import { afterEach, expect } from 'vitest';
 
 import type { FolkmootError } from '../../../src/model/error.ts';
-import { registryDispatcher } from '../../../src/undici/index.ts';
-import type { RegistryDispatcher, RegistryDispatcherOptions } from '../../../src/undici/index.ts';
+import { registryDispatcher } from '../../../src/clients/undici/index.ts';
+import type {
+  RegistryDispatcher,
+  RegistryDispatcherOptions,
+} from '../../../src/clients/undici/index.ts';
 import type { FakeRegistry } from '../../support/fake-registry.ts';
 import { testServer } from './servers.ts';
 import type { TestServer } from './servers.ts';

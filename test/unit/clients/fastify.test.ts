@@ -10,8 +10,8 @@ import type { FastifyInstance, FastifyServerOptions } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import type { FolkmootError } from '../../../src/model/error.ts';
-import folkmoot from '../../../src/fastify/index.ts';
-import type { FolkmootFastifyOptions } from '../../../src/fastify/index.ts';
+import folkmoot from '../../../src/clients/fastify/index.ts';
+import type { FolkmootFastifyOptions } from '../../../src/clients/fastify/index.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { testCertificate, testKey } from './certificate.ts';

@@ -3,8 +3,8 @@
 import { Client, Server, ServerCredentials, credentials } from '@grpc/grpc-js';
 import type { ChannelOptions, ServiceDefinition, ServiceError, status } from '@grpc/grpc-js';
 
-import { registerResolver, timeLeftMs, withDeadlineOf } from '../../../src/grpc/index.ts';
-import type { ResolverOptions } from '../../../src/grpc/index.ts';
+import { registerResolver, timeLeftMs, withDeadlineOf } from '../../../src/clients/grpc/index.ts';
+import type { ResolverOptions } from '../../../src/clients/grpc/index.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 import type { FakeRegistry } from '../../support/fake-registry.ts';

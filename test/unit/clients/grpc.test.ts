@@ -9,8 +9,8 @@ import {
   folkmootResolver,
   registerResolver,
   withDeadline,
-} from '../../../src/grpc/index.ts';
-import type { ResolverOptions } from '../../../src/grpc/index.ts';
+} from '../../../src/clients/grpc/index.ts';
+import type { ResolverOptions } from '../../../src/clients/grpc/index.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { closeAll, clientOf, namesSaid, outcome, say, start } from './grpc-echo.ts';

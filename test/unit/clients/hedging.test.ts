@@ -6,8 +6,8 @@ import { text } from 'node:stream/consumers';
 import { fetch } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import { hedgedGet, RegistryAgent } from '../../../src/http/index.ts';
-import type { ClientOptions, HedgingOptions } from '../../../src/http/index.ts';
+import { hedgedGet, RegistryAgent } from '../../../src/clients/http/index.ts';
+import type { ClientOptions, HedgingOptions } from '../../../src/clients/http/index.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { dispatcherOf, open, start, url } from './dispatchers.ts';

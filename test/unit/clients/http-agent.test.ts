@@ -8,9 +8,9 @@ import { text } from 'node:stream/consumers';
 
 import { afterEach, describe, expect, it } from 'vitest';
 
-import { RegistryAgent, RegistryHttpsAgent } from '../../../src/http/index.ts';
-import type { RegistryAgentOptions } from '../../../src/http/index.ts';
-import { ServiceSockets } from '../../../src/http/service-sockets.ts';
+import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
+import type { RegistryAgentOptions } from '../../../src/clients/http/index.ts';
+import { ServiceSockets } from '../../../src/clients/http/service-sockets.ts';
 import type { FolkmootError } from '../../../src/model/error.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -3,12 +3,12 @@
 import Fastify from 'fastify';
 import { describe, expect, it } from 'vitest';
 
-import { folkmoot } from '../../../src/fastify/index.ts';
-import type { FolkmootFastifyOptions } from '../../../src/fastify/index.ts';
-import { registerResolver } from '../../../src/grpc/index.ts';
-import { RegistryAgent, RegistryHttpsAgent } from '../../../src/http/index.ts';
+import { folkmoot } from '../../../src/clients/fastify/index.ts';
+import type { FolkmootFastifyOptions } from '../../../src/clients/fastify/index.ts';
+import { registerResolver } from '../../../src/clients/grpc/index.ts';
+import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import type { Registry } from '../../../src/registry/index.ts';
-import { registryDispatcher, registryInterceptor } from '../../../src/undici/index.ts';
+import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 
 type Options = Readonly<Record<string, unknown>>;

@@ -13,7 +13,7 @@ import {
 } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import { registryDispatcher, registryInterceptor } from '../../../src/undici/index.ts';
+import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
 import { causeOf, dispatcherOf, get, open, start, url } from './dispatchers.ts';
 import { testCertificate, testKey } from './certificate.ts';
 import { deadInstance, served } from './servers.ts';

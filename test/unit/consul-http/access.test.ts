@@ -1,8 +1,8 @@
 /** Who may ask Consul's HTTP: by token, and by the name that the request was sent to. */
 
 import { describe, expect, it } from 'vitest';
-import { isOpenToOthers, refusalOf, resolveAccess } from '../../../src/consul-http/access.ts';
-import type { AccessOptions } from '../../../src/consul-http/access.ts';
+import { isOpenToOthers, refusalOf, resolveAccess } from '../../../src/ports/consul-http/access.ts';
+import type { AccessOptions } from '../../../src/ports/consul-http/access.ts';
 
 function statusOf(options: AccessOptions, method: string, headers: Record<string, string> = {}) {
   return refusalOf({ method, headers }, resolveAccess(options))?.status;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { consistencyOf, waitOf } from '../../../src/consul-http/consul-request.ts';
+import { consistencyOf, waitOf } from '../../../src/ports/consul-http/consul-request.ts';
 
 const query = (text: string): URLSearchParams => new URLSearchParams(text);
 

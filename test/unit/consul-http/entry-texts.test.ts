@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
 
-import type { ReadyBody } from '../../../src/consul-http/answer.ts';
-import { EntryTexts } from '../../../src/consul-http/entry-texts.ts';
-import type { ShapeContext } from '../../../src/consul-http/shapes.ts';
+import type { ReadyBody } from '../../../src/ports/consul-http/answer.ts';
+import { EntryTexts } from '../../../src/ports/consul-http/entry-texts.ts';
+import type { ShapeContext } from '../../../src/ports/consul-http/shapes.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 
 afterEach(() => vi.restoreAllMocks());

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { consulHttpLimits } from '../../../src/consul-http/consul-http-limits.ts';
-import { compileFilter } from '../../../src/consul-http/filter/compile-filter.ts';
-import { filterFields } from '../../../src/consul-http/filter/filter-fields.ts';
+import { consulHttpLimits } from '../../../src/ports/consul-http/consul-http-limits.ts';
+import { compileFilter } from '../../../src/ports/consul-http/filter/compile-filter.ts';
+import { filterFields } from '../../../src/ports/consul-http/filter/filter-fields.ts';
 
 const web = {
   Node: { Node: 'n1', Address: '10.0.0.1', Meta: { rack: 'r1' } },

@@ -4,9 +4,9 @@ import { getEventListeners } from 'node:events';
 
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ConsulCluster } from '../../../src/consul-http/cluster.ts';
-import { consulHttpLimits } from '../../../src/consul-http/consul-http-limits.ts';
-import { Indexes } from '../../../src/consul-http/indexes.ts';
+import { ConsulCluster } from '../../../src/ports/consul-http/cluster.ts';
+import { consulHttpLimits } from '../../../src/ports/consul-http/consul-http-limits.ts';
+import { Indexes } from '../../../src/ports/consul-http/indexes.ts';
 
 const never = new AbortController().signal;
 const start = Date.UTC(2026, 0);

@@ -1,10 +1,10 @@
 /** Requests that ask the same share one answer, so that memory does not grow with their number. */
 
 import { expect, it } from 'vitest';
-import { Answer } from '../../../src/consul-http/answer.ts';
-import { Indexes } from '../../../src/consul-http/indexes.ts';
-import type { OwnServices } from '../../../src/consul-http/own-services.ts';
-import { ReadyAnswers, sharedUrl } from '../../../src/consul-http/ready-answers.ts';
+import { Answer } from '../../../src/ports/consul-http/answer.ts';
+import { Indexes } from '../../../src/ports/consul-http/indexes.ts';
+import type { OwnServices } from '../../../src/ports/consul-http/own-services.ts';
+import { ReadyAnswers, sharedUrl } from '../../../src/ports/consul-http/ready-answers.ts';
 
 it.each([
   ['checks', true],

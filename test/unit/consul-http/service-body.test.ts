@@ -1,9 +1,9 @@
 /** Services as Consul's clients write them, and what they hear of those that are wrong: in Consul's words. */
 
 import { describe, expect, it } from 'vitest';
-import { parse } from '../../../src/consul-http/body-fields.ts';
-import { checkOfDefinition } from '../../../src/consul-http/check-body.ts';
-import { serviceOfDefinition } from '../../../src/consul-http/service-body.ts';
+import { parse } from '../../../src/ports/consul-http/body-fields.ts';
+import { checkOfDefinition } from '../../../src/ports/consul-http/check-body.ts';
+import { serviceOfDefinition } from '../../../src/ports/consul-http/service-body.ts';
 
 const rules = { scriptChecks: false };
 

@@ -2,7 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { answersAtOnceMax, followQuery, pacedMs } from '../../../src/consul/blocking-query.ts';
+import {
+  answersAtOnceMax,
+  followQuery,
+  pacedMs,
+} from '../../../src/backends/consul/blocking-query.ts';
 
 /** Follows answers with these indexes until there are no more. */
 async function follow(indexes: readonly number[]) {

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { connectConsul } from '../../../src/consul/connect-consul.ts';
+import { connectConsul } from '../../../src/backends/consul/connect-consul.ts';
 import type { FolkmootNode } from '../../../src/node/api.ts';
 
 it.each<[what: string, node: unknown]>([

@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { aliveCheckId, checkId, idIn, serviceId } from '../../../src/consul/consul-ids.ts';
+import { aliveCheckId, checkId, idIn, serviceId } from '../../../src/backends/consul/consul-ids.ts';
 import { recordOf } from '../../support/service-record.ts';
 
 const part = fc.constantFrom('/', '.', '..', 'a', '~', '~002f', '~escaped', '%2F', '\u00A0', '🙂');

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import type { Entry } from '../../../src/backends/backend.ts';
-import { fromConsul, toConsul } from '../../../src/consul/consul-layout.ts';
-import type { ConsulInstance } from '../../../src/consul/consul-layout.ts';
+import { fromConsul, toConsul } from '../../../src/backends/consul/consul-layout.ts';
+import type { ConsulInstance } from '../../../src/backends/consul/consul-layout.ts';
 import { entry } from '../backends/any-entry.ts';
 
 /** What Consul answers for what was registered and reported. */

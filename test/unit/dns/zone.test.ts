@@ -2,11 +2,11 @@
 
 import { decode } from 'dns-packet';
 import { describe, expect, it } from 'vitest';
-import { recordTypes } from '../../../src/dns/message.ts';
-import type { DnsRecord } from '../../../src/dns/message.ts';
-import { readQuery } from '../../../src/dns/read-query.ts';
-import { writeResponse } from '../../../src/dns/write-response.ts';
-import { Zone } from '../../../src/dns/zone.ts';
+import { recordTypes } from '../../../src/ports/dns/message.ts';
+import type { DnsRecord } from '../../../src/ports/dns/message.ts';
+import { readQuery } from '../../../src/ports/dns/read-query.ts';
+import { writeResponse } from '../../../src/ports/dns/write-response.ts';
+import { Zone } from '../../../src/ports/dns/zone.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import { query } from './questions.ts';
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 import { expect, it } from 'vitest';
 
-import { Journal } from '../../../src/journal/journal.ts';
+import { Journal } from '../../../src/diagnostics/journal/journal.ts';
 import type { Cause, NodeDescription } from '../../../src/model/fact.ts';
 import { explain } from '../../../src/node/why.ts';
 import { arrival, claim, fact } from './facts.ts';

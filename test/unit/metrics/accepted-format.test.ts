@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { acceptedFormat } from '../../../src/metrics/accepted-format.ts';
+import { acceptedFormat } from '../../../src/diagnostics/metrics/accepted-format.ts';
 
 const prometheus =
   'application/openmetrics-text;version=1.0.0;q=0.5,application/openmetrics-text;version=0.0.1;q=0.4,text/plain;version=0.0.4;q=0.3,*/*;q=0.2';

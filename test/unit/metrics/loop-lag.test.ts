@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { LoopLag, lagTimes } from '../../../src/metrics/loop-lag.ts';
+import { LoopLag, lagTimes } from '../../../src/diagnostics/metrics/loop-lag.ts';
 
 const { idleMs, intervalMs } = lagTimes;
 

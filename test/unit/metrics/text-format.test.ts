@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { MetricValues } from '../../../src/metrics/metric.ts';
-import { textOf } from '../../../src/metrics/text-format.ts';
+import type { MetricValues } from '../../../src/diagnostics/metrics/metric.ts';
+import { textOf } from '../../../src/diagnostics/metrics/text-format.ts';
 
 const requests: MetricValues = {
   name: 'requests_total',

@@ -1,8 +1,8 @@
 import { Subject } from 'rxjs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { holdMissing } from '../../../src/mirror/hold-missing.ts';
-import type { InstancesAnswer } from '../../../src/rpc/extensions/registry-commands.ts';
+import { holdMissing } from '../../../src/backends/mirror/hold-missing.ts';
+import type { InstancesAnswer } from '../../../src/ports/rpc/extensions/registry-commands.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
 beforeEach(() => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { Ledger } from '../../../src/mirror/ledger.ts';
+import { Ledger } from '../../../src/backends/mirror/ledger.ts';
 import type { Difference } from '../../../src/registry/comparison.ts';
 
 const place = { service: 'log', address: '10.0.0.1', fields: {} };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { openSide } from '../../../src/mirror/open-side.ts';
+import { openSide } from '../../../src/backends/mirror/open-side.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 
 const tools = {

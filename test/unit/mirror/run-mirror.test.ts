@@ -1,8 +1,8 @@
 import { Subject } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
-import { runMirror } from '../../../src/mirror/run-mirror.ts';
-import type { MirrorState } from '../../../src/mirror/run-mirror.ts';
+import { runMirror } from '../../../src/backends/mirror/run-mirror.ts';
+import type { MirrorState } from '../../../src/backends/mirror/run-mirror.ts';
 import type { Registry, ServiceInstance } from '../../../src/registry/api.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeServer } from '../backends/fake-backend.ts';

@@ -2,8 +2,8 @@
 
 import { resolveServerOptions } from '../../../src/backends/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
-import { serverSide } from '../../../src/mirror/server-side.ts';
-import type { Side } from '../../../src/mirror/side.ts';
+import { serverSide } from '../../../src/backends/mirror/server-side.ts';
+import type { Side } from '../../../src/backends/mirror/side.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import type { FakeServer } from '../backends/fake-backend.ts';
 

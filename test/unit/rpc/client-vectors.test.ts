@@ -6,10 +6,14 @@ import { firstValueFrom, toArray } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
-import type { CommandName, KeyOperationResponse, RequestOf } from '../../../src/rpc/protocol.ts';
-import { connectRpc } from '../../../src/rpc/client/rpc-client.ts';
-import type { RpcClient } from '../../../src/rpc/client/rpc-client.ts';
-import type { LogLevel } from '../../../src/rpc/log-level.ts';
+import type {
+  CommandName,
+  KeyOperationResponse,
+  RequestOf,
+} from '../../../src/ports/rpc/protocol.ts';
+import { connectRpc } from '../../../src/ports/rpc/client/rpc-client.ts';
+import type { RpcClient } from '../../../src/ports/rpc/client/rpc-client.ts';
+import type { LogLevel } from '../../../src/ports/rpc/log-level.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { fromHex, loadVectors, toHex } from '../wire/vectors.ts';
 import { FakeAgent } from './fake-agent.ts';

@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { lastValueFrom, toArray } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
-import { connectRpc } from '../../../src/rpc/client/rpc-client.ts';
-import type { RpcClientOptions } from '../../../src/rpc/client/rpc-options.ts';
-import { rpcLimits } from '../../../src/rpc/limits.ts';
-import { encodeHeader, encodeValues, valueOf } from '../../../src/rpc/messages.ts';
-import { commands, queryRecord, userEventRecord } from '../../../src/rpc/protocol.ts';
+import { connectRpc } from '../../../src/ports/rpc/client/rpc-client.ts';
+import type { RpcClientOptions } from '../../../src/ports/rpc/client/rpc-options.ts';
+import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
+import { encodeHeader, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
+import { commands, queryRecord, userEventRecord } from '../../../src/ports/rpc/protocol.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeAgent } from './fake-agent.ts';
 import { readClient } from './transcript.ts';

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { HeldBytes } from '../../../src/rpc/server/held-bytes.ts';
-import type { Holder } from '../../../src/rpc/server/held-bytes.ts';
+import { HeldBytes } from '../../../src/ports/rpc/server/held-bytes.ts';
+import type { Holder } from '../../../src/ports/rpc/server/held-bytes.ts';
 
 class Hoarder implements Holder {
   heldBytes = 0;

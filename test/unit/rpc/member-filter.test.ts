@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { rpcLimits } from '../../../src/rpc/limits.ts';
-import { memberFilter } from '../../../src/rpc/server/member-filter.ts';
+import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
+import { memberFilter } from '../../../src/ports/rpc/server/member-filter.ts';
 import { namedMember } from './scripted-backend.ts';
 
 const none = { Name: '', Status: '', Tags: null };

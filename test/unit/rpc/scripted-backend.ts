@@ -6,14 +6,14 @@ import type { Observable } from 'rxjs';
 import type { Coordinate } from '../../../src/coordinates/coordinate.ts';
 import { ipFromBytes } from '../../../src/model/address.ts';
 import type { Member, MemberState } from '../../../src/model/member.ts';
-import type { BackendKeyReport } from '../../../src/rpc/answers.ts';
+import type { BackendKeyReport } from '../../../src/ports/rpc/answers.ts';
 import type {
   AgentEvent,
   BackendAnswer,
   BackendQuery,
   RpcBackend,
-} from '../../../src/rpc/backend.ts';
-import type { RpcMember } from '../../../src/rpc/protocol.ts';
+} from '../../../src/ports/rpc/backend.ts';
+import type { RpcMember } from '../../../src/ports/rpc/protocol.ts';
 
 const noKeys: BackendKeyReport = {
   error: '',

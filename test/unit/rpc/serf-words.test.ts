@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
-import { base64Fault } from '../../../src/rpc/base64-fault.ts';
-import { eventWords, inSerfsWords, sizeWords } from '../../../src/rpc/serf-words.ts';
+import { base64Fault } from '../../../src/ports/rpc/base64-fault.ts';
+import { eventWords, inSerfsWords, sizeWords } from '../../../src/ports/rpc/serf-words.ts';
 
 describe('base64 that is none', () => {
   it.each([

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { parseRpcOptions } from '../../../src/rpc/client/rpc-options.ts';
-import { resolveServeOptions } from '../../../src/rpc/serve-options.ts';
-import type { ServeRpcOptions } from '../../../src/rpc/serve-options.ts';
+import { parseRpcOptions } from '../../../src/ports/rpc/client/rpc-options.ts';
+import { resolveServeOptions } from '../../../src/ports/rpc/serve-options.ts';
+import type { ServeRpcOptions } from '../../../src/ports/rpc/serve-options.ts';
 
 describe('the address of the RPC port', () => {
   it.each([

@@ -3,14 +3,14 @@
 import { describe, expect, it } from 'vitest';
 import { Subject, from } from 'rxjs';
 
-import type { AgentEvent, BackendAnswer } from '../../../src/rpc/backend.ts';
+import type { AgentEvent, BackendAnswer } from '../../../src/ports/rpc/backend.ts';
 import type {
   KeyOperationResponse,
   QueryRecord,
   RpcMember,
   RpcCoordinate,
   StreamRecord,
-} from '../../../src/rpc/protocol.ts';
+} from '../../../src/ports/rpc/protocol.ts';
 import { fromHex, loadVectors } from '../wire/vectors.ts';
 import { Conversation } from './conversation.ts';
 import { ScriptedBackend, scriptedMember } from './scripted-backend.ts';

@@ -3,17 +3,17 @@
 import { Observable, Subject, of } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
-import { decodeValue, encodeValues, valueOf } from '../../../src/rpc/messages.ts';
+import { decodeValue, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
 import {
   commands,
   extensionBody,
   extensionRecord,
   requestHeader,
   responseHeader,
-} from '../../../src/rpc/protocol.ts';
-import type { CommandName, RequestOf } from '../../../src/rpc/protocol.ts';
-import type { AgentEvent } from '../../../src/rpc/backend.ts';
-import { rpcLimits } from '../../../src/rpc/limits.ts';
+} from '../../../src/ports/rpc/protocol.ts';
+import type { CommandName, RequestOf } from '../../../src/ports/rpc/protocol.ts';
+import type { AgentEvent } from '../../../src/ports/rpc/backend.ts';
+import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { Conversation } from './conversation.ts';
 import type { ConversationOptions } from './conversation.ts';

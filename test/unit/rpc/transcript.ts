@@ -11,10 +11,10 @@ import {
   responseHeader,
   streamRecord,
   userEventRecord,
-} from '../../../src/rpc/protocol.ts';
-import { decodeValue, encodeValues, valueOf } from '../../../src/rpc/messages.ts';
-import type { ValueShape } from '../../../src/rpc/shape.ts';
-import { ValueReader } from '../../../src/rpc/value-reader.ts';
+} from '../../../src/ports/rpc/protocol.ts';
+import { decodeValue, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
+import type { ValueShape } from '../../../src/ports/rpc/shape.ts';
+import { ValueReader } from '../../../src/ports/rpc/value-reader.ts';
 import { fromHex, outcome, toHex } from '../wire/vectors.ts';
 
 export interface Chunk {

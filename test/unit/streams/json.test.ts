@@ -6,7 +6,7 @@ import { pack, unpack } from 'msgpackr';
 import pino from 'pino';
 import { describe, expect, it } from 'vitest';
 import { Inbox } from '../../../src/node/inbox.ts';
-import { streamEvent } from '../../../src/rpc/client/stream-event.ts';
+import { streamEvent } from '../../../src/ports/rpc/client/stream-event.ts';
 import { shownMap, shownRecord } from '../../../src/streams/json.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { arrival, claim, fact, fold } from '../journal/facts.ts';

@@ -8,6 +8,9 @@ import type { SourceFile } from './tree.ts';
 const sources = typeScriptFiles('src');
 const tracked = trackedFiles();
 
+/** Folders that group others. Each folder in a group is a layer of its own. */
+const groups = new Set(['clients', 'backends', 'ports', 'diagnostics']);
+
 const protocol = ['model', 'coordinates', 'machines', 'catalogue', 'wire', 'core'];
 const onTop = [
   ...protocol,
@@ -52,6 +55,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'node',
     'index',
     'rpc',
+    'types:doctor',
     'registry',
     'dns',
     'consul-http',
@@ -110,7 +114,9 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   metrics: ['model', 'node', 'types:registry'],
   opentelemetry: ['system', 'node', 'metrics'],
+  doctor: ['system', 'model', 'node', 'index', 'types:registry'],
   rpc: [
+    'doctor',
     'system',
     'model',
     'journal',
@@ -245,8 +251,8 @@ function circlesIn(files: readonly SourceFile[]): readonly string[] {
 }
 
 function folderOf({ path }: SourceFile): string {
-  const [, first = ''] = path.split('/');
-  return first.replace(/\.ts$/, '');
+  const [, first = '', second = '', third] = path.split('/');
+  return groups.has(first) && third !== undefined ? second : first.replace(/\.ts$/, '');
 }
 
 function mayImport(file: SourceFile, from: string, isType: boolean): boolean {

@@ -2,8 +2,8 @@ import { PassThrough } from 'node:stream';
 import type { ServerResponse } from 'node:http';
 
 import { expect, it } from 'vitest';
-import { LivePage } from '../../../src/ui/live-page.ts';
-import { uiLimits } from '../../../src/ui/ui-limits.ts';
+import { LivePage } from '../../../src/ports/ui/live-page.ts';
+import { uiLimits } from '../../../src/ports/ui/ui-limits.ts';
 
 /** A response whose reader reads when it is told to. */
 class SlowResponse extends PassThrough {

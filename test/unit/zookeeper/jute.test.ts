@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { Frames, JuteReader, JuteWriter } from '../../../src/zookeeper/jute.ts';
+import { Frames, JuteReader, JuteWriter } from '../../../src/backends/zookeeper/jute.ts';
 
 it('reads what it has written, in parts of any size', () => {
   const message = fc.record({

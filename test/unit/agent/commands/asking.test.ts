@@ -1,7 +1,7 @@
 import { from, NEVER, of, Subject } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import type { BackendAnswer } from '../../../../src/rpc/backend.ts';
+import type { BackendAnswer } from '../../../../src/ports/rpc/backend.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { namedMember } from '../../rpc/scripted-backend.ts';
 import type { Cli } from './cli.ts';

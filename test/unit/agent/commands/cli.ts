@@ -4,8 +4,8 @@ import type { Terminal } from '../../../../src/agent/commands/command-context.ts
 import { runProgram } from '../../../../src/agent/program.ts';
 import type { ProgramHost } from '../../../../src/agent/program-host.ts';
 import { formatAddress } from '../../../../src/model/address.ts';
-import { connectRpc } from '../../../../src/rpc/client/rpc-client.ts';
-import { RpcServer } from '../../../../src/rpc/server/rpc-server.ts';
+import { connectRpc } from '../../../../src/ports/rpc/client/rpc-client.ts';
+import { RpcServer } from '../../../../src/ports/rpc/server/rpc-server.ts';
 import { ScriptedBackend } from '../../rpc/scripted-backend.ts';
 
 export interface Run {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { compareText } from '../../../../src/agent/commands/compare-view.ts';
-import type { LastingDifference } from '../../../../src/mirror/ledger.ts';
+import type { LastingDifference } from '../../../../src/backends/mirror/ledger.ts';
 
 const names = { from: 'gossip', to: 'consul://' };
 const report = {

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { eventText, goEventText } from '../../../../src/agent/commands/event-text.ts';
-import type { AgentMember } from '../../../../src/rpc/client/agent-member.ts';
-import type { StreamEvent } from '../../../../src/rpc/client/stream-event.ts';
+import type { AgentMember } from '../../../../src/ports/rpc/client/agent-member.ts';
+import type { StreamEvent } from '../../../../src/ports/rpc/client/stream-event.ts';
 import { decodeText } from '../../../../src/wire/text.ts';
 
 /** A name of any bytes, as it comes from the network. */

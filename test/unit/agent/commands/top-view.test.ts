@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { topText } from '../../../../src/agent/commands/top-view.ts';
-import type { TopRecord } from '../../../../src/rpc/extensions/top-command.ts';
+import type { TopRecord } from '../../../../src/ports/rpc/extensions/top-command.ts';
 
 const now = new Date(2026, 0, 31, 14, 3).getTime();
 

@@ -3,7 +3,7 @@
 import type { Member } from '../../../../src/model/member.ts';
 import { ownVersions } from '../../../../src/model/versions.ts';
 import type { NodeLogger } from '../../../../src/node/logger.ts';
-import type { AgentEvent } from '../../../../src/rpc/backend.ts';
+import type { AgentEvent } from '../../../../src/ports/rpc/backend.ts';
 
 export function memberOf(options: {
   readonly name: string;

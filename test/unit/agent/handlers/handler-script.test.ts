@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { filterText, parseHandlerScripts } from '../../../../src/agent/handlers/handler-script.ts';
-import { matchesEvent } from '../../../../src/rpc/event-filter.ts';
-import type { FilteredEvent } from '../../../../src/rpc/event-filter.ts';
+import { matchesEvent } from '../../../../src/ports/rpc/event-filter.ts';
+import type { FilteredEvent } from '../../../../src/ports/rpc/event-filter.ts';
 
 /** Each handler as `kind:name script`. */
 function parsed(...specs: readonly string[]): readonly string[] {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 
-import { advertiseFinding } from '../../../../src/rpc/extensions/doctor/advertise.ts';
-import { missingFindings } from '../../../../src/rpc/extensions/doctor/missing.ts';
-import { bufferFinding, wireFindings } from '../../../../src/rpc/extensions/doctor/own-findings.ts';
-import { peerFindings } from '../../../../src/rpc/extensions/doctor/peer-findings.ts';
-import type { PeerTest } from '../../../../src/rpc/extensions/doctor/peer-tests.ts';
-import { readReport } from '../../../../src/rpc/extensions/doctor/visit.ts';
-import type { VisitReport } from '../../../../src/rpc/extensions/doctor/visit.ts';
+import { advertiseFinding } from '../../../../src/diagnostics/doctor/advertise.ts';
+import { missingFindings } from '../../../../src/diagnostics/doctor/missing.ts';
+import { bufferFinding, wireFindings } from '../../../../src/diagnostics/doctor/own-findings.ts';
+import { peerFindings } from '../../../../src/diagnostics/doctor/peer-findings.ts';
+import type { PeerTest } from '../../../../src/diagnostics/doctor/peer-tests.ts';
+import { readReport } from '../../../../src/diagnostics/doctor/visit.ts';
+import type { VisitReport } from '../../../../src/diagnostics/doctor/visit.ts';
 import type { NodeStats, PingFault } from '../../../../src/index.ts';
 
 const report: VisitReport = {

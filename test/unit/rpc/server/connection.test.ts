@@ -6,16 +6,16 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Subject } from 'rxjs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { rpcLimits } from '../../../../src/rpc/limits.ts';
-import { encodeHeader, encodeValues, valueOf } from '../../../../src/rpc/messages.ts';
-import { commands, extensionBody, requestHeader } from '../../../../src/rpc/protocol.ts';
-import { ClientOutput } from '../../../../src/rpc/server/client-output.ts';
-import { ClientConnection } from '../../../../src/rpc/server/connection.ts';
-import { EventCache } from '../../../../src/rpc/server/event-cache.ts';
-import type { RpcExtensions } from '../../../../src/rpc/server/extensions.ts';
-import { HeldBytes } from '../../../../src/rpc/server/held-bytes.ts';
-import { MembersCache } from '../../../../src/rpc/server/members-cache.ts';
-import { StatsCache } from '../../../../src/rpc/server/stats-cache.ts';
+import { rpcLimits } from '../../../../src/ports/rpc/limits.ts';
+import { encodeHeader, encodeValues, valueOf } from '../../../../src/ports/rpc/messages.ts';
+import { commands, extensionBody, requestHeader } from '../../../../src/ports/rpc/protocol.ts';
+import { ClientOutput } from '../../../../src/ports/rpc/server/client-output.ts';
+import { ClientConnection } from '../../../../src/ports/rpc/server/connection.ts';
+import { EventCache } from '../../../../src/ports/rpc/server/event-cache.ts';
+import type { RpcExtensions } from '../../../../src/ports/rpc/server/extensions.ts';
+import { HeldBytes } from '../../../../src/ports/rpc/server/held-bytes.ts';
+import { MembersCache } from '../../../../src/ports/rpc/server/members-cache.ts';
+import { StatsCache } from '../../../../src/ports/rpc/server/stats-cache.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { namedMember, ScriptedBackend } from '../scripted-backend.ts';
 

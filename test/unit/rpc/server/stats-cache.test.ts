@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { StatsCache } from '../../../../src/rpc/server/stats-cache.ts';
+import { StatsCache } from '../../../../src/ports/rpc/server/stats-cache.ts';
 
 it('stats are read again after 10 ms, a change of the members, or another command', async () => {
   let reads = 0;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
-import { sizeFindings } from '../../../../../src/rpc/extensions/doctor/size-findings.ts';
-import type { NodeUsage } from '../../../../../src/rpc/extensions/doctor/size-findings.ts';
+import { sizeFindings } from '../../../../../src/diagnostics/doctor/size-findings.ts';
+import type { NodeUsage } from '../../../../../src/diagnostics/doctor/size-findings.ts';
 
 const anHour: NodeUsage = {
   members: 100,

@@ -1,0 +1,30 @@
+/** Finds the address by which the cluster knows the agent on this machine. */
+
+import { networkInterfaces } from 'node:os';
+
+import { jsonOf } from '../http-servers.ts';
+import { isLoopback } from '../../model/address.ts';
+import { refusal } from './consul-client.ts';
+import type { ConsulClient } from './consul-client.ts';
+
+interface Member {
+  readonly Addr: string;
+}
+
+/** @throws FolkmootError `ERR_BACKEND` if the token allows no way to find it. */
+export async function agentAddress(client: ConsulClient, signal: AbortSignal): Promise<string> {
+  const request = { path: ['agent', 'self'] };
+  const self = await client.send(request, signal);
+  if (self.status < 300) return (jsonOf(self.text) as { readonly Member: Member }).Member.Addr;
+  if (self.status !== 403) throw refusal(request, self);
+  // That takes `agent:read`. The members take `node:read`, and the agent is the one with an address of this machine.
+  const members = await client.read({ path: ['agent', 'members'] }, signal);
+  const own = new Set(
+    Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)),
+  );
+  const agent = (members as readonly Member[] | null)?.find(
+    ({ Addr }) => own.has(Addr) || isLoopback(Addr),
+  );
+  if (agent !== undefined) return agent.Addr;
+  throw refusal(request, self, 'Give the token agent:read, or give the option address.');
+}

@@ -1,0 +1,122 @@
+/** The queries by which one session reads the services of a datacenter. */
+
+import type { Entry, Sink } from '../backend.ts';
+import { isPort } from '../entry-json.ts';
+import { firstLine, jsonOf, TooLargeError } from '../http-servers.ts';
+import { reasonOf } from '../../model/check-result.ts';
+import { followQuery } from './blocking-query.ts';
+import { refusal } from './consul-client.ts';
+import type { ConsulAnswer, ConsulClient, ConsulRequest } from './consul-client.ts';
+import { fromConsul, keyOf } from './consul-layout.ts';
+import type { ConsulInstance } from './consul-layout.ts';
+
+/** How long Consul may hold a query. Proxies often end what is silent for a minute. */
+export const waitMs = 50_000;
+
+/** Statuses that are about the name in a path, not about the agent or the token. */
+const aboutName: ReadonlySet<number> = new Set([301, 307, 308, 400, 404, 414, 431]);
+
+export interface CatalogQueryOptions {
+  readonly client: ConsulClient;
+  readonly sink: Sink;
+  readonly datacenter: string | undefined;
+  now(this: void): number;
+  pause(this: void, ms: number, signal: AbortSignal): Promise<void>;
+}
+
+type Query = Pick<ConsulRequest, 'path' | 'query'>;
+
+/** Consul does not answer for one service, but may for the others. */
+class NameError extends Error {}
+
+export class CatalogQueries {
+  readonly #options: CatalogQueryOptions;
+
+  constructor(options: CatalogQueryOptions) {
+    this.#options = options;
+  }
+
+  /** Calls `take` with the parsed answer, at first and after each change, until a request fails. */
+  follow(query: Query, signal: AbortSignal, take: (value: unknown) => void): Promise<never> {
+    const { sink, now, pause } = this.#options;
+    return followQuery({
+      ask: (index) => this.#ask(query, index, signal),
+      take: ({ text }, isBack) => {
+        signal.throwIfAborted();
+        if (isBack) sink.restarted();
+        take(jsonOf(text));
+      },
+      now,
+      pause: (ms) => pause(ms, signal),
+    });
+  }
+
+  /** Reports the instances of a service until a request fails, and calls `read` each time. */
+  async followService(name: string, signal: AbortSignal, read: () => void): Promise<never> {
+    for (;;) {
+      await this.follow(serviceQuery(name), signal, (instances) => {
+        this.#report(name, instances);
+        read();
+      }).catch((error: unknown) => this.#skip(name, error));
+      read();
+      await this.#options.pause(waitMs, signal);
+    }
+  }
+
+  /** Reports the instances of a service once, if it `isWanted` by then. Returns the nodes that have them. */
+  async readService(
+    name: string,
+    signal: AbortSignal,
+    isWanted: () => boolean,
+  ): Promise<ReadonlySet<string>> {
+    try {
+      const { text } = await this.#ask(serviceQuery(name), 0, signal);
+      if (isWanted()) return this.#report(name, jsonOf(text));
+    } catch (error) {
+      this.#skip(name, error);
+    }
+    return new Set();
+  }
+
+  async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
+    const { client, datacenter: dc } = this.#options;
+    const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
+    // Consul adds up to a sixteenth. Even a query that does not block leaves the connections of renewals free.
+    const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
+    const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
+    const answer = await client.send(request, signal);
+    if (answer.status < 300) return answer;
+    if (path[1] !== 'service' || !aboutName.has(answer.status)) throw refusal(request, answer);
+    throw new NameError(`Consul answers ${answer.status} ${firstLine(answer.text)}`.trim());
+  }
+
+  /** Passes over a service that cannot be read. Throws any other error again. */
+  #skip(name: string, error: unknown): void {
+    if (!(error instanceof NameError || error instanceof TooLargeError)) throw error;
+    const { sink } = this.#options;
+    sink.unreadable(name, error.message);
+    sink.service(name, new Map());
+  }
+
+  #report(name: string, instances: unknown): ReadonlySet<string> {
+    const { sink } = this.#options;
+    const entries = new Map<string, Entry>();
+    const nodes = new Set<string>();
+    for (const instance of instances as readonly ConsulInstance[]) {
+      try {
+        const entry = fromConsul(instance);
+        if (!isPort(entry.record.port)) throw new Error('its port is not from 0 to 65535');
+        entries.set(keyOf(instance), entry);
+        nodes.add(instance.Node.Node);
+      } catch (error) {
+        sink.unreadable(name, reasonOf(error));
+      }
+    }
+    sink.service(name, entries);
+    return nodes;
+  }
+}
+
+function serviceQuery(name: string): Query {
+  return { path: ['health', 'service', name] };
+}

@@ -1,0 +1,90 @@
+/** Compares what an agent or the catalog has of a registry with what it registered. */
+
+import { isDeepStrictEqual } from 'node:util';
+
+import type { Entry, Wanted } from '../backend.ts';
+import { aliveCheckId, idIn, maintenanceCheckId } from './consul-ids.ts';
+import type { ConsulCheck, ConsulInstance, ConsulRegistration } from './consul-layout.ts';
+import { readMeta } from './consul-meta.ts';
+
+type Service = ConsulInstance['Service'];
+
+export interface ServiceCheck extends ConsulCheck {
+  readonly ServiceID: string;
+}
+
+/** What Consul has at one node. */
+export interface Found {
+  readonly services: readonly Service[];
+  readonly checks: readonly ServiceCheck[];
+}
+
+/** Consul's ids of the services that this process has registered, and no longer has. */
+export function straysOf({ services }: Found, { node, epoch, has }: Wanted): readonly string[] {
+  return services
+    .filter((service) => {
+      const id = idIn(service.ID, node);
+      return id !== undefined && epochOf(service, node) === epoch && !has(id);
+    })
+    .map(({ ID }) => ID);
+}
+
+/** The entries that Consul lacks, or has otherwise than `registrationOf` says. */
+export function wrongEntries(
+  found: Found,
+  { node, epoch, entries }: Wanted,
+  registrationOf: (entry: Entry) => ConsulRegistration,
+): readonly Entry[] {
+  const services = new Map(found.services.map((service) => [service.ID, service]));
+  const checks = new Map<string, ServiceCheck[]>(found.services.map(({ ID }) => [ID, []]));
+  for (const check of found.checks) checks.get(check.ServiceID)?.push(check);
+  return entries.filter((entry) => {
+    const wanted = registrationOf(entry);
+    const service = services.get(wanted.id);
+    if (service === undefined) return true;
+    if (epochOf(service, node) > epoch) return false;
+    return !isSameService(wanted, service) || !areSameChecks(wanted, checks.get(wanted.id) ?? []);
+  });
+}
+
+/** 0 if the service is not one of this owner. */
+function epochOf({ Meta }: Service, node: string): number {
+  const { own } = readMeta(Meta ?? {});
+  return own.get('node') === node ? Number(own.get('epoch')) : 0;
+}
+
+function isSameService({ body }: ConsulRegistration, found: Service): boolean {
+  const { Name, Address, Port, Tags, Meta, Weights } = body;
+  const TaggedAddresses = body.TaggedAddresses ?? {};
+  const mayOverride = body.EnableTagOverride === true;
+  // Consul derives tagged addresses of its own from the address.
+  const tagged = Object.entries(found.TaggedAddresses ?? {}).filter(
+    ([name]) => Object.hasOwn(TaggedAddresses, name) || !/^[lw]an_ipv[46]$/.test(name),
+  );
+  return (
+    isDeepStrictEqual([found.Service, found.Address, found.Port ?? 0], [Name, Address, Port]) &&
+    isDeepStrictEqual([found.Meta, found.Weights], [Meta, Weights]) &&
+    isDeepStrictEqual(Object.fromEntries(tagged), TaggedAddresses) &&
+    (found.EnableTagOverride === true) === mayOverride &&
+    (mayOverride || isDeepStrictEqual(found.Tags ?? [], Tags))
+  );
+}
+
+/** Checks that an operator has added, as `consul maint` does, are no difference. */
+function areSameChecks({ id, body }: ConsulRegistration, found: readonly ServiceCheck[]): boolean {
+  const wanted = new Map(body.Checks.map((check) => [check.CheckID, check]));
+  const isWritten = ({ CheckID, Type }: ServiceCheck): boolean =>
+    wanted.has(CheckID) ||
+    CheckID.startsWith(`${id}/check/`) ||
+    (CheckID === maintenanceCheckId(id) && Type !== 'maintenance');
+  const written = found.filter(isWritten);
+  return (
+    written.length === wanted.size &&
+    written.every(({ CheckID, Status, Notes }) => {
+      const check = wanted.get(CheckID);
+      // Renewals decide the status of this one.
+      if (CheckID === aliveCheckId(id)) return true;
+      return check?.Status === Status && (check.Notes ?? '') === Notes;
+    })
+  );
+}

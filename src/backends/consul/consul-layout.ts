@@ -1,0 +1,262 @@
+/**
+ * How a service stands in Consul, and back. What Consul has a field for is there; the rest is in metadata whose
+ * keys begin with `folkmoot-`, and in the notes of checks. The layout is documented in docs/BACKENDS.md.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+
+import type { Entry } from '../backend.ts';
+import { checkDetails, laterFields, ttlOf } from '../entry-json.ts';
+import type {
+  CheckOutput,
+  CheckStatus,
+  CheckSummary,
+  ServiceMode,
+  ServiceRecord,
+} from '../../model/service.ts';
+import { isOfNode, withNodeHealth, writtenChecks } from '../../model/service-node-check.ts';
+import { aliveCheckId, checkId, idIn, maintenanceCheckId, serviceId } from './consul-ids.ts';
+import { readMeta, writeMeta } from './consul-meta.ts';
+import { readNotes, writeNotes } from './consul-notes.ts';
+
+/** An instance as `/v1/health/service/:name` has it; fields that are not used are left out. */
+export interface ConsulInstance {
+  readonly Node: { readonly Node: string; readonly Address: string };
+  readonly Service: {
+    readonly ID: string;
+    readonly Service: string;
+    readonly Tags: readonly string[] | null;
+    readonly Address: string;
+    readonly Port: number;
+    readonly Meta: Readonly<Record<string, string>> | null;
+    readonly Weights?: { readonly Passing: number; readonly Warning: number };
+    readonly TaggedAddresses?: Readonly<Record<string, ConsulAddress>> | null;
+    readonly EnableTagOverride?: boolean;
+    readonly ModifyIndex: number;
+  };
+  readonly Checks: readonly ConsulCheck[] | null;
+}
+
+interface ConsulAddress {
+  readonly Address: string;
+  readonly Port: number;
+}
+
+export interface ConsulCheck {
+  readonly CheckID: string;
+  readonly Name: string;
+  readonly Status: string;
+  readonly Notes: string;
+  readonly Output: string;
+  readonly Type?: string;
+  readonly ModifyIndex: number;
+}
+
+interface CheckDefinition {
+  readonly CheckID: string;
+  readonly Name: string;
+  readonly TTL: string;
+  readonly Status: string;
+  readonly Notes?: string;
+  readonly DeregisterCriticalServiceAfter?: string;
+}
+
+/** What is registered, and the results of its checks by their ids. */
+export interface ConsulRegistration {
+  readonly id: string;
+  readonly body: Omit<ConsulInstance['Service'], 'Service' | 'ModifyIndex'> & {
+    readonly Name: string;
+    readonly Checks: readonly CheckDefinition[];
+  };
+  readonly results: ReadonlyMap<string, { readonly Status: CheckStatus; readonly Output: string }>;
+}
+
+/** How long a verdict is valid: the process alone has to renew its sign of life. */
+const verdictTtl = '87600h';
+
+/** The shortest time after which Consul deregisters what is critical. */
+const deregisterAfter = '1m';
+
+export function toConsul(entry: Entry, ttlMs: number, id = serviceId(entry)): ConsulRegistration {
+  const { record, outputs } = entry;
+  const { service, address, port, tags, weight, mode, taggedAddresses = [] } = record;
+  const checks = writtenChecks(record);
+  const tagged = [...taggedAddresses].map(
+    ([name, { address: Address, port: Port }]) => [name, { Address, Port }] as const,
+  );
+  const share = Math.max(1, weight);
+  const results = checks.map(({ name, status: Status }) => {
+    const Output = outputs.find((output) => output.name === name)?.output ?? '';
+    return [checkId(id, name), { Status, Output }] as const;
+  });
+  const body = {
+    ID: id,
+    Name: service,
+    Address: address,
+    Port: port,
+    Tags: tags,
+    Meta: metaOf(entry),
+    Weights: { Passing: share, Warning: record.warningWeight ?? share },
+    ...(tagged.length > 0 && { TaggedAddresses: Object.fromEntries(tagged) }),
+    ...(record.enableTagOverride === true && { EnableTagOverride: true }),
+    Checks: [
+      {
+        CheckID: aliveCheckId(id),
+        Name: 'process',
+        TTL: `${ttlMs}ms`,
+        Status: 'passing',
+        DeregisterCriticalServiceAfter: deregisterAfter,
+      },
+      ...checks.map(({ name, status, notes = '', ...details }) => ({
+        CheckID: checkId(id, name),
+        Name: name,
+        Notes: writeNotes(notes, details),
+        TTL: verdictTtl,
+        Status: status,
+      })),
+      ...(mode === 'serving' ? [] : [maintenanceCheck(id, record)]),
+    ],
+  };
+  return { id, body, results: new Map(results) };
+}
+
+/** Whether two registrations differ in nothing but the results of checks. */
+export function isSameButForResults(a: ConsulRegistration, b: ConsulRegistration): boolean {
+  const defined = ({ body }: ConsulRegistration): object => ({
+    ...body,
+    Checks: body.Checks.map((check) => ({ ...check, Status: '' })),
+  });
+  return isDeepStrictEqual(defined(a), defined(b));
+}
+
+/** As Consul's own maintenance mode, which all its readers heed. */
+function maintenanceCheck(id: string, record: ServiceRecord): CheckDefinition {
+  const { mode, maintenanceReason, nodeMaintenanceReason } = record;
+  const hasReason = Boolean(maintenanceReason) || nodeMaintenanceReason !== undefined;
+  return {
+    CheckID: maintenanceCheckId(id),
+    Name: 'Service Maintenance Mode',
+    Notes: writeNotes(mode, hasReason ? { maintenanceReason, nodeMaintenanceReason } : {}),
+    TTL: verdictTtl,
+    Status: 'critical',
+  };
+}
+
+function metaOf({ node, epoch, ttlMs, record }: Entry): Readonly<Record<string, string>> {
+  const { meta, zone, weight, restartGraceMs } = record;
+  return writeMeta(meta, {
+    node,
+    epoch: `${epoch}`,
+    ...(ttlMs !== undefined && { ttl: `${ttlMs}` }),
+    ...(zone !== '' && { zone }),
+    ...(weight === 0 && { weight: '0' }),
+    ...(restartGraceMs !== undefined && { 'restart-grace': `${restartGraceMs}` }),
+  });
+}
+
+/** The key of an instance, unique in a datacenter. */
+export function keyOf({ Node, Service }: ConsulInstance): string {
+  return `${Node.Node}/${Service.ID}`;
+}
+
+export function fromConsul(instance: ConsulInstance): Entry {
+  const { Node, Service } = instance;
+  const all = instance.Checks ?? [];
+  const { meta, own } = readMeta(Service.Meta ?? {});
+  const owner = own.get('node');
+  const epoch = Number(own.get('epoch'));
+  const id = owner === undefined ? undefined : idIn(Service.ID, owner);
+  const isOurs = owner !== undefined && id !== undefined && epoch > 0;
+  const signs = new Set(['serfHealth', aliveCheckId(Service.ID)]);
+  const verdicts = all.filter(({ CheckID }) => !signs.has(CheckID) && !isMaintenance(CheckID));
+  const checks = named(verdicts, isOurs ? Service.ID : undefined);
+  const { Passing = 1, Warning = 1 } = Service.Weights ?? {};
+  return {
+    node: isOurs ? owner : Node.Node,
+    record: withNodeHealth({
+      service: Service.Service,
+      id: isOurs ? id : Service.ID,
+      address: Service.Address === '' ? Node.Address : Service.Address,
+      port: Service.Port,
+      tags: Service.Tags ?? [],
+      meta,
+      weight: own.get('weight') === '0' ? 0 : Passing,
+      zone: own.get('zone') ?? '',
+      mode: modeOf(all),
+      checks: checks.map(({ summary }) => summary),
+      ...laterFields({
+        warningWeight: Warning === Passing ? undefined : Warning,
+        taggedAddresses: givenAddresses(Service),
+        enableTagOverride: Service.EnableTagOverride,
+        restartGraceMs: Number(own.get('restart-grace')),
+        ...reasonsOf(all, isOurs),
+      }),
+    }),
+    epoch: isOurs ? epoch : 0,
+    version: Math.max(Service.ModifyIndex, ...all.map(({ ModifyIndex }) => ModifyIndex)),
+    isAlive: !all.some(
+      ({ CheckID, Status }) => signs.has(CheckID) && statusOf(Status) === 'critical',
+    ),
+    ...ttlOf(Number(own.get('ttl'))),
+    outputs: checks.map(({ output }) => output).filter((output) => !isOfNode(output)),
+  };
+}
+
+/** The tagged addresses without those that Consul derives from the address of the service. */
+function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Service']): object {
+  const isDerived = ([name, tagged]: readonly [string, ConsulAddress]): boolean =>
+    /^[lw]an_ipv[46]$/.test(name) && tagged.Address === Address && tagged.Port === Port;
+  return Object.fromEntries(
+    Object.entries(TaggedAddresses ?? {})
+      .filter((pair) => !isDerived(pair))
+      .map(([name, tagged]) => [name, { address: tagged.Address, port: tagged.Port }]),
+  );
+}
+
+/** The reasons for maintenance. In Folkmoot's own check they follow the mode; in Consul's they are the notes. */
+function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
+  const reasons = checks
+    .filter(({ CheckID }) => isMaintenance(CheckID))
+    .map(({ CheckID, Notes }): object => {
+      if (CheckID === '_node_maintenance') return { nodeMaintenanceReason: Notes };
+      const { text, details } = readNotes(Notes);
+      if (Object.keys(details).length > 0 || text === 'draining') return details;
+      return { maintenanceReason: isOurs && text === 'maintenance' ? '' : text };
+    });
+  return Object.assign({}, ...reasons) as object;
+}
+
+function isMaintenance(id: string): boolean {
+  return id === '_node_maintenance' || id.startsWith('_service_maintenance:');
+}
+
+function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
+  const reasons = checks
+    .filter(({ CheckID }) => isMaintenance(CheckID))
+    .map(({ Notes }) => readNotes(Notes).text);
+  if (reasons.length === 0) return 'serving';
+  return reasons.every((reason) => reason === 'draining') ? 'draining' : 'maintenance';
+}
+
+/** The checks by names that are unique: several of an instance may share one in Consul. `ownId`: that of a service of Folkmoot. */
+function named(
+  checks: readonly ConsulCheck[],
+  ownId: string | undefined,
+): readonly { readonly summary: CheckSummary; readonly output: CheckOutput }[] {
+  const names = new Set<string>();
+  return checks.map(({ CheckID, Name, Status, Notes, Output, Type }) => {
+    const name = Name === '' || names.has(Name) ? CheckID : Name;
+    names.add(name);
+    const status = statusOf(Status);
+    const { text: notes, details } = readNotes(Notes);
+    const isWritten = ownId !== undefined && CheckID === checkId(ownId, Name);
+    const said = isWritten ? details : { kind: Type, id: CheckID === name ? '' : CheckID };
+    const summary = { name, status, ...checkDetails({ ...said, notes }) };
+    const kind = summary.kind ?? Type ?? '';
+    return { summary, output: { name, status, kind, output: Output, ranAt: undefined, tookMs: 0 } };
+  });
+}
+
+function statusOf(status: string): CheckStatus {
+  return status === 'passing' || status === 'warning' ? status : 'critical';
+}

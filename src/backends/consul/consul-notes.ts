@@ -1,0 +1,21 @@
+/** The notes of a check in Consul: the text for people, and a last line with what Consul has no field for. */
+
+import { objectOf, parseJson } from '../entry-json.ts';
+
+const mark = 'folkmoot:';
+
+type Details = Readonly<Record<string, unknown>>;
+
+export function writeNotes(text: string, details: Details): string {
+  const json = JSON.stringify(details);
+  if (json === '{}' && !text.includes(mark)) return text;
+  return `${text}${text === '' ? '' : '\n'}${mark}${json}`;
+}
+
+export function readNotes(notes: string): { readonly text: string; readonly details: Details } {
+  const end = notes.lastIndexOf('\n');
+  const line = notes.slice(end + 1);
+  if (!line.startsWith(mark)) return { text: notes, details: {} };
+  const details = objectOf(parseJson(line.slice(mark.length)));
+  return { text: notes.slice(0, Math.max(0, end)), details };
+}

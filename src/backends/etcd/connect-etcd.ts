@@ -1,0 +1,74 @@
+/** Opens a registry on etcd, and checks its options. */
+
+import { patienceOf } from '../patience.ts';
+import { openServerRegistry } from '../server-registry.ts';
+import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
+import type { ServerRegistryOptions } from '../server-options.ts';
+import { parseLogin, parseUrls } from '../access-options.ts';
+import { optionError, refuseUnknown } from '../../node/option-values.ts';
+import type { Registry } from '../../registry/api.ts';
+import { EtcdBackend } from './etcd-backend.ts';
+import { EtcdClient } from './etcd-client.ts';
+
+export interface EtcdOptions extends ServerRegistryOptions {
+  /**
+   * The client URL of a member of the cluster, or of several. Default `'http://127.0.0.1:2379'`.
+   */
+  readonly url?: string | readonly string[];
+  /** Who asks, with `password`; needs to read and write all keys below both prefixes. */
+  readonly user?: string;
+  readonly password?: string;
+  /** Below which keys services are. Default `'folkmoot/services/'`. */
+  readonly prefix?: string;
+  /** Below which keys gRPC's endpoints are. Default `'folkmoot/grpc/'`. */
+  readonly grpcPrefix?: string;
+}
+
+const etcdOptions = [
+  ...serverRegistryOptions,
+  'url',
+  'user',
+  'password',
+  'prefix',
+  'grpcPrefix',
+] as const satisfies readonly (keyof EtcdOptions)[];
+
+export const etcdDefaults = Object.freeze({
+  url: 'http://127.0.0.1:2379',
+  prefix: 'folkmoot/services/',
+  grpcPrefix: 'folkmoot/grpc/',
+});
+
+/**
+ * Connects to etcd, and resolves when all services were read.
+ *
+ * @throws FolkmootError `ERR_OPTION`; `ERR_BACKEND` if etcd refuses it; `ERR_BACKEND_CONNECTION`.
+ */
+export async function connectEtcd(options: EtcdOptions = {}): Promise<Registry> {
+  refuseUnknown('', options, etcdOptions);
+  const resolved = resolveServerOptions(options);
+  const { url, prefix, grpcPrefix } = { ...etcdDefaults, ...options };
+  const { user, password } = options;
+  const prefixes = {
+    services: parsePrefix('prefix', prefix),
+    grpc: parsePrefix('grpcPrefix', grpcPrefix),
+  };
+  if (prefixes.services.startsWith(prefixes.grpc) || prefixes.grpc.startsWith(prefixes.services)) {
+    throw optionError('grpcPrefix', grpcPrefix, 'Neither prefix may be part of the other.');
+  }
+  const client = new EtcdClient({
+    urls: parseUrls(url, etcdDefaults.url),
+    tls: resolved.tls,
+    login: parseLogin(user, password),
+    timeoutMs: patienceOf(resolved.ttlMs),
+  });
+  const { ttlMs, services } = resolved;
+  return openServerRegistry(new EtcdBackend(client, { ttlMs, services, prefixes }), resolved);
+}
+
+function parsePrefix(option: string, value: unknown): string {
+  if (typeof value === 'string' && /[^/]/.test(value)) {
+    return value.endsWith('/') ? value : `${value}/`;
+  }
+  throw optionError(option, value, "Give the start of keys, such as 'folkmoot/'.");
+}

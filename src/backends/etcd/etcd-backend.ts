@@ -1,0 +1,220 @@
+/** etcd as the server of a registry. All entries of a registry have one lease, and vanish with it. */
+
+import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
+import { isOfNewerProcess } from '../entry-json.ts';
+import { unbracketed } from '../../checks/tls-options.ts';
+import { isLoopback } from '../../model/address.ts';
+import type { EtcdClient, KeyValue } from './etcd-client.ts';
+import { isUnknownLease, refusal } from './etcd-client.ts';
+import { base64, deletionOf, putOf, textOf } from './etcd-keys.ts';
+import { endpointKey, endpointValue, serviceKey, serviceValue } from './etcd-layout.ts';
+import { EtcdReader } from './etcd-reader.ts';
+import type { EtcdReaderOptions } from './etcd-reader.ts';
+
+/** etcd takes so many operations in one transaction, unless it was told otherwise. */
+const operationsMax = 128;
+
+/** How long the end of the lease may take when a registry is closed. */
+const closeMsMax = 1_000;
+
+export interface EtcdBackendOptions extends EtcdReaderOptions {
+  readonly ttlMs: number;
+}
+
+/** What etcd has, or may have, of a service of this registry. */
+interface Written {
+  /** The key, and those of former names of the service that may still be there. */
+  readonly keys: ReadonlySet<string>;
+  readonly lease: string;
+}
+
+interface MembersAnswer {
+  readonly header: { readonly member_id: string };
+  readonly members: readonly { readonly ID: string; readonly peerURLs?: readonly string[] }[];
+}
+
+interface ReadsAnswer {
+  readonly responses?: readonly {
+    readonly response_range: { readonly kvs?: readonly KeyValue[] };
+  }[];
+}
+
+export class EtcdBackend implements Backend {
+  readonly product = 'etcd';
+  readonly renewMs: number;
+  readonly #client: EtcdClient;
+  readonly #options: EtcdBackendOptions;
+  readonly #reader: EtcdReader;
+  /** By the id of the service. */
+  readonly #written = new Map<string, Written>();
+  #lease: Promise<string> | undefined;
+
+  constructor(client: EtcdClient, options: EtcdBackendOptions) {
+    this.#client = client;
+    this.#options = options;
+    this.#reader = new EtcdReader(client, options);
+    this.renewMs = Math.floor(options.ttlMs / 3);
+  }
+
+  /** A member on this machine has the address by which the others reach it; to another one, this machine has its own. */
+  async ownAddress(signal: AbortSignal): Promise<string> {
+    const local = this.#client.localAddress ?? '';
+    if (!isLoopback(local)) return local;
+    const answer = await this.#client.ask('cluster/member/list', {}, signal);
+    const { header, members } = answer as MembersAnswer;
+    const [peer] = members.find(({ ID }) => ID === header.member_id)?.peerURLs ?? [];
+    return peer === undefined ? local : unbracketed(new URL(peer).hostname);
+  }
+
+  follow(sink: Sink, signal: AbortSignal): Promise<void> {
+    return this.#reader.follow(sink, signal);
+  }
+
+  async put(entry: Entry, signal: AbortSignal): Promise<void> {
+    const isPut = (await this.#put(entry, signal)) || (await this.#put(entry, signal));
+    if (!isPut) throw new Error('a new lease has run out at once');
+  }
+
+  /** Returns false if the lease has run out, and the next attempt gets a new one. */
+  async #put(entry: Entry, signal: AbortSignal): Promise<boolean> {
+    const { prefixes } = this.#options;
+    const { id } = entry.record;
+    const key = serviceKey(prefixes, entry);
+    const endpoint = endpointValue(entry);
+    const pending = (this.#lease ??= this.#grant(signal));
+    const lease = await pending;
+    const keys = new Set(this.#written.get(id)?.keys);
+    keys.delete(key);
+    const success = [
+      ...[...keys].flatMap((former) => this.#deletions(former)),
+      putOf(key, serviceValue(entry), lease),
+      endpoint === undefined
+        ? deletionOf(endpointKey(prefixes, entry))
+        : putOf(endpointKey(prefixes, entry), endpoint, lease),
+    ];
+    // An answer may be lost after etcd has done it.
+    this.#written.set(id, { keys: keys.add(key), lease });
+    const answer = await this.#client.send('kv/txn', { success }, signal);
+    if (isUnknownLease(answer)) {
+      // The other entries are gone too; the next renewal finds it out.
+      if (this.#lease === pending) this.#lease = undefined;
+      return false;
+    }
+    if (answer.status >= 300) throw refusal('kv/txn', answer);
+    this.#written.set(id, { keys: new Set([key]), lease });
+    return true;
+  }
+
+  /** Deletes the entry unless it was replaced since it was written or read. */
+  async remove(entry: Entry, signal: AbortSignal): Promise<void> {
+    const key = serviceKey(this.#options.prefixes, entry);
+    const written = this.#written.get(entry.record.id);
+    const own = written?.keys.has(key) === true ? written : undefined;
+    const condition =
+      own === undefined
+        ? { target: 'MOD', mod_revision: `${entry.version}` }
+        : { target: 'LEASE', lease: own.lease };
+    const compare = [{ key: base64(key), ...condition }];
+    const success = [...(own?.keys ?? [key])].flatMap((each) => this.#deletions(each));
+    await this.#client.ask('kv/txn', { compare, success }, signal);
+    if (own !== undefined) this.#written.delete(entry.record.id);
+  }
+
+  async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
+    const pending = this.#lease;
+    if (pending === undefined) {
+      await this.#reader.probe(signal);
+      return entries;
+    }
+    const lease = await pending;
+    const answer = await this.#client.ask('lease/keepalive', { ID: lease }, signal);
+    // The answer is that of a stream, of which there is one line.
+    const { result } = answer as { readonly result?: { readonly TTL?: string } };
+    const isGone = Number(result?.TTL ?? 0) <= 0;
+    if (isGone && this.#lease === pending) this.#lease = undefined;
+    return entries.filter(({ record }) => isGone || this.#written.get(record.id)?.lease !== lease);
+  }
+
+  async audit({ entries, has }: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
+    const lease = await this.#lease;
+    if (lease === undefined) return [];
+    const { prefixes } = this.#options;
+    const answer = await this.#client.ask('lease/timetolive', { ID: lease, keys: true }, signal);
+    const leased = ((answer as { readonly keys?: readonly string[] }).keys ?? []).map(textOf);
+    const wanted = entries.flatMap((entry) => this.#bothKeys(serviceKey(prefixes, entry)));
+    const found = await this.#read([...new Set([...leased, ...wanted])], signal);
+    for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
+    await this.#deleteStrays(
+      [...found.values()].filter((kv) => kv.lease === lease),
+      signal,
+    );
+    const isStored = (key: string, value: string | undefined): boolean => {
+      const kv = found.get(key);
+      if (kv === undefined || value === undefined) return kv === value;
+      return kv.lease === lease && kv.value === base64(value);
+    };
+    return entries.filter((entry) => {
+      const key = serviceKey(prefixes, entry);
+      const isRight =
+        isStored(key, serviceValue(entry)) &&
+        isStored(endpointKey(prefixes, entry), endpointValue(entry));
+      return !isRight && !isOfNewerProcess(textOf(found.get(key)?.value ?? ''), entry);
+    });
+  }
+
+  async close(): Promise<void> {
+    const lease = await this.#lease?.catch(() => undefined);
+    if (lease !== undefined) {
+      // Without an answer it ends by itself.
+      const signal = AbortSignal.timeout(closeMsMax);
+      await this.#client.ask('lease/revoke', { ID: lease }, signal).catch(() => undefined);
+    }
+    this.#client.close();
+  }
+
+  /** What etcd has at these keys. */
+  async #read(keys: readonly string[], signal: AbortSignal): Promise<Map<string, KeyValue>> {
+    const found = new Map<string, KeyValue>();
+    for (let at = 0; at < keys.length; at += operationsMax) {
+      const part = keys.slice(at, at + operationsMax);
+      const success = part.map((key) => ({ request_range: { key: base64(key) } }));
+      const answer = (await this.#client.ask('kv/txn', { success }, signal)) as ReadsAnswer;
+      for (const { response_range } of answer.responses ?? []) {
+        for (const kv of response_range.kvs ?? []) found.set(textOf(kv.key), kv);
+      }
+    }
+    return found;
+  }
+
+  /** Deletes those keys of the lease that belong to no service, unless they are written again meanwhile. */
+  async #deleteStrays(leased: readonly KeyValue[], signal: AbortSignal): Promise<void> {
+    const written = [...this.#written.values()].flatMap(({ keys }) => [...keys]);
+    const wanted = new Set(written.flatMap((key) => this.#bothKeys(key)));
+    for (const { key, mod_revision } of leased.filter((kv) => !wanted.has(textOf(kv.key)))) {
+      const compare = [{ key, target: 'MOD', mod_revision }];
+      await this.#client.ask('kv/txn', { compare, success: [deletionOf(textOf(key))] }, signal);
+    }
+  }
+
+  #grant(signal: AbortSignal): Promise<string> {
+    const TTL = `${Math.ceil(this.#options.ttlMs / 1_000)}`;
+    const lease = this.#client
+      .ask('lease/grant', { TTL }, signal)
+      .then((answer) => (answer as { readonly ID: string }).ID);
+    lease.catch(() => {
+      if (this.#lease === lease) this.#lease = undefined;
+    });
+    return lease;
+  }
+
+  /** Deletes an instance from both layouts. */
+  #deletions(key: string): readonly object[] {
+    return this.#bothKeys(key).map(deletionOf);
+  }
+
+  /** The key of an instance, and that of its endpoint. */
+  #bothKeys(key: string): readonly string[] {
+    const { services, grpc } = this.#options.prefixes;
+    return [key, grpc + key.slice(services.length)];
+  }
+}

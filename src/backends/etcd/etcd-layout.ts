@@ -1,0 +1,87 @@
+/**
+ * Where services stand in etcd: each instance with everything, and those that take requests once more as clients of
+ * gRPC find them. The layout is documented in docs/BACKENDS.md.
+ */
+
+import type { Entry } from '../backend.ts';
+import {
+  fromStored,
+  isPort,
+  isUsableAddress,
+  metaOf,
+  objectOf,
+  parseJson,
+  toStored,
+} from '../entry-json.ts';
+import { isOffered } from '../offered.ts';
+import { parseHostPort } from '../../node/host-port.ts';
+
+/** The prefixes of keys; they end with a slash. */
+export interface EtcdPrefixes {
+  readonly services: string;
+  readonly grpc: string;
+}
+
+/** Says in gRPC's layout which endpoints are ours: they are read from the other layout. */
+const mark = 'folkmoot';
+
+export function serviceKey(
+  { services }: EtcdPrefixes,
+  entry: Pick<Entry, 'node' | 'record'>,
+): string {
+  return services + pathOf(entry);
+}
+
+export function endpointKey({ grpc }: EtcdPrefixes, entry: Pick<Entry, 'node' | 'record'>): string {
+  return grpc + pathOf(entry);
+}
+
+function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
+  return [record.service, node, record.id].map(encodeURIComponent).join('/');
+}
+
+export function serviceValue(entry: Entry): string {
+  return JSON.stringify(toStored(entry));
+}
+
+/** What gRPC's clients read; `undefined` if the instance takes no requests, which they could not see. */
+export function endpointValue({ record }: Entry): string | undefined {
+  if (!isOffered(record)) return undefined;
+  const { address, port } = record;
+  const host = address.includes(':') ? `[${address}]` : address;
+  return JSON.stringify({ Op: 0, Addr: `${host}:${port}`, Metadata: mark });
+}
+
+/** Reads a key of either layout; `undefined`: it is no service; `null`: it repeats a key of the other layout. */
+export function readEntry(
+  prefixes: EtcdPrefixes,
+  key: string,
+  value: string,
+  version: number,
+): Entry | null | undefined {
+  const stored = parseJson(value);
+  const isEndpoint = key.startsWith(prefixes.grpc);
+  if (isEndpoint && objectOf(stored)['Metadata'] === mark) return null;
+  return isEndpoint
+    ? fromEndpoint(key.slice(prefixes.grpc.length), stored, version)
+    : fromStored(stored, version);
+}
+
+function fromEndpoint(path: string, value: unknown, version: number): Entry | undefined {
+  const { Addr, Metadata } = objectOf(value);
+  const { host, port } = (typeof Addr === 'string' ? parseHostPort(Addr) : undefined) ?? {};
+  const at = path.indexOf('/');
+  if (at < 1 || !isUsableAddress(host) || !isPort(port)) return undefined;
+  const service = path.slice(0, at);
+  return fromStored(
+    {
+      service,
+      node: host,
+      id: path.slice(at + 1),
+      address: host,
+      port,
+      meta: Object.fromEntries(metaOf(Metadata)),
+    },
+    version,
+  );
+}

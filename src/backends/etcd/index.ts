@@ -1,0 +1,5 @@
+/** The public exports of `folkmoot/etcd`: the registry of services on etcd, instead of gossip. */
+
+export { connectEtcd, etcdDefaults } from './connect-etcd.ts';
+export type { EtcdOptions } from './connect-etcd.ts';
+export type { ServerRegistryOptions } from '../server-options.ts';

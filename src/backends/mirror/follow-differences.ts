@@ -1,0 +1,52 @@
+/** Follows two sides, and reports in what they differ. */
+
+import { combineLatest, concat, defer, of, switchMap, timer } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import { compareInstances, isComparable } from '../../registry/comparison.ts';
+import { Ledger } from './ledger.ts';
+import type { LastingDifference } from './ledger.ts';
+import type { Side, Snapshot } from './side.ts';
+
+/** A value for each of the two sides. */
+export interface Both<T> {
+  readonly from: T;
+  readonly to: T;
+}
+
+export interface Report {
+  /** How many instances there are to compare. */
+  readonly instances: Both<number>;
+  readonly differences: readonly LastingDifference[];
+  /** Why what is known of a side may be out of date; empty if it is not. */
+  readonly outdated: Both<string>;
+  /** Whether there are no differences but those reported: younger ones may still pass. */
+  readonly isSettled: boolean;
+}
+
+/** `now`: milliseconds since the Unix epoch. */
+export function followDifferences(
+  { from, to }: Both<Side>,
+  settleMs: number,
+  now: () => number,
+): Observable<Report> {
+  const ledger = new Ledger(settleMs);
+  const count = ({ instances }: Snapshot): number => instances.filter(isComparable).length;
+  return combineLatest([from.snapshot$, to.snapshot$]).pipe(
+    switchMap(([first, second]) => {
+      const differences = compareInstances(first.instances, second.instances);
+      const facts = {
+        instances: { from: count(first), to: count(second) },
+        outdated: { from: first.outdated, to: second.outdated },
+      };
+      const reports = (): Observable<Report> => {
+        const at = now();
+        const { lasting, nextAt } = ledger.judge(differences, at);
+        const report$ = of({ ...facts, differences: lasting, isSettled: nextAt === undefined });
+        if (nextAt === undefined) return report$;
+        return concat(report$, timer(nextAt - at).pipe(switchMap(reports)));
+      };
+      return defer(reports);
+    }),
+  );
+}

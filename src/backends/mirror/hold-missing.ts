@@ -1,0 +1,47 @@
+/** Keeps what an agent knew while it starts again: a new process has to learn the cluster's services first. */
+
+import { Observable } from 'rxjs';
+
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
+import type { Snapshot } from './side.ts';
+
+export function holdMissing(
+  answer$: Observable<InstancesAnswer>,
+  holdMs: number,
+): Observable<Snapshot> {
+  return new Observable((subscriber) => {
+    let latest: InstancesAnswer | undefined;
+    let held: readonly ServiceInstance[] = [];
+    let timer: NodeJS.Timeout | undefined;
+    const emit = ({ instances, outdated }: InstancesAnswer): void => {
+      const present = new Set(instances.map(keyOf));
+      held = held.filter((instance) => !present.has(keyOf(instance)));
+      subscriber.next({ instances: [...instances, ...held], outdated });
+    };
+    const subscription = answer$.subscribe({
+      next: (answer) => {
+        if (latest !== undefined && latest.startedAt !== answer.startedAt) {
+          held = [...latest.instances, ...held].map((instance) => ({ ...instance, isStale: true }));
+          clearTimeout(timer);
+          timer = setTimeout(() => {
+            held = [];
+            emit(latest ?? answer);
+          }, holdMs);
+        }
+        latest = answer;
+        emit(answer);
+      },
+      error: (error: unknown) => subscriber.error(error),
+      complete: () => subscriber.complete(),
+    });
+    return () => {
+      clearTimeout(timer);
+      subscription.unsubscribe();
+    };
+  });
+}
+
+function keyOf({ node, id }: ServiceInstance): string {
+  return JSON.stringify([node, id]);
+}

@@ -1,0 +1,111 @@
+/** How to connect to each kind of server, by the scheme of its URL. Each kind is one entry of a table. */
+
+import { readFileSync } from 'node:fs';
+
+import { errorMessage } from '../../model/error-message.ts';
+import type { ServerRegistryOptions } from '../server-options.ts';
+import { connectConsul } from '../consul/connect-consul.ts';
+import { connectEtcd } from '../etcd/connect-etcd.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { Registry } from '../../registry/api.ts';
+import type { CheckTlsInput } from '../../registry/check-input.ts';
+import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
+
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+export interface ServerLocation {
+  /** Each with its port. */
+  readonly hosts: readonly string[];
+  readonly isTls: boolean;
+  readonly settings: ReadonlyMap<string, string>;
+}
+
+export interface ServerKind {
+  /** Its usual port. */
+  readonly port: number;
+  /** What its URL can set, beside `tls`. */
+  readonly settings: readonly string[];
+  /** Secrets are taken from the variables that the server's own command line reads. */
+  connect(
+    place: ServerLocation,
+    options: ServerRegistryOptions,
+    environment: Variables,
+  ): Promise<Registry>;
+}
+
+export const servers: Readonly<Record<string, ServerKind>> = {
+  consul: {
+    port: 8500,
+    settings: ['dc'],
+    connect: (place, options, environment) => {
+      const datacenter = place.settings.get('dc');
+      const token = environment['CONSUL_HTTP_TOKEN'] ?? '';
+      return connectConsul({
+        ...options,
+        url: urlsOf(place),
+        ...tlsOf(environment, 'CONSUL_CACERT'),
+        ...(token !== '' && { token }),
+        ...(datacenter !== undefined && { datacenter }),
+      });
+    },
+  },
+  etcd: {
+    port: 2379,
+    settings: ['prefix', 'grpcPrefix'],
+    connect: (place, options, environment) => {
+      const { settings } = place;
+      const [prefix, grpcPrefix] = [settings.get('prefix'), settings.get('grpcPrefix')];
+      return connectEtcd({
+        ...options,
+        url: urlsOf(place),
+        ...tlsOf(environment, 'ETCDCTL_CACERT'),
+        ...loginOf(environment['ETCDCTL_USER'], environment['ETCDCTL_PASSWORD']),
+        ...(prefix !== undefined && { prefix }),
+        ...(grpcPrefix !== undefined && { grpcPrefix }),
+      });
+    },
+  },
+  zookeeper: {
+    port: 2181,
+    settings: ['path', 'curatorPath'],
+    // Its own command line reads no such variables.
+    connect: ({ hosts, isTls, settings }, options, environment) => {
+      const [path, curatorPath] = [settings.get('path'), settings.get('curatorPath')];
+      return connectZooKeeper({
+        ...options,
+        servers: hosts,
+        ...(isTls && { tls: {}, ...tlsOf(environment, 'ZOOKEEPER_CACERT') }),
+        ...loginOf(environment['ZOOKEEPER_USER'], environment['ZOOKEEPER_PASSWORD']),
+        ...(path !== undefined && { path }),
+        ...(curatorPath !== undefined && { curatorPath }),
+      });
+    },
+  },
+};
+
+function urlsOf({ hosts, isTls }: ServerLocation): readonly string[] {
+  return hosts.map((host) => `http${isTls ? 's' : ''}://${host}`);
+}
+
+/** `user`: also with the password after a colon, as `etcdctl` takes it. */
+function loginOf(
+  user = '',
+  password?: string,
+): { readonly user?: string; readonly password?: string } {
+  const [name = '', rest = ''] = user.split(/:(.*)/s);
+  return name === '' ? {} : { user: name, password: password ?? rest };
+}
+
+/** The certificate of the authority, whose file a variable names. */
+function tlsOf(environment: Variables, variable: string): { readonly tls?: CheckTlsInput } {
+  const path = environment[variable] ?? '';
+  if (path === '') return {};
+  try {
+    return { tls: { ca: readFileSync(path) } };
+  } catch (cause) {
+    const reason = errorMessage(cause);
+    throw new FolkmootError('ERR_OPTION', `$${variable} cannot be read: ${reason}`, {
+      value: path,
+    });
+  }
+}

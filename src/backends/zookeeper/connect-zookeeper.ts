@@ -1,0 +1,104 @@
+/** Opens a registry on ZooKeeper, and checks its options. */
+
+import { openServerRegistry } from '../server-registry.ts';
+import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
+import type { ServerRegistryOptions } from '../server-options.ts';
+import { parseLogin } from '../access-options.ts';
+import { privateAddress } from '../../node/advertise.ts';
+import { parseHostPort } from '../../node/host-port.ts';
+import { optionError, refuseUnknown } from '../../node/option-values.ts';
+import type { Registry } from '../../registry/api.ts';
+import { ZkClient } from './zk-client.ts';
+import type { ZkServer } from './zk-client.ts';
+import { ZooKeeperBackend } from './zookeeper-backend.ts';
+import { isPath } from './zookeeper-layout.ts';
+
+export interface ZooKeeperOptions extends ServerRegistryOptions {
+  /** Hosts and ports, such as `'zk-1:2181,zk-2:2181/chroot'`. Default `'127.0.0.1:2181'`. */
+  readonly servers?: string | readonly string[];
+  /** Who asks, with `password` (scheme `digest`). Below the paths that it creates, others can then only read. */
+  readonly user?: string;
+  readonly password?: string;
+  /** Below which path services are. Default `'/folkmoot/services'`. */
+  readonly path?: string;
+  /** The base path of Curator's service discovery. Default `'/folkmoot/curator'`. */
+  readonly curatorPath?: string;
+}
+
+const zooKeeperOptions = [
+  ...serverRegistryOptions,
+  'servers',
+  'user',
+  'password',
+  'path',
+  'curatorPath',
+] as const satisfies readonly (keyof ZooKeeperOptions)[];
+
+export const zooKeeperDefaults = Object.freeze({
+  servers: '127.0.0.1:2181',
+  path: '/folkmoot/services',
+  curatorPath: '/folkmoot/curator',
+});
+
+const defaultPort = 2_181;
+
+/**
+ * Connects to ZooKeeper, and resolves when all services were read.
+ *
+ * @throws FolkmootError `ERR_OPTION`; `ERR_BACKEND` if ZooKeeper refuses it; `ERR_BACKEND_CONNECTION`.
+ */
+export async function connectZooKeeper(options: ZooKeeperOptions = {}): Promise<Registry> {
+  refuseUnknown('', options, zooKeeperOptions);
+  const resolved = resolveServerOptions(options);
+  const { servers: input, path, curatorPath } = { ...zooKeeperDefaults, ...options };
+  const { user, password } = options;
+  const { servers, chroot } = parseServers(input);
+  const paths = {
+    services: chroot + parsePath('path', path),
+    curator: chroot + parsePath('curatorPath', curatorPath),
+  };
+  const [one, other] = [`${paths.services}/`, `${paths.curator}/`];
+  if (one.startsWith(other) || other.startsWith(one)) {
+    throw optionError('curatorPath', curatorPath, 'Neither path may be part of the other.');
+  }
+  const client = new ZkClient({
+    servers,
+    tls: resolved.tls,
+    login: parseLogin(user, password),
+    timeoutMs: resolved.ttlMs,
+  });
+  const { services } = resolved;
+  const backend = new ZooKeeperBackend(client, { paths, services, ownAddress });
+  return openServerRegistry(backend, resolved);
+}
+
+/** The address that a node would advertise; that of loopback if there is none for others. */
+function ownAddress(): string {
+  try {
+    return privateAddress({ ip: '0.0.0.0', port: 0 }).ip;
+  } catch {
+    return '127.0.0.1';
+  }
+}
+
+function parseServers(input: unknown): {
+  readonly servers: readonly ZkServer[];
+  readonly chroot: string;
+} {
+  const text = Array.isArray(input) ? input.join(',') : input;
+  const { hosts = '', chroot = '' } =
+    /^(?<hosts>[^/]+)(?<chroot>\/.*)?$/.exec(typeof text === 'string' ? text : '')?.groups ?? {};
+  const servers = hosts.split(',').map((server) => {
+    const { host = '', port = defaultPort } = parseHostPort(server.trim()) ?? {};
+    if (host !== '') return { host, port };
+    throw optionError('servers', input, "Give servers such as 'zk-1:2181,zk-2:2181'.");
+  });
+  return { servers, chroot: chroot === '' || chroot === '/' ? '' : parsePath('servers', chroot) };
+}
+
+/** Checks a path by ZooKeeper's rules, and removes a slash at its end. */
+function parsePath(option: string, value: unknown): string {
+  const path = typeof value === 'string' ? value.replace(/\/$/, '') : '';
+  if (isPath(path)) return path;
+  throw optionError(option, value, "Give a path such as '/folkmoot'.");
+}

@@ -1,0 +1,266 @@
+/** One connection to a ZooKeeper server, by ZooKeeper's own protocol: `zookeeper.jute` of its sources describes it. */
+
+import { connect as connectTcp } from 'node:net';
+import type { Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+
+import type { Login } from '../access-options.ts';
+import { patienceOf } from '../patience.ts';
+import type { CheckTls } from '../../checks/check-spec.ts';
+import { tlsOptions } from '../../checks/tls-options.ts';
+import { Frames, JuteReader, JuteWriter } from './jute.ts';
+
+/** The kinds of requests that are used here. */
+export const operations = {
+  create: 1,
+  delete: 2,
+  exists: 3,
+  getData: 4,
+  setData: 5,
+  getChildren: 8,
+  sync: 9,
+  createContainer: 19,
+  auth: 100,
+  getEphemerals: 103,
+  addWatch: 106,
+  closeSession: -11,
+} as const;
+
+export const errors = {
+  unimplemented: -6,
+  badArguments: -8,
+  noNode: -101,
+  noAuth: -102,
+  badVersion: -103,
+  noChildrenForEphemerals: -108,
+  nodeExists: -110,
+  sessionExpired: -112,
+  invalidAcl: -114,
+  authFailed: -115,
+  sessionMoved: -118,
+  authenticationRequired: -124,
+  quotaExceeded: -125,
+  throttled: -127,
+} as const;
+
+/** The numbers of messages that are no replies to an ordinary request. */
+const eventXid = -1;
+const authXid = -4;
+
+/** Maximum size of a message from a server: the names of all instances of a service. */
+const frameBytesMax = 64 * 1024 * 1024;
+
+/** An error that a server has answered with. */
+export class ZkError extends Error {
+  readonly code: number;
+
+  constructor(code: number) {
+    const name = Object.entries(errors).find(([, known]) => known === code)?.[0];
+    super(`error ${code}${name === undefined ? '' : ` (${name})`}`);
+    this.code = code;
+  }
+}
+
+export interface ZkSession {
+  readonly id: bigint;
+  readonly password: Uint8Array;
+  /** What the server has made of the time that was asked for. */
+  readonly timeoutMs: number;
+}
+
+export interface ZkConnectionOptions {
+  readonly host: string;
+  readonly port: number;
+  readonly tls: CheckTls | undefined;
+  readonly login: Login | undefined;
+  /** The session to go on with. */
+  readonly session: ZkSession | undefined;
+  readonly timeoutMs: number;
+  /** How long the server may take to open the session. */
+  readonly patienceMs: number;
+}
+
+interface Pending {
+  readonly xid: number;
+  resolve(this: void, reader: JuteReader): void;
+  reject(this: void, error: Error): void;
+}
+
+export class ZkConnection {
+  readonly #socket: Socket;
+  readonly #frames = new Frames(frameBytesMax);
+  /** Servers answer in the order of the requests. */
+  readonly #pending: Pending[] = [];
+  readonly #ended: Promise<never>;
+  #fail: (reason: Error) => void = ignore;
+  #session: ZkSession | undefined;
+  #xid = 0;
+  #silence: NodeJS.Timeout | undefined;
+  #welcome: ((reader: JuteReader) => void) | undefined;
+  /** Called with the path of each node below a watch that has changed. */
+  changed: (path: string) => void = ignore;
+
+  private constructor(socket: Socket) {
+    this.#socket = socket;
+    this.#ended = new Promise((_resolve, reject) => {
+      this.#fail = reject;
+    });
+    this.#ended.catch(ignore);
+    socket.on('data', (part) => this.#take(part));
+    socket.on('error', (error) => this.end(error));
+    socket.on('close', () => this.end(new Error('the server closed the connection')));
+  }
+
+  /** Resolves with `undefined` if the session has expired. */
+  static async open(
+    options: ZkConnectionOptions,
+    signal: AbortSignal,
+  ): Promise<ZkConnection | undefined> {
+    const { host, port, tls, login, session, timeoutMs, patienceMs } = options;
+    const socket =
+      tls === undefined
+        ? connectTcp({ host, port })
+        : connectTls({ host, port, ...tlsOptions(tls, host) });
+    socket.setNoDelay(true);
+    const connection = new ZkConnection(socket);
+    const stop = (): void => connection.end(signal.reason as Error);
+    signal.addEventListener('abort', stop);
+    const timer = setTimeout(() => {
+      connection.end(new Error(`${host}:${port} did not answer within ${patienceMs} ms`));
+    }, patienceMs);
+    try {
+      signal.throwIfAborted();
+      const isOpen = await connection.#begin(session, timeoutMs);
+      if (!isOpen) {
+        connection.end(new Error('the session has expired'));
+        return undefined;
+      }
+      if (login !== undefined) await connection.#logIn(login);
+      return connection;
+    } catch (error) {
+      connection.end(error as Error);
+      throw error;
+    } finally {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', stop);
+    }
+  }
+
+  get session(): ZkSession {
+    return this.#session as ZkSession; // Others get a connection only when it has one.
+  }
+
+  get isOpen(): boolean {
+    return !this.#socket.destroyed;
+  }
+
+  get localAddress(): string | undefined {
+    return this.#socket.localAddress;
+  }
+
+  /** Rejects when the connection has ended. */
+  get ended(): Promise<never> {
+    return this.#ended;
+  }
+
+  /**
+   * Sends a request, whose fields `write` adds, and returns the reply.
+   *
+   * @throws ZkError if the server answers with an error; any other error if the connection is lost.
+   */
+  ask(
+    operation: keyof typeof operations,
+    write: (request: JuteWriter) => void = ignore,
+  ): Promise<JuteReader> {
+    this.#xid = (this.#xid + 1) % 0x7f_ff_ff_ff;
+    return this.#send(this.#xid, operation, write);
+  }
+
+  end(reason: Error): void {
+    clearTimeout(this.#silence);
+    this.#fail(reason);
+    this.#socket.destroy();
+    for (const { reject } of this.#pending.splice(0)) reject(reason);
+  }
+
+  /** Opens a session, or takes up a former one. Returns whether there is one. */
+  async #begin(former: ZkSession | undefined, timeoutMs: number): Promise<boolean> {
+    const { id = 0n, password = Buffer.alloc(16) } = former ?? {};
+    // Servers that lag behind are made to catch up by `sync`, instead of by the last change that was seen.
+    const request = new JuteWriter().int(0).long(0n).int(timeoutMs).long(id).bytes(password);
+    const answered = new Promise<JuteReader>((resolve) => {
+      this.#welcome = resolve;
+    });
+    this.#socket.write(request.flag(false).toFrame());
+    const reader = await Promise.race([answered, this.ended]);
+    reader.int();
+    const session = { timeoutMs: reader.int(), id: reader.long(), password: reader.bytes() };
+    this.#session = { ...session, password: Buffer.from(session.password) };
+    return session.timeoutMs > 0;
+  }
+
+  async #logIn({ user, password }: Login): Promise<void> {
+    await this.#send(authXid, 'auth', (request) => {
+      request.int(0).text('digest').text(`${user}:${password}`);
+    });
+  }
+
+  #send(
+    xid: number,
+    operation: keyof typeof operations,
+    write: (request: JuteWriter) => void,
+  ): Promise<JuteReader> {
+    const request = new JuteWriter().int(xid).int(operations[operation]);
+    write(request);
+    return new Promise((resolve, reject) => {
+      if (!this.isOpen) return reject(new Error('the connection has ended'));
+      this.#pending.push({ xid, resolve, reject });
+      if (this.#pending.length === 1) this.#expect();
+      this.#socket.write(request.toFrame());
+    });
+  }
+
+  /** Ends the connection if the server is silent for too long while an answer is due. */
+  #expect(): void {
+    clearTimeout(this.#silence);
+    if (this.#pending.length === 0) return;
+    const patienceMs = patienceOf(this.session.timeoutMs);
+    this.#silence = setTimeout(() => {
+      this.end(new Error(`no answer within ${patienceMs} ms`));
+    }, patienceMs);
+  }
+
+  #take(part: Buffer): void {
+    try {
+      for (const frame of this.#frames.add(part)) this.#read(new JuteReader(frame));
+    } catch (error) {
+      this.end(error as Error);
+    }
+  }
+
+  #read(reader: JuteReader): void {
+    const welcome = this.#welcome;
+    if (welcome !== undefined) {
+      this.#welcome = undefined;
+      return welcome(reader);
+    }
+    const xid = reader.int();
+    reader.long(); // The server's last change.
+    const code = reader.int();
+    if (xid === eventXid) {
+      reader.int(); // What has happened to the node: it is read again in any case.
+      reader.int();
+      return this.changed(reader.text());
+    }
+    const [request] = this.#pending;
+    if (request?.xid !== xid) throw new Error('an answer to another request');
+    this.#pending.shift();
+    this.#expect();
+    if (code === 0) request.resolve(reader);
+    else request.reject(new ZkError(code));
+  }
+}
+
+function ignore(): void {
+  // Nobody wants to know.
+}

@@ -1,0 +1,108 @@
+/** Requests about single nodes of ZooKeeper, which need not exist. */
+
+import { FolkmootError } from '../../model/error.ts';
+import type { JuteReader } from './jute.ts';
+import { errors, ZkError } from './zk-connection.ts';
+import type { ZkConnection } from './zk-connection.ts';
+
+interface Stat {
+  readonly version: number;
+  readonly changedAt: number;
+  readonly owner: bigint;
+}
+
+export interface ZkNode extends Stat {
+  readonly data: string;
+}
+
+const checkAccess = 'Check the user, the password, and the access control lists of the paths.';
+
+/** Errors that will not pass by themselves, and what to do about them. */
+const remedies: ReadonlyMap<number, string> = new Map([
+  [errors.unimplemented, 'It has to be ZooKeeper 3.6 or later.'],
+  [errors.badArguments, "Check the paths and the service's name, which cannot be '.' or '..'."],
+  [errors.noAuth, checkAccess],
+  [errors.invalidAcl, checkAccess],
+  [errors.authFailed, checkAccess],
+  [errors.authenticationRequired, checkAccess],
+  [errors.noChildrenForEphemerals, "Another client's ephemeral node is in the way of the path."],
+  [errors.quotaExceeded, 'Raise the quota of the path.'],
+]);
+
+/** Paths of the children of a node. */
+export async function childrenOf(
+  connection: ZkConnection,
+  path: string,
+): Promise<readonly string[]> {
+  try {
+    const reply = await connection.ask('getChildren', (body) => body.text(path).flag(false));
+    return reply.texts().map((name) => `${path}/${name}`);
+  } catch (error) {
+    if (isError(error, errors.noNode)) return [];
+    throw error;
+  }
+}
+
+export async function readNode(
+  connection: ZkConnection,
+  path: string,
+): Promise<ZkNode | undefined> {
+  try {
+    const reply = await connection.ask('getData', (body) => body.text(path).flag(false));
+    return { data: reply.text(), ...readStat(reply) };
+  } catch (error) {
+    if (isError(error, errors.noNode)) return undefined;
+    throw error;
+  }
+}
+
+export async function statOf(connection: ZkConnection, path: string): Promise<Stat | undefined> {
+  try {
+    return readStat(await connection.ask('exists', (body) => body.text(path).flag(false)));
+  } catch (error) {
+    if (isError(error, errors.noNode)) return undefined;
+    throw error;
+  }
+}
+
+/** Deletes a node if it is there, and has this version; -1: any. */
+export async function deleteNode(
+  connection: ZkConnection,
+  path: string,
+  version = -1,
+): Promise<void> {
+  try {
+    await connection.ask('delete', (body) => body.text(path).int(version));
+  } catch (error) {
+    if (!isError(error, errors.noNode) && !isError(error, errors.badVersion)) throw error;
+  }
+}
+
+function readStat(reply: JuteReader): Stat {
+  reply.long();
+  const changedAt = Number(reply.long());
+  reply.long();
+  reply.long();
+  const version = reply.int();
+  reply.int();
+  reply.int();
+  return { version, changedAt, owner: reply.long() };
+}
+
+export function isError(error: unknown, code: number): boolean {
+  return error instanceof ZkError && error.code === code;
+}
+
+/** Makes an error of a refusal. */
+export async function request<T>(name: string, ask: () => Promise<T>): Promise<T> {
+  try {
+    return await ask();
+  } catch (error) {
+    if (!(error instanceof ZkError) || !remedies.has(error.code)) throw error;
+    const reason = error.message;
+    const remedy = remedies.get(error.code);
+    const details = { server: 'ZooKeeper', request: name, reason };
+    const message = `ZooKeeper refused ${name}: ${reason}. ${remedy}`;
+    throw new FolkmootError('ERR_BACKEND', message, details, { cause: error });
+  }
+}

@@ -1,0 +1,218 @@
+/** ZooKeeper as the server of a registry. All that a registry writes is ephemeral, and vanishes with its session. */
+
+import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
+import { isOfNewerProcess } from '../entry-json.ts';
+import { isLoopback, unmapIp } from '../../model/address.ts';
+import type { ZkClient } from './zk-client.ts';
+import { errors } from './zk-connection.ts';
+import type { ZkConnection } from './zk-connection.ts';
+import { deleteNode, isError, readNode, request, statOf } from './zk-nodes.ts';
+import type { ZkNode } from './zk-nodes.ts';
+import { curatorData, pathOf, serviceData } from './zookeeper-layout.ts';
+import { followServices } from './zookeeper-reader.ts';
+import type { ZooKeeperReaderOptions } from './zookeeper-reader.ts';
+
+export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
+  /** The address of this machine, for a server on it. */
+  ownAddress(this: void): string;
+}
+
+/** What may be there of a service of this registry. */
+interface Written {
+  /** Below both of the layouts, also under a former name of the service. */
+  readonly paths: ReadonlySet<string>;
+  readonly session: bigint;
+}
+
+const ephemeral = 1;
+const container = 4;
+const permissions = { read: 1, all: 31 };
+
+/** So many times a node may be created or deleted by others while it is written. */
+const attemptsMax = 5;
+
+export class ZooKeeperBackend implements Backend {
+  readonly product = 'ZooKeeper';
+  readonly #client: ZkClient;
+  readonly #options: ZooKeeperBackendOptions;
+  /** By the id of the service. */
+  readonly #written = new Map<string, Written>();
+  /** Whether the server can have anything of this registry. */
+  #hasWritten = false;
+
+  constructor(client: ZkClient, options: ZooKeeperBackendOptions) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  get renewMs(): number {
+    return Math.floor(this.#client.timeoutMs / 3);
+  }
+
+  async ownAddress(signal: AbortSignal): Promise<string> {
+    const { localAddress = '' } = await this.#client.connect(signal);
+    const local = unmapIp(localAddress);
+    return isLoopback(local) ? this.#options.ownAddress() : local;
+  }
+
+  async follow(sink: Sink, signal: AbortSignal): Promise<void> {
+    await followServices(await this.#client.connect(signal), this.#options, sink, signal);
+  }
+
+  async put(entry: Entry, signal: AbortSignal): Promise<void> {
+    const connection = await this.#client.connect(signal);
+    const { services, curator } = this.#options.paths;
+    const { id } = entry.record;
+    const session = connection.session.id;
+    const path = pathOf(entry);
+    const before = this.#written.get(id)?.paths ?? [];
+    this.#hasWritten = true;
+    // An answer may be lost after the server has done it.
+    this.#written.set(id, { paths: new Set([...before, path]), session });
+    await request('create', async () => {
+      // The service of an id can change, and with it the path.
+      for (const former of before) {
+        if (former !== path) await this.#delete(connection, former);
+      }
+      await this.#store(connection, services + path, serviceData(entry));
+      const data = curatorData(entry);
+      if (data === undefined) await deleteNode(connection, curator + path);
+      else await this.#store(connection, curator + path, data);
+    });
+    this.#written.set(id, { paths: new Set([path]), session });
+  }
+
+  /** Deletes the entry unless it was replaced since it was written or read. */
+  async remove(entry: Entry, signal: AbortSignal): Promise<void> {
+    const connection = await this.#client.connect(signal);
+    const path = pathOf(entry);
+    const written = this.#written.get(entry.record.id);
+    const own = written?.paths.has(path) === true ? written : undefined;
+    await request('delete', async () => {
+      const stat = await statOf(connection, this.#options.paths.services + path);
+      const isSame =
+        own === undefined ? stat?.changedAt === entry.version : stat?.owner === own.session;
+      if (isSame) await this.#delete(connection, path);
+      for (const former of own?.paths ?? []) {
+        if (former !== path) await this.#delete(connection, former);
+      }
+    });
+    if (own !== undefined) this.#written.delete(entry.record.id);
+  }
+
+  /** Any answer renews the session; this one comes from the leader, whose changes the server then has as well. */
+  async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
+    const connection = await request('connect', () => this.#client.connect(signal));
+    await request('sync', () => connection.ask('sync', (body) => body.text('/')));
+    const { id } = connection.session;
+    return entries.filter(({ record }) => this.#written.get(record.id)?.session !== id);
+  }
+
+  async audit({ entries, has }: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
+    if (!this.#hasWritten) return [];
+    const connection = await this.#client.connect(signal);
+    await request('delete', () => this.#deleteStrays(connection, has));
+    const { services, curator } = this.#options.paths;
+    const isStored = (node: ZkNode | undefined, data: string | undefined): boolean =>
+      node?.data === data && (node === undefined || node.owner === connection.session.id);
+    const wrong = entries.map(async (entry) => {
+      const path = pathOf(entry);
+      const [whole, offered] = await Promise.all([
+        readNode(connection, services + path),
+        readNode(connection, curator + path),
+      ]);
+      const isRight = isStored(whole, serviceData(entry)) && isStored(offered, curatorData(entry));
+      return isRight || isOfNewerProcess(whole?.data ?? '', entry) ? [] : [entry];
+    });
+    return (await request('getData', () => Promise.all(wrong))).flat();
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+
+  /** Deletes the nodes of this session that belong to no service, unless they are written again meanwhile. */
+  async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
+    const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
+    for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
+    const { services, curator } = this.#options.paths;
+    const written = [...this.#written.values()].flatMap(({ paths }) => [...paths]);
+    const wanted = new Set(written.flatMap((path) => [services + path, curator + path]));
+    const strays = reply.texts().filter((path) => !wanted.has(path));
+    await Promise.all(
+      strays.map(async (path) => {
+        const stat = await statOf(connection, path);
+        if (stat?.owner === connection.session.id) await deleteNode(connection, path, stat.version);
+      }),
+    );
+  }
+
+  /** Writes an ephemeral node of this session, in place of whatever is there. */
+  async #store(connection: ZkConnection, path: string, data: string): Promise<void> {
+    const bytes = Buffer.from(data);
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        const stat = await statOf(connection, path);
+        if (stat?.owner === connection.session.id) {
+          await connection.ask('setData', (body) => body.text(path).bytes(bytes).int(-1));
+          return;
+        }
+        if (stat !== undefined) await deleteNode(connection, path);
+        await this.#create(connection, path, bytes, ephemeral);
+        return;
+      } catch (error) {
+        const isRace = isError(error, errors.noNode) || isError(error, errors.nodeExists);
+        if (!isRace || attempt === attemptsMax) throw error;
+        if (isError(error, errors.noNode)) await this.#createParents(connection, path);
+      }
+    }
+  }
+
+  /** Creates what is missing above a node: containers, which ZooKeeper deletes when they are empty. */
+  async #createParents(connection: ZkConnection, path: string): Promise<void> {
+    const names = path.split('/').slice(1, -1);
+    for (const index of names.keys()) {
+      const parent = `/${names.slice(0, index + 1).join('/')}`;
+      try {
+        await this.#create(connection, parent, Buffer.alloc(0), container);
+      } catch (error) {
+        if (isError(error, errors.nodeExists)) continue;
+        // ZooKeeper checks the right to create before it looks whether the node is there.
+        if (!(await isThere(connection, parent))) throw error;
+      }
+    }
+  }
+
+  async #create(
+    connection: ZkConnection,
+    path: string,
+    data: Uint8Array,
+    kind: typeof ephemeral | typeof container,
+  ): Promise<void> {
+    await connection.ask(kind === container ? 'createContainer' : 'create', (body) => {
+      body.text(path).bytes(data);
+      // Below what a user has created, others may read only.
+      const { isSecured } = this.#client;
+      if (isSecured) body.int(2).int(permissions.all).text('auth').text('').int(permissions.read);
+      else body.int(1).int(permissions.all);
+      body.text('world').text('anyone').int(kind);
+    });
+  }
+
+  /** Deletes an instance from both layouts. */
+  async #delete(connection: ZkConnection, path: string): Promise<void> {
+    const { services, curator } = this.#options.paths;
+    await deleteNode(connection, curator + path);
+    await deleteNode(connection, services + path);
+  }
+}
+
+/** Newer releases refuse to describe a node that may not be read, which tells that it is there. */
+async function isThere(connection: ZkConnection, path: string): Promise<boolean> {
+  try {
+    return (await statOf(connection, path)) !== undefined;
+  } catch (error) {
+    if (isError(error, errors.noAuth)) return true;
+    throw error;
+  }
+}

@@ -1,0 +1,81 @@
+/** The options of the Fastify plugin, and the service that it registers. */
+
+import type { AddressInfo } from 'node:net';
+import { Server as TlsServer } from 'node:tls';
+
+import type { FastifyInstance, RegisterOptions } from 'fastify';
+
+import { FolkmootError } from '../../model/error.ts';
+import type { Registry, ServiceInput } from '../../registry/api.ts';
+import { registryDefaults } from '../../registry/registry-options.ts';
+import { resolveService } from '../../registry/service-options.ts';
+import { healthPathDefault, judgeServeOptions } from '../../serving/serve-options.ts';
+import type { ServeOptions } from '../../serving/serve-options.ts';
+import { anyAddress, serviceOptionsOf } from '../../serving/server-service.ts';
+
+/**
+ * The options of `registry.serve`, with the registry and the name of the service. `prefix`, `logLevel` and
+ * `logSerializers`, which Fastify has for any plugin, apply to the health route.
+ */
+export interface FolkmootFastifyOptions
+  extends ServeOptions, Pick<RegisterOptions, 'prefix' | 'logLevel' | 'logSerializers'> {
+  readonly registry: Pick<Registry, 'register'>;
+  readonly service: string;
+}
+
+/** The path of the health route, relative to the server on which the plugin is registered. */
+export function healthRoute({
+  healthPath = healthPathDefault,
+  prefix = '',
+}: FolkmootFastifyOptions): string | undefined {
+  return healthPath === false ? undefined : `${prefix}${healthPath}`;
+}
+
+/**
+ * Refuses invalid options while the server starts.
+ *
+ * @throws FolkmootError `ERR_OPTION`.
+ */
+export function judgeOptions(server: FastifyInstance, options: FolkmootFastifyOptions): void {
+  const url = healthRoute(options);
+  judgeServeOptions(options, url !== undefined, () => {
+    const { limits, zone } = registryDefaults;
+    try {
+      const input = serviceInput(server, options, anyAddress);
+      resolveService(input, { limits, zone, nodeAddress: anyAddress.address });
+    } catch (error) {
+      // The registry may have other limits than the default ones.
+      if (!FolkmootError.is(error) || error.code !== 'ERR_SERVICE_LIMIT') throw error;
+    }
+  });
+  if (url !== undefined && server.hasRoute({ method: 'GET', url: `${server.prefix}${url}` })) {
+    const message = `The server has a route ${url} already. Give the plugin another healthPath; or false, and checks: [{ http: '${url}' }] to have yours asked.`;
+    throw new FolkmootError('ERR_OPTION', message, { option: 'healthPath', value: url });
+  }
+}
+
+/** The service to register for a server that listens at `listening`. */
+export function serviceInput(
+  server: FastifyInstance,
+  options: FolkmootFastifyOptions,
+  listening: AddressInfo,
+): ServiceInput {
+  const {
+    registry: _registry,
+    prefix: _prefix,
+    logLevel: _level,
+    logSerializers: _serializers,
+    service,
+    ...serveOptions
+  } = options;
+  const path = healthRoute(options);
+  const ownCheck =
+    path === undefined
+      ? undefined
+      : {
+          path: `${server.prefix}${path}`,
+          isTls: server.server instanceof TlsServer,
+          isHttp2: server.initialConfig.http2 === true,
+        };
+  return { service, ...serviceOptionsOf(serveOptions, ownCheck, listening) };
+}

@@ -1,0 +1,278 @@
+/** The registry as a name resolver of grpc-js: `folkmoot:///log`. */
+
+import { experimental, Metadata, status } from '@grpc/grpc-js';
+import type { ChannelOptions } from '@grpc/grpc-js';
+import { combineLatest } from 'rxjs';
+import type { Subscription } from 'rxjs';
+
+import { atLeast } from '../at-least.ts';
+import { askedForOptions, demandRegistry, parseSuffix } from '../client-options.ts';
+import type { ServiceReader } from '../client-options.ts';
+import { addressOf } from '../ejections.ts';
+import { resolveOutlierDetection } from '../outlier-options.ts';
+import type { OutlierDetectionOptions } from '../outlier-options.ts';
+import { readyOrLate } from '../registry-ready.ts';
+import { defaultSuffix, meaningOf, readingsOf } from '../service-host.ts';
+import type { ServiceName } from '../service-host.ts';
+import { SilenceWatch } from '../silence-watch.ts';
+import { resolveSlowStart } from '../slow-start.ts';
+import type { SlowStartOptions } from '../slow-start.ts';
+import { isSelective } from '../standing.ts';
+import type { StandingOptions } from '../standing.ts';
+import { countInZone, resolveZonePreference } from '../zone-preference.ts';
+import type { ZonePreferenceOptions } from '../zone-preference.ts';
+import { refuseUnknown } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import type { ServiceInstance, WatchOptions } from '../../registry/api.ts';
+import { knownToBalancer, registerBalancer } from './balancer.ts';
+import { serviceConfigOf } from './service-config.ts';
+
+/** The type of a resolver class in grpc-js, which has no public name for it. */
+type ResolverClass = Parameters<typeof experimental.registerResolver>[1];
+type Listener = experimental.ResolverListener;
+type Target = experimental.GrpcUri;
+type ServiceConfigResult = Parameters<Listener>[2];
+
+/** Maximum number of endpoints for one channel; each costs a connection. */
+const endpointsMax = 1_024;
+
+/** How long calls wait for a registry that is not ready and has no instance yet. */
+const readyMsMax = 3_000;
+
+export interface ResolverOptions {
+  /**
+   * The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Several clusters need different
+   * schemes.
+   */
+  readonly scheme?: string;
+  /**
+   * The suffix of the authority, `<service>.<suffix>`, by which certificates are verified. Default
+   * `service.folkmoot`.
+   */
+  readonly suffix?: string;
+  /** As in `watch`. Default `true`. */
+  readonly healthy?: boolean | 'passing';
+  /** Only instances in this zone. */
+  readonly zone?: string;
+  /** Combines a burst of changes, as `settleMs` of `watch` does. Default 0. */
+  readonly settleMs?: number;
+  /**
+   * The load balancer of grpc-js that distributes the calls. Default `round_robin`. If the service
+   * configuration in the channel's options (`grpc.service_config`) names one, that is used instead.
+   */
+  readonly loadBalancer?: 'round_robin' | 'pick_first';
+  /**
+   * Ends a call to an instance whose node has failed when nothing was received from the instance for this
+   * many milliseconds. Default 1,000.
+   */
+  readonly silenceMs?: number;
+  /**
+   * Skips an instance that answers with errors, or much more slowly than the others, for some time. `true`:
+   * with the defaults. Default `false`.
+   */
+  readonly outlierDetection?: boolean | OutlierDetectionOptions;
+  /** Gives new instances few calls at first. `true`: with the defaults. Default `false`. */
+  readonly slowStart?: boolean | SlowStartOptions;
+  /**
+   * The zone whose instances are called while enough of them are healthy; below, other zones get a share. The
+   * option `zone` leaves them out altogether.
+   */
+  readonly preferZone?: string | ZonePreferenceOptions;
+}
+
+const resolverOptions = [
+  'scheme',
+  'suffix',
+  'healthy',
+  'zone',
+  'settleMs',
+  'loadBalancer',
+  'silenceMs',
+  'outlierDetection',
+  'slowStart',
+  'preferZone',
+] as const satisfies readonly (keyof ResolverOptions)[];
+
+/**
+ * Registers a name resolver: `new Client('folkmoot:///log', …)` then connects to the instances of the service
+ * `log`, and `folkmoot:///<tag>.log` to those with a tag. Clients follow all changes without a restart.
+ * Schemes are global in grpc-js: registering one again replaces it for clients that are created later.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
+ */
+export function registerResolver(registry: ServiceReader, options: ResolverOptions = {}): void {
+  const { scheme = 'folkmoot' } = options;
+  if (typeof scheme !== 'string' || !/^[a-z][a-z0-9+.-]*$/.test(scheme)) {
+    throw optionError('scheme', scheme, 'Give lower-case letters, digits, +, . and -.');
+  }
+  experimental.registerResolver(scheme, folkmootResolver(registry, options));
+}
+
+/** The class that {@link registerResolver} registers, for another copy of grpc-js. */
+export function folkmootResolver(
+  registry: ServiceReader,
+  options: ResolverOptions = {},
+): ResolverClass {
+  refuseUnknown('', options, resolverOptions);
+  // This call only checks the options: nothing subscribes to its result.
+  demandRegistry(registry, 'watch').watch(askedForOptions, watchOptions(options));
+  const silenceMs = atLeast(1, 'silenceMs', options.silenceMs ?? 1_000);
+  const standing = {
+    outlierDetection: resolveOutlierDetection(options.outlierDetection),
+    slowStart: resolveSlowStart(options.slowStart),
+    preferZone: resolveZonePreference(options.preferZone),
+  };
+  const suffix = parseSuffix(options.suffix ?? defaultSuffix);
+  const { loadBalancer = 'round_robin' } = options;
+  if (!experimental.isLoadBalancerNameRegistered(loadBalancer)) {
+    throw optionError('loadBalancer', loadBalancer, "Give 'round_robin' or 'pick_first'.");
+  }
+  const silences = new SilenceWatch(registry, silenceMs, () => performance.now());
+  registerBalancer();
+  return class extends ServiceResolver {
+    static getDefaultAuthority({ path }: Target): string {
+      return `${path}.${suffix}`;
+    }
+
+    constructor(target: Target, listener: Listener, channelOptions: ChannelOptions) {
+      const config = serviceConfigOf(channelOptions, loadBalancer);
+      super({ registry, options, silences, standing, target, listener, config });
+    }
+  };
+}
+
+interface ResolverParts {
+  readonly registry: ServiceReader;
+  readonly options: ResolverOptions;
+  readonly silences: SilenceWatch;
+  readonly standing: StandingOptions;
+  readonly target: Target;
+  readonly listener: Listener;
+  readonly config: ServiceConfigResult;
+}
+
+/** Reports the instances of one service to one channel, from its first request until it is destroyed. */
+class ServiceResolver implements experimental.Resolver {
+  readonly #parts: ResolverParts;
+  #subscription: Subscription | undefined;
+  #latest: readonly ServiceInstance[] | undefined;
+  /** Numbers the pending reports, so that only the latest is made. */
+  #reports = 0;
+
+  constructor(parts: ResolverParts) {
+    this.#parts = parts;
+  }
+
+  updateResolution(): void {
+    if (this.#subscription === undefined) this.#follow();
+    else if (this.#latest?.length === 0) this.#reportLater();
+  }
+
+  destroy(): void {
+    this.#reports += 1;
+    this.#latest = undefined;
+    this.#subscription?.unsubscribe();
+    this.#subscription = undefined;
+  }
+
+  #follow(): void {
+    const { registry, options, target } = this.#parts;
+    const name = parsePath(target.path);
+    try {
+      const watches = readingsOf(name).map(({ service, tag }) =>
+        registry.watch(service, { ...watchOptions(options), ...(tag !== undefined && { tag }) }),
+      );
+      this.#subscription = combineLatest(watches).subscribe((changes) => {
+        const meant = meaningOf(name, registry).service;
+        const instances = changes.find(({ service }) => service === meant)?.instances ?? [];
+        const isChanged = !isSame(this.#latest, instances);
+        this.#latest = instances;
+        if (isChanged) this.#reportLater();
+      });
+    } catch (error) {
+      // The name is not valid for a service.
+      this.#failLater(error instanceof Error ? error.message : String(error));
+    }
+  }
+
+  /**
+   * Reports the instances later: grpc-js requires that a resolver does not report before its constructor or
+   * `updateResolution` has returned.
+   */
+  #reportLater(): void {
+    const { registry } = this.#parts;
+    const isUnknown = this.#latest?.length === 0 && registry.isReady === false;
+    const due = isUnknown ? readyOrLate(registry, readyMsMax) : undefined;
+    this.#later(() => {
+      this.#report(this.#latest ?? []);
+    }, due);
+  }
+
+  #failLater(details: string): void {
+    this.#later(() => {
+      this.#parts.listener(unavailable(details), {}, this.#parts.config, '');
+    });
+  }
+
+  #later(report: () => void, due = Promise.resolve()): void {
+    this.#reports += 1;
+    const number = this.#reports;
+    // `due` never rejects.
+    void due.then(() => {
+      if (number === this.#reports) report();
+    });
+  }
+
+  #report(instances: readonly ServiceInstance[]): void {
+    const { registry, silences, standing: options, target, listener, config } = this.#parts;
+    const note = `${instances.length} instances in the registry`;
+    const endpoints = instances.slice(0, endpointsMax).map(({ address, port }) => ({
+      addresses: [{ host: address, port }],
+    }));
+    const name = meaningOf(parsePath(target.path), registry);
+    const countAll = (zone: string): number => countInZone(registry, name, zone);
+    const standing = isSelective(options) ? { options, countAll } : undefined;
+    const known = knownToBalancer(instances, { silences, standing });
+    listener({ ok: true, value: endpoints }, known, config, note);
+    if (endpoints.length > 0) return;
+    // An empty list makes a balancer drop its connections, and round_robin then queues calls until
+    // their deadline. An error afterwards makes them fail at once.
+    const details = `No instance of ${target.path} can be used now. See whether it is registered and its checks pass, or set waitForReady.`;
+    listener(unavailable(details), {}, config, note);
+  }
+}
+
+function watchOptions({ healthy, zone, settleMs }: ResolverOptions): WatchOptions {
+  return {
+    hasPort: true,
+    ...(healthy !== undefined && { healthy }),
+    ...(zone !== undefined && { zone }),
+    ...(settleMs !== undefined && { settleMs }),
+  };
+}
+
+function unavailable(details: string): Parameters<Listener>[0] {
+  return {
+    ok: false,
+    error: { code: status.UNAVAILABLE, details, metadata: new Metadata() },
+  };
+}
+
+/** Parses the path of a target: `log` or `<tag>.log`. */
+function parsePath(path: string): ServiceName {
+  const dot = path.lastIndexOf('.');
+  return { service: path.slice(dot + 1), tag: dot === -1 ? undefined : path.slice(0, dot) };
+}
+
+/** Whether the same nodes are at the same addresses; a channel needs no other changes. */
+function isSame(
+  before: readonly ServiceInstance[] | undefined,
+  now: readonly ServiceInstance[],
+): boolean {
+  const endpointOf = (one: ServiceInstance): string => `${one.node} ${addressOf(one)}`;
+  if (before?.length !== now.length) return false;
+  return now.every((one, index) => {
+    const old = before[index] as ServiceInstance;
+    return one === old || endpointOf(one) === endpointOf(old);
+  });
+}

@@ -1,0 +1,71 @@
+/** Hedging for `node:http` and `node:https`. It is no option of the agent, which cannot send a request twice. */
+
+import { get } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
+import { get as getByTls } from 'node:https';
+import type { RequestOptions } from 'node:https';
+
+import { isRead, resolveHedging, scheduleHedges } from '../hedging.ts';
+import type { HedgingOptions } from '../hedging.ts';
+import { optionError } from '../../model/option-error.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { withChosen } from './chosen-instance.ts';
+import { RegistryAgent } from './registry-agent.ts';
+import { RegistryHttpsAgent } from './registry-https-agent.ts';
+
+export interface HedgedGetOptions extends RequestOptions {
+  readonly agent: RegistryAgent | RegistryHttpsAgent;
+  readonly hedging: HedgingOptions;
+}
+
+/**
+ * Works as `http.get`, but asks a further instance while no answer comes. Resolves with the first response, and
+ * cancels the other requests. An error, or a status of 500 and above, counts only if no other request is under way.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an option that is not valid; the error of the last request.
+ */
+export async function hedgedGet(
+  url: string | URL,
+  { hedging, ...options }: HedgedGetOptions,
+): Promise<IncomingMessage> {
+  const schedule = resolveHedging(hedging);
+  demandRead(options);
+  const { hostname, protocol } = new URL(url);
+  const send = protocol === 'https:' ? getByTls : get;
+  const asked: ServiceInstance[] = [];
+  const running = new Set<ClientRequest>();
+  return new Promise((resolve, reject) => {
+    const ask = (instance: ServiceInstance | undefined): void => {
+      if (instance !== undefined) asked.push(instance);
+      const request = send(url, withChosen(options, instance), (response) => {
+        running.delete(request);
+        if ((response.statusCode ?? 0) >= 500 && running.size > 0) {
+          request.destroy();
+          return;
+        }
+        stop();
+        for (const other of running) other.destroy();
+        resolve(response);
+      });
+      running.add(request);
+      request.on('error', (error) => {
+        if (!running.delete(request) || running.size > 0) return;
+        stop();
+        reject(error);
+      });
+    };
+    ask(options.agent.chooseBeside(hostname, asked));
+    const stop = scheduleHedges(schedule, () => {
+      const instance = options.agent.chooseBeside(hostname, asked);
+      if (instance !== undefined) ask(instance);
+    });
+  });
+}
+
+function demandRead({ agent, method = 'GET' }: RequestOptions): void {
+  if (!(agent instanceof RegistryAgent || agent instanceof RegistryHttpsAgent)) {
+    throw optionError('agent', agent, 'Give a RegistryAgent or a RegistryHttpsAgent.');
+  }
+  if (isRead(method.toUpperCase())) return;
+  throw optionError('method', method, 'Give GET, HEAD or OPTIONS: only reads are sent twice.');
+}

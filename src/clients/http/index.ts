@@ -1,0 +1,18 @@
+/** The public exports of `folkmoot/http`: requests to services by name, with `node:http` and `node:https`. */
+
+export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
+export { hedgedGet } from './hedged-get.ts';
+export { RegistryAgent } from './registry-agent.ts';
+export { RegistryHttpsAgent } from './registry-https-agent.ts';
+
+export type { ClientOptions, ServiceReader } from '../client-options.ts';
+export type { ServedRequest } from '../deadline.ts';
+export type { HedgingOptions } from '../hedging.ts';
+export type { OutlierDetectionOptions } from '../outlier-options.ts';
+export type { SlowStartOptions } from '../slow-start.ts';
+export type { ZonePreferenceOptions } from '../zone-preference.ts';
+export type { RetryBudgetOptions } from '../retry-budget.ts';
+export type { HedgedGetOptions } from './hedged-get.ts';
+export type { RegistryAgentOptions } from './registry-agent.ts';
+export type { RegistryHttpsAgentOptions } from './registry-https-agent.ts';
+export type { ServiceSocketOptions } from './service-sockets.ts';

@@ -1,0 +1,85 @@
+/** The registry as an agent for `node:http`. */
+
+import { Agent } from 'node:http';
+import type { AgentOptions, ClientRequest, ClientRequestArgs } from 'node:http';
+import type { Duplex } from 'node:stream';
+
+import type { ServiceReader } from '../client-options.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { addRequestTo, chosenFor, nameOfChosen } from './chosen-instance.ts';
+import { answer, isFull } from './connection-slot.ts';
+import type { OnSocket } from './connection-slot.ts';
+import { observeRequest } from './observe-request.ts';
+import { ServiceSockets } from './service-sockets.ts';
+import type { ServiceSocketOptions } from './service-sockets.ts';
+
+/**
+ * The defaults of Node's own agent. Without a `timeout`, an agent ignores the keep-alive time that servers
+ * announce.
+ */
+export const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
+
+export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}
+
+/**
+ * An agent for `http.get(url, { agent })`: requests to `http://<service>.service.folkmoot/…` go to an
+ * instance of the service, those to other hosts work as usual. An instance is chosen for each request, and
+ * its idle connections are reused (`keepAlive`, on by default). `destroy()` closes the agent.
+ */
+export class RegistryAgent extends Agent {
+  readonly #sockets: ServiceSockets;
+
+  /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
+  constructor(registry: ServiceReader, options: RegistryAgentOptions = {}) {
+    super({ ...agentDefaults, ...options });
+    this.#sockets = new ServiceSockets(registry, options);
+  }
+
+  /** Called by Node for each request. */
+  addRequest(request: ClientRequest, options: ClientRequestArgs): void {
+    const instance = chosenFor(options) ?? this.#sockets.choose(options.host, isFull(this));
+    this.#sockets.follow(request, options.host);
+    observeRequest(request, this.#sockets.targetOf(options.host), () =>
+      addRequestTo(this, request, options, instance),
+    );
+  }
+
+  /** @internal For `hedgedGet`. */
+  chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
+    return this.#sockets.chooseBeside(host, asked);
+  }
+
+  override getName(options?: Parameters<Agent['getName']>[0]): string {
+    return super.getName(options) + nameOfChosen(options);
+  }
+
+  override createConnection(
+    options: ClientRequestArgs,
+    callback?: OnSocket,
+  ): Duplex | null | undefined {
+    const target = this.#sockets.targetOf(options.host);
+    if (target === undefined || callback === undefined) {
+      return super.createConnection(options, callback);
+    }
+    const asked = { target, chosen: chosenFor(options) };
+    const connecting = this.#sockets.connect(asked, ({ address, port }) =>
+      super.createConnection({ ...options, host: address, port }),
+    );
+    answer(this, options, connecting, callback);
+    return undefined;
+  }
+
+  override keepSocketAlive(socket: Duplex): boolean | void {
+    return this.#sockets.release(socket) && super.keepSocketAlive(socket);
+  }
+
+  override reuseSocket(socket: Duplex, request: ClientRequest): void {
+    this.#sockets.reuse(socket);
+    super.reuseSocket(socket, request);
+  }
+
+  override destroy(): void {
+    this.#sockets.close();
+    super.destroy();
+  }
+}

@@ -1,0 +1,79 @@
+/** The registry as an agent for `node:https`. */
+
+import type { ClientRequest } from 'node:http';
+import { Agent } from 'node:https';
+import type { AgentOptions, RequestOptions } from 'node:https';
+import type { Duplex } from 'node:stream';
+
+import type { ServiceReader } from '../client-options.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { addRequestTo, chosenFor, nameOfChosen } from './chosen-instance.ts';
+import { answer, isFull } from './connection-slot.ts';
+import type { OnSocket } from './connection-slot.ts';
+import { observeRequest } from './observe-request.ts';
+import { agentDefaults } from './registry-agent.ts';
+import { ServiceSockets } from './service-sockets.ts';
+import type { ServiceSocketOptions } from './service-sockets.ts';
+
+/** `servername` is the name to verify certificates by. Default: the name in the URL. */
+export interface RegistryHttpsAgentOptions extends ServiceSocketOptions, AgentOptions {}
+
+/** `RegistryAgent` for `https:`. */
+export class RegistryHttpsAgent extends Agent {
+  readonly #sockets: ServiceSockets;
+
+  /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
+  constructor(registry: ServiceReader, options: RegistryHttpsAgentOptions = {}) {
+    super({ ...agentDefaults, ...options });
+    this.#sockets = new ServiceSockets(registry, options);
+  }
+
+  /** Called by Node for each request. */
+  addRequest(request: ClientRequest, options: RequestOptions): void {
+    const instance = chosenFor(options) ?? this.#sockets.choose(options.host, isFull(this));
+    this.#sockets.follow(request, options.host);
+    observeRequest(request, this.#sockets.targetOf(options.host), () =>
+      addRequestTo(this, request, options, instance),
+    );
+  }
+
+  /** @internal For `hedgedGet`. */
+  chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
+    return this.#sockets.chooseBeside(host, asked);
+  }
+
+  override getName(options?: RequestOptions): string {
+    return super.getName(options) + nameOfChosen(options);
+  }
+
+  override createConnection(
+    options: RequestOptions,
+    callback?: OnSocket,
+  ): Duplex | null | undefined {
+    const target = this.#sockets.targetOf(options.host);
+    if (target === undefined || callback === undefined) {
+      return super.createConnection(options, callback);
+    }
+    const servername = options.servername ?? target.host;
+    const asked = { target, chosen: chosenFor(options) };
+    const connecting = this.#sockets.connect(asked, ({ address, port }) =>
+      super.createConnection({ ...options, host: address, port, servername }),
+    );
+    answer(this, options, connecting, callback);
+    return undefined;
+  }
+
+  override keepSocketAlive(socket: Duplex): boolean | void {
+    return this.#sockets.release(socket) && super.keepSocketAlive(socket);
+  }
+
+  override reuseSocket(socket: Duplex, request: ClientRequest): void {
+    this.#sockets.reuse(socket);
+    super.reuseSocket(socket, request);
+  }
+
+  override destroy(): void {
+    this.#sockets.close();
+    super.destroy();
+  }
+}

@@ -1,0 +1,16 @@
+/** The public exports of `folkmoot/undici`: requests to services by name, with undici and `fetch`. */
+
+export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
+export { registryDispatcher } from './registry-dispatcher.ts';
+export { registryInterceptor } from './registry-interceptor.ts';
+
+export type { ClientOptions, ServiceReader } from '../client-options.ts';
+export type { ServedRequest } from '../deadline.ts';
+export type { HedgingOptions } from '../hedging.ts';
+export type { OutlierDetectionOptions } from '../outlier-options.ts';
+export type { SlowStartOptions } from '../slow-start.ts';
+export type { ZonePreferenceOptions } from '../zone-preference.ts';
+export type { RetryBudgetOptions } from '../retry-budget.ts';
+export type { ServiceHost } from '../service-host.ts';
+export type { RegistryDispatcher, RegistryDispatcherOptions } from './registry-dispatcher.ts';
+export type { RegistryInterceptorOptions } from './service-options.ts';

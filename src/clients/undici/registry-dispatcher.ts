@@ -1,0 +1,133 @@
+/** The registry as a dispatcher, for `fetch` and everything else of undici. */
+
+import { Agent, Dispatcher } from 'undici';
+import type { Pool } from 'undici';
+
+import { atLeast } from '../at-least.ts';
+import type { ServiceReader } from '../client-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import { InstancePools } from './instance-pools.ts';
+import { resolveServiceOptions } from './service-options.ts';
+import type { RegistryInterceptorOptions, ResolvedServiceOptions } from './service-options.ts';
+import { ServiceRequests } from './service-requests.ts';
+
+export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
+  /** Maximum number of connections to one instance; further requests wait for a free one. Default 64. */
+  readonly connectionsMax?: number;
+  /** Undici's options for the connections to instances: TLS (`connect`), timeouts, HTTP/2. */
+  readonly pool?: Omit<Pool.Options, 'connections' | 'connectTimeout' | 'factory'>;
+  /**
+   * The dispatcher for requests to other hosts. It remains open when this one is closed. Default: a new
+   * `Agent`, which is then closed, too.
+   */
+  readonly others?: Dispatcher;
+}
+
+/**
+ * A dispatcher for `fetch(url, { dispatcher })` or `setGlobalDispatcher`: requests to
+ * `http://<service>.service.folkmoot/…` go to an instance of the service, those to other hosts work as usual.
+ * It has a pool of connections for each instance, and follows the registry until it is closed.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
+ */
+export function registryDispatcher(
+  registry: ServiceReader,
+  options: RegistryDispatcherOptions = {},
+): RegistryDispatcher {
+  return new RegistryDispatcher(registry, options);
+}
+
+/** The dispatcher that {@link registryDispatcher} returns. */
+export class RegistryDispatcher extends Dispatcher {
+  readonly #pools: InstancePools;
+  readonly #others: Dispatcher;
+  readonly #isOwn: boolean;
+  readonly #routed: Dispatcher;
+
+  /** @internal Use {@link registryDispatcher}. */
+  constructor(registry: ServiceReader, options: RegistryDispatcherOptions) {
+    super();
+    const resolved = resolveServiceOptions(options, ['connectionsMax', 'pool', 'others']);
+    const { pool = {}, others } = options;
+    if (typeof pool !== 'object') {
+      throw optionError('pool', pool, "Give an object of undici's options for a Pool.");
+    }
+    if (others !== undefined && typeof others?.compose !== 'function') {
+      throw optionError('others', others, 'Give a dispatcher of undici, such as new Agent().');
+    }
+    this.#pools = new InstancePools(registry, poolOptions(options, resolved));
+    this.#isOwn = options.others === undefined;
+    this.#others = options.others ?? new Agent();
+    const requests = new ServiceRequests(registry, resolved);
+    // Uses `compose`, because it converts handlers of undici's older interface (as in Node's own `fetch`) to
+    // the new one.
+    this.#routed = this.#others.compose((dispatch) => (request, handler) => {
+      const target = requests.targetOf(request.origin);
+      if (target === undefined) return dispatch(request, handler);
+      return requests.dispatch(target, request, {
+        handler,
+        send: (instance, at, attempt) => this.#pools.for(instance, at).dispatch(at, attempt),
+      });
+    });
+    // When this dispatcher is composed further, its methods are called on a proxy, which has no private members.
+    this.close = this.close.bind(this);
+    this.destroy = this.destroy.bind(this);
+  }
+
+  /** The number of connection pools, one for each instance that is in use or was recently. */
+  get pools(): number {
+    return this.#pools.size;
+  }
+
+  override dispatch(
+    options: Dispatcher.DispatchOptions,
+    handler: Dispatcher.DispatchHandler,
+  ): boolean {
+    return this.#routed.dispatch(options, handler);
+  }
+
+  /** Accepts no more requests, and resolves when the running ones are done. */
+  override close(listener: () => void): void;
+  override close(): Promise<void>;
+  override close(listener?: () => void): Promise<void> | void {
+    const closing = Promise.all([this.#pools.close(), this.#isOwn && this.#others.close()]);
+    return notified(closing, listener);
+  }
+
+  /** Closes the dispatcher, and aborts the running requests. */
+  override destroy(reason: Error | null, listener: () => void): void;
+  override destroy(listener: () => void): void;
+  override destroy(reason: Error | null): Promise<void>;
+  override destroy(): Promise<void>;
+  override destroy(
+    first?: Error | null | (() => void),
+    listener?: () => void,
+  ): Promise<void> | void {
+    const reason = first instanceof Error ? first : null;
+    const destroying = Promise.all([
+      this.#pools.destroy(reason),
+      this.#isOwn && this.#others.destroy(reason),
+    ]);
+    return notified(destroying, typeof first === 'function' ? first : listener);
+  }
+}
+
+function poolOptions(
+  { connectionsMax = 64, pool }: RegistryDispatcherOptions,
+  { connectTimeoutMs }: ResolvedServiceOptions,
+): Pool.Options {
+  return {
+    ...pool,
+    connections: atLeast(1, 'connectionsMax', connectionsMax),
+    connectTimeout: connectTimeoutMs,
+  };
+}
+
+function notified(
+  ending: Promise<unknown>,
+  listener: (() => void) | undefined,
+): Promise<void> | void {
+  if (listener === undefined) return ending.then(() => undefined);
+  // As in undici, the listener is called at the end, whether closing succeeded or failed.
+  ending.then(listener, listener);
+}

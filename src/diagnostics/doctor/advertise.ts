@@ -1,0 +1,64 @@
+/** Checks that the address which this node advertises leads to it. */
+
+import type { PingFault } from '../../index.ts';
+import { isLoopback } from '../../model/address.ts';
+import { parseHostPort } from '../../node/host-port.ts';
+import type { Finding } from './examination.ts';
+import { visitors } from './peer-findings.ts';
+import type { PeerTest } from './peer-tests.ts';
+import { namesOf } from './words.ts';
+
+export interface AdvertisedAddress {
+  /** The address that this node advertises. */
+  readonly address: string;
+  /** The same address without its port. */
+  readonly ip: string;
+  /** The addresses of this machine. */
+  readonly ownIps: ReadonlySet<string>;
+  /** The result of pinging the advertised address from here; `undefined`: this node itself answered. */
+  readonly self: PingFault | undefined;
+}
+
+const check = 'advertise';
+const anotherRemedy =
+  'advertise an address of this machine that the others reach (-advertise, -iface), or one that is forwarded to this node, TCP and UDP';
+
+export function advertiseFinding(
+  tests: readonly PeerTest[],
+  advertised: AdvertisedAddress,
+): Finding {
+  const { address, ip, ownIps, self } = advertised;
+  const others = tests.filter(({ out }) => !isLoopback(parseHostPort(out.dialled)?.host ?? ''));
+  if (isLoopback(ip) && others.length > 0) {
+    const text = `${address} is this machine's own loopback, and ${namesOf(others)} are elsewhere`;
+    const remedy = 'advertise the address of a network interface (-advertise, -iface)';
+    return { check, verdict: 'fail', text, remedy };
+  }
+  const whose = ownIps.has(ip)
+    ? `${address} is an address of this machine`
+    : `${address} is none of this machine's addresses`;
+  if (self === undefined) return { check, verdict: 'ok', text: `${whose}, and leads here` };
+  const able = visitors(tests);
+  if (able.some(({ report }) => report.udp > 0)) {
+    // Many routers do not let a machine reach itself by its external address.
+    const text = `${whose}; this node does not reach itself there, but members do`;
+    return { check, verdict: 'ok', text };
+  }
+  const text = `${whose}, and does not lead here: ${inWords(self)}`;
+  const isHeard = tests.some(({ out }) => out.udp > 0);
+  // Members send acks to the advertised address. If acks arrive, the address works for those
+  // members.
+  if (isHeard) return { check, verdict: 'ok', text: `${whose}, and acks of members arrive there` };
+  const isProven = tests.length > 0 || isTaken(self);
+  return { check, verdict: isProven ? 'fail' : 'warn', text, remedy: anotherRemedy };
+}
+
+/** Whether something answers at the address that is not this node. */
+function isTaken({ reason }: PingFault): boolean {
+  return !['refused', 'unreachable', 'timeout', 'overload'].includes(reason);
+}
+
+function inWords(fault: PingFault): string {
+  if (isTaken(fault)) return 'another program or node answers there';
+  return fault.reason === 'refused' ? 'nobody listens there' : `nobody is reached (${fault.text})`;
+}

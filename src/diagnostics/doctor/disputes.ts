@@ -1,0 +1,41 @@
+/** Records members that compete for one name, from the start of the agent, for the doctor's findings. */
+
+import { formatAddress } from '../../model/address.ts';
+import type { FolkmootNode, NameConflict } from '../../index.ts';
+import type { Finding } from './examination.ts';
+import { conflictsMax } from './limits.ts';
+
+/**
+ * A conflict that was not reported for this long may be resolved, because every push/pull repeats
+ * the alive messages that cause it.
+ */
+const freshMs = 5 * 60_000;
+
+export class Disputes {
+  /** The latest conflict for each name, ordered by time. */
+  readonly #byName = new Map<string, NameConflict>();
+
+  /** Records conflicts until the node ends. */
+  constructor(node: Pick<FolkmootNode, 'conflict$'>) {
+    node.conflict$.subscribe((conflict) => {
+      this.#byName.delete(conflict.name);
+      this.#byName.set(conflict.name, conflict);
+      const [oldest] = this.#byName.keys();
+      if (this.#byName.size > conflictsMax && oldest !== undefined) this.#byName.delete(oldest);
+    });
+  }
+
+  /** `now`: milliseconds since the Unix epoch. */
+  findings(now: number): readonly Finding[] {
+    const check = 'names';
+    if (this.#byName.size === 0) {
+      return [{ check, verdict: 'ok', text: 'no two members use one name' }];
+    }
+    return Array.from(this.#byName.values(), ({ name, existing, other, at }) => ({
+      check,
+      verdict: now - at < freshMs ? ('fail' as const) : ('warn' as const),
+      text: `${name} is used by two members: ${formatAddress(existing)} and ${formatAddress(other)}, last ${Math.round((now - at) / 1_000)} s ago`,
+      remedy: 'give one of the two another name (-node), and start it again',
+    }));
+  }
+}

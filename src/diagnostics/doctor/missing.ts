@@ -1,0 +1,51 @@
+/** Checks whether anything still answers at the addresses of failed members. */
+
+import type { Member } from '../../model/member.ts';
+import type { FolkmootNode, PingFault } from '../../index.ts';
+import { formatAddress } from '../../model/address.ts';
+import type { Finding } from './examination.ts';
+import { callByTcp } from './peer-tests.ts';
+import { listed } from './words.ts';
+
+export interface Missing {
+  readonly name: string;
+  readonly address: string;
+  /** `undefined`: the member answers. */
+  readonly fault: PingFault | undefined;
+}
+
+export async function lookFor(node: Pick<FolkmootNode, 'ping'>, member: Member): Promise<Missing> {
+  const fault = await callByTcp(node, member.name);
+  return { name: member.name, address: formatAddress(member), fault };
+}
+
+/** Failed members that do not answer cause no finding, because that is expected of them. */
+export function missingFindings(all: readonly Missing[]): readonly Finding[] {
+  const show = ({ name, address }: Missing): string => `${name} at ${address}`;
+  const present = all.filter(({ fault }) => fault === undefined);
+  const strange = all.filter(
+    ({ fault }) =>
+      fault !== undefined &&
+      ['closed', 'undecryptable', 'unreadable', 'remote-error'].includes(fault.reason),
+  );
+  const findings: Finding[] = [];
+  if (present.length > 0) {
+    findings.push({
+      check: 'failed',
+      verdict: 'fail',
+      text: `${present.length} failed members answer by TCP${listed(present, show)}`,
+      remedy:
+        'let UDP through both ways between here and their gossip ports; if they have just been started, they are back within a minute',
+    });
+  }
+  if (strange.length > 0) {
+    findings.push({
+      check: 'failed',
+      verdict: 'fail',
+      text: `at the address of ${strange.length} failed members somebody listens who does not understand this node${listed(strange, show)}`,
+      remedy:
+        'compare its key (-encrypt, keyring file) and its -label with those here, and look whether it is still the same node',
+    });
+  }
+  return findings;
+}

@@ -1,0 +1,134 @@
+/** Findings from the node's own statistics: about its network, its machine and its neighbours. */
+
+import type { NodeStats } from '../../index.ts';
+import type { Freeze } from '../../registry/api.ts';
+import type { Finding } from './examination.ts';
+
+/**
+ * The statistics before and after the tests. A counter that rose in between shows a problem that
+ * still exists.
+ */
+export interface Numbers {
+  readonly before: NodeStats;
+  readonly after: NodeStats;
+}
+
+/**
+ * A pause of this length is reported. In a LAN, a probe waits this long for an ack, and a node that
+ * does not answer is suspected.
+ */
+const pauseMsBad = 500;
+/**
+ * A health score that counts as bad. Lifeguard's worst is 8; at this score, probes already take
+ * several times longer.
+ */
+const healthScoreBad = 4;
+
+const wireDrops = {
+  undecryptable: 'packets that none of the keys here opens',
+  'not-encrypted': 'packets that are not encrypted, though this cluster is',
+  encrypted: 'encrypted packets, though this node has no key',
+  label: 'packets of another label, or without the one of this node',
+} as const;
+
+const wireRemedies = {
+  undecryptable:
+    'compare the keys of all members (folkmoot keys -list), and look who else sends to this port',
+  'not-encrypted':
+    'give the senders the key of the cluster (-encrypt), or keep strangers off this port',
+  encrypted: 'give this node the key of the cluster (-encrypt), or keep strangers off this port',
+  label: 'give all members the same -label, or keep the other cluster off this port',
+} as const;
+
+/** Whether packets with another key or label have arrived. */
+export function hasStrangers({ wireDrops: drops }: NodeStats): boolean {
+  return Object.keys(wireDrops).some((kind) => (drops[kind as keyof typeof wireDrops] ?? 0) > 0);
+}
+
+/** Reports whether others send packets to this node with another key or label. */
+export function wireFindings({ before, after }: Numbers): readonly Finding[] {
+  const kinds = Object.keys(wireDrops) as (keyof typeof wireDrops)[]; // `Object.keys` loses their type.
+  const findings = kinds.flatMap((kind): Finding[] => {
+    const count = after.wireDrops[kind] ?? 0;
+    if (count === 0) return [];
+    const isNow = count > (before.wireDrops[kind] ?? 0);
+    const when = isNow ? 'and they still come' : 'none of them during this test';
+    const text = `${count} ${wireDrops[kind]} were dropped since the start, ${when}`;
+    const check = kind === 'label' ? 'label' : 'keys';
+    return [{ check, verdict: isNow ? 'fail' : 'warn', text, remedy: wireRemedies[kind] }];
+  });
+  if (findings.length > 0) return findings;
+  const state = after.encrypted ? 'encrypted' : 'not encrypted';
+  const text = `gossip is ${state}, and nobody was heard with another key or label`;
+  return [{ check: 'keys', verdict: 'ok', text }];
+}
+
+/** `wanted` is in bytes. A size of 0 means that the kernel does not report it. */
+export function bufferFinding({ receiveBufferBytes }: NodeStats, wanted: number): Finding {
+  const check = 'receive-buffer';
+  const size = `${receiveBufferBytes} bytes`;
+  if (receiveBufferBytes === 0 || receiveBufferBytes >= wanted) {
+    return { check, verdict: 'ok', text: `the kernel grants a UDP receive buffer of ${size}` };
+  }
+  return {
+    check,
+    verdict: 'warn',
+    text: `the kernel grants a UDP receive buffer of ${size}, less than the ${wanted} wanted: bursts may be lost`,
+    remedy: `sysctl -w net.core.rmem_max=${wanted}, then start the agent again`,
+  };
+}
+
+export function healthFinding({ healthScore, refutations }: NodeStats): Finding {
+  const check = 'health';
+  const text = `local health is ${healthScore} (0 is best, 8 worst); ${refutations} suspicions of this node were refuted since the start`;
+  if (healthScore === 0) return { check, verdict: 'ok', text };
+  const remedy =
+    'probes go unanswered, or this node answers late: look at its load, and at the ways above';
+  return { check, verdict: healthScore >= healthScoreBad ? 'fail' : 'warn', text, remedy };
+}
+
+export function pauseFinding({ pausedMsMax }: NodeStats): Finding {
+  const check = 'pauses';
+  const text = `the longest time that gossip stood still since the start was ${Math.round(pausedMsMax)} ms`;
+  if (pausedMsMax < pauseMsBad) return { check, verdict: 'ok', text };
+  const remedy =
+    'give the machine more CPU, or look for what stops its processes (suspended, swapping, throttled): others suspect who is silent for so long';
+  return { check, verdict: 'warn', text, remedy };
+}
+
+/** Reports restarts of the engine's thread. Without any, there is no finding. */
+export function restartFindings({ restarts }: NodeStats): readonly Finding[] {
+  if (restarts === 0) return [];
+  const text = `the gossip thread was lost and restarted ${restarts} times`;
+  return [
+    {
+      check: 'restarts',
+      verdict: 'warn',
+      text,
+      remedy: 'the log of the agent says why (folkmoot monitor)',
+    },
+  ];
+}
+
+export function membersFinding(alive: number, failed: readonly string[]): Finding {
+  const check = 'members';
+  if (failed.length === 0) {
+    return { check, verdict: 'ok', text: `${alive} members are alive, none has failed` };
+  }
+  const [first = ''] = failed;
+  return {
+    check,
+    verdict: 'warn',
+    text: `${alive} members are alive, ${failed.length} failed, such as ${first}`,
+    remedy: `folkmoot why ${first} tells how that came about; folkmoot force-leave takes out who will not be back`,
+  };
+}
+
+export function freezeFindings(freeze: Freeze): readonly Finding[] {
+  if (!freeze.isFrozen)
+    return [{ check: 'registry', verdict: 'ok', text: 'services are as current as the members' }];
+  const text = `services of ${freeze.members.length} failed members are still resolved: ${freeze.text}`;
+  const remedy =
+    'it ends by itself when the view of the cluster is sound again; look at the ways above';
+  return [{ check: 'registry', verdict: 'warn', text, remedy }];
+}

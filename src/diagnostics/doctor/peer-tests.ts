@@ -1,0 +1,66 @@
+/** Tests the connection from this node to other members, and asks them to test the way back. */
+
+import type { Member } from '../../model/member.ts';
+import type { FolkmootNode, PingFault } from '../../index.ts';
+import { dialMsMax, echoMsMax, fullBytes, pingTriesMax, visitMsMax } from './limits.ts';
+import { echoQuery, readReport, visitQuery } from './visit.ts';
+import type { VisitReport } from './visit.ts';
+import { smallBytes, tryWays } from './ways.ts';
+import type { Ways } from './ways.ts';
+
+type TestingNode = Pick<FolkmootNode, 'query' | 'ping' | 'name'>;
+
+/** The results for one member. */
+export interface PeerTest {
+  readonly name: string;
+  /** The way to the member, as tested by this node. */
+  readonly out: Ways;
+  /** Whether the member acknowledged or answered the query, directly or through a relay. */
+  readonly isHeard: boolean;
+  /** The way back, as tested by the member; `undefined`: it cannot test it, or did not answer. */
+  readonly report: VisitReport | undefined;
+}
+
+/** The number of members that also relay each answer, if there are any. */
+const relayFactor = 2;
+
+export async function testPeer(node: TestingNode, member: Member): Promise<PeerTest> {
+  const [out, visit] = await Promise.all([tryWays(node, member), askToVisit(node, member.name)]);
+  return { name: member.name, out, ...visit };
+}
+
+/** Asks for an echo first, to avoid the long wait for members that do not support visits. */
+async function askToVisit(
+  node: TestingNode,
+  to: string,
+): Promise<Pick<PeerTest, 'isHeard' | 'report'>> {
+  for (let tried = 0; tried < pingTriesMax; tried += 1) {
+    const { isHeard, answer: echo } = await ask(node, echoQuery, to, echoMsMax);
+    if (!isHeard) continue;
+    if (echo === undefined) return { isHeard, report: undefined };
+    const { answer } = await ask(node, visitQuery, to, visitMsMax);
+    return { isHeard, report: answer === undefined ? undefined : readReport(answer) };
+  }
+  return { isHeard: false, report: undefined };
+}
+
+async function ask(node: TestingNode, query: string, to: string, timeoutMs: number) {
+  const asked = node.query(query, '', { nodes: [to], timeoutMs, requestAck: true, relayFactor });
+  let answer: Uint8Array | undefined;
+  for await (const { payload } of asked) answer = payload;
+  const { acks, responses } = await asked.summary;
+  return { isHeard: acks.length + responses.length > 0, answer };
+}
+
+export function isFull(bytes: number): boolean {
+  return bytes >= fullBytes;
+}
+
+/** Why the member does not answer at its address; `undefined`: it does. */
+export async function callByTcp(
+  node: Pick<FolkmootNode, 'ping'>,
+  name: string,
+): Promise<PingFault | undefined> {
+  const options = { over: 'tcp', bytes: smallBytes, timeoutMs: dialMsMax } as const;
+  return (await node.ping(name, options)).fault;
+}

@@ -1,0 +1,88 @@
+/** Compares what a node costs with what a cluster of its size should cost (docs/COSTS.md). */
+
+import type { RestingCost } from '../../node/sizing.ts';
+import type { Finding } from './examination.ts';
+
+export interface NodeUsage {
+  readonly members: number;
+  readonly expected: RestingCost;
+  readonly uptimeMs: number;
+  readonly bytesSent: number;
+  /** `undefined` if the process runs a program besides the node. */
+  readonly process: { readonly memoryMb: number; readonly cpuMs: number } | undefined;
+  /** `undefined` without a registry. */
+  readonly catalogue: { readonly bytes: number; readonly bytesMax: number } | undefined;
+}
+
+/** Before this age, averages mostly show what the start has cost. */
+const settledMs = 10 * 60_000;
+
+/** The share of the catalogue's limit from which it counts as nearly full. */
+const fullShare = 0.8;
+
+/** `factor`: how many times the cost at rest is still usual for a cluster that is used. */
+const costs = {
+  memoryMb: {
+    unit: 'MB of memory',
+    factor: 3,
+    remedy: 'look for large tags and services, and for many clients that wait or read slowly',
+  },
+  cpuMsPerMinute: {
+    unit: 'ms of CPU time a minute',
+    factor: 20,
+    remedy: 'look for clients that poll, and for checks with short intervals',
+  },
+  bytesPerSecond: {
+    unit: 'bytes sent a second',
+    factor: 20,
+    remedy:
+      'look for members and checks that flap (folkmoot top), and for many events (folkmoot monitor)',
+  },
+} as const satisfies Record<keyof RestingCost, object>;
+
+const check = 'size';
+
+export function sizeFindings(usage: NodeUsage): readonly Finding[] {
+  const { members, expected, catalogue } = usage;
+  const findings: Finding[] = [];
+  const usual: string[] = [];
+  for (const [name, value] of measuredCosts(usage)) {
+    const { unit, factor, remedy } = costs[name];
+    const text = `${Math.round(value)} ${unit} (${Math.round(expected[name])} at rest)`;
+    if (value <= factor * expected[name]) usual.push(text);
+    else
+      findings.push({
+        check,
+        verdict: 'warn',
+        text: `high for ${members} members: ${text}`,
+        remedy,
+      });
+  }
+  if (usual.length > 0)
+    findings.push({
+      check,
+      verdict: 'ok',
+      text: `usual for ${members} members: ${usual.join(', ')}`,
+    });
+  if (catalogue !== undefined && catalogue.bytes >= fullShare * catalogue.bytesMax) {
+    const text = `services take ${catalogue.bytes} of the catalogue's ${catalogue.bytesMax} bytes; what does not fit is left out`;
+    findings.push({
+      check,
+      verdict: 'warn',
+      text,
+      remedy: 'register less metadata, or raise catalogueBytesMax on all nodes',
+    });
+  }
+  return findings;
+}
+
+function* measuredCosts({
+  uptimeMs,
+  bytesSent,
+  process,
+}: NodeUsage): Generator<[keyof RestingCost, number]> {
+  if (process !== undefined) yield ['memoryMb', process.memoryMb];
+  if (uptimeMs < settledMs) return;
+  if (process !== undefined) yield ['cpuMsPerMinute', (process.cpuMs * 60_000) / uptimeMs];
+  yield ['bytesPerSecond', (bytesSent * 1_000) / uptimeMs];
+}

@@ -1,0 +1,60 @@
+/** Tests the connection from this node to a member: TCP and UDP, with messages of realistic size. */
+
+import { formatAddress } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import type { FolkmootNode, PingFault } from '../../index.ts';
+import { dial } from './dial.ts';
+import { dialMsMax, fullBytes, pingMsMax, pingTriesMax, streamBytes } from './limits.ts';
+
+/** The results of testing a connection. */
+export interface Ways {
+  /** The address that was dialled, which is the member's address as the tester knows it. */
+  readonly dialled: string;
+  /** The error of the TCP connection; empty: none. */
+  readonly tcp: string;
+  /** The error for a message of many packets over TCP; `undefined`: none, or there was no connection. */
+  readonly stream: PingFault | undefined;
+  /** Size of the largest packet that was acknowledged; 0: none was. */
+  readonly udp: number;
+}
+
+/** The size for a ping without padding. */
+export const smallBytes = 1;
+
+/** Tests TCP and UDP at the same time. Rejects only if the node ends. */
+export async function tryWays(
+  node: Pick<FolkmootNode, 'ping'>,
+  member: Member,
+  everyMs = pingMsMax,
+): Promise<Ways> {
+  const [{ tcp, stream }, udp] = await Promise.all([
+    tryTcp(node, member),
+    tryUdp(node, member.name, everyMs),
+  ]);
+  return { dialled: formatAddress(member), tcp, stream, udp };
+}
+
+async function tryTcp(
+  node: Pick<FolkmootNode, 'ping'>,
+  member: Member,
+): Promise<Pick<Ways, 'tcp' | 'stream'>> {
+  const tcp = await dial(member, dialMsMax);
+  if (tcp !== undefined) return { tcp, stream: undefined };
+  const options = { over: 'tcp', bytes: streamBytes, timeoutMs: dialMsMax } as const;
+  const { fault } = await node.ping(member.name, options);
+  return { tcp: '', stream: fault };
+}
+
+async function tryUdp(
+  node: Pick<FolkmootNode, 'ping'>,
+  name: string,
+  timeoutMs: number,
+): Promise<number> {
+  for (const bytes of [fullBytes, smallBytes]) {
+    for (let tried = 0; tried < pingTriesMax; tried += 1) {
+      const { rttMs } = await node.ping(name, { bytes, timeoutMs });
+      if (rttMs !== undefined) return bytes;
+    }
+  }
+  return 0;
+}

@@ -1,0 +1,52 @@
+/** Finds the name of a node by its address, for texts about who sent something. */
+
+import { formatAddress } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
+
+export class AddressBook {
+  readonly #names = new Map<string, string>();
+  readonly #namesAtIp = new Map<string, Set<string>>();
+  readonly #addressesOf = new Map<string, Set<string>>();
+
+  note(name: string, { ip, port }: Address): void {
+    const address = formatAddress({ ip, port });
+    this.#names.set(address, name);
+    this.#addressesOf.set(name, (this.#addressesOf.get(name) ?? new Set<string>()).add(address));
+    const known = this.#namesAtIp.get(ip);
+    if (known === undefined) this.#namesAtIp.set(ip, new Set([name]));
+    else known.add(name);
+  }
+
+  /** Whether a node has had more than one address. */
+  hasMoved(name: string): boolean {
+    return (this.#addressesOf.get(name)?.size ?? 0) > 1;
+  }
+
+  /** Removes all addresses of a node, except those that another node has taken since. */
+  forget(name: string): void {
+    for (const address of this.#addressesOf.get(name) ?? []) {
+      if (this.#names.get(address) === name) this.#names.delete(address);
+      const ip = ipOf(address);
+      const names = this.#namesAtIp.get(ip);
+      names?.delete(name);
+      if (names?.size === 0) this.#namesAtIp.delete(ip);
+    }
+    this.#addressesOf.delete(name);
+  }
+
+  /**
+   * The name of the node at an `ip:port`. An unknown port may be the source port of a stream; then the IP address is
+   * enough, if only one node has it.
+   */
+  nameAt(address: string): string | undefined {
+    const known = this.#names.get(address);
+    if (known !== undefined) return known;
+    const names = this.#namesAtIp.get(ipOf(address));
+    return names?.size === 1 ? [...names][0] : undefined;
+  }
+}
+
+function ipOf(address: string): string {
+  const end = address.lastIndexOf(':');
+  return address.slice(0, end).replace(/^\[(.*)\]$/, '$1');
+}

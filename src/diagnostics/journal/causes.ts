@@ -1,0 +1,106 @@
+/**
+ * Completes the causes of facts for users. The engine only notes the cause within one step. Earlier
+ * facts show who suspected the member before and which leave intent was received. These grounds are
+ * added when facts are read, so that the facts in the engine and in recordings stay unchanged.
+ */
+
+import type { Cause, Fact, Grounds } from '../../model/fact.ts';
+
+/** Processes the facts from one node's engine in order and completes their causes. */
+export class Causes {
+  /** The accusers of each suspected member. */
+  readonly #accusers = new Map<string, readonly string[]>();
+  /** The leave intent of each member that is leaving. */
+  readonly #leaves = new Map<string, Grounds>();
+  /**
+   * The cause of the latest fact. The consequences of a fact come right after it and get the same
+   * cause.
+   */
+  #last: Cause = { kind: 'checkpoint' };
+
+  /** The same fact with its complete cause. */
+  complete(fact: Fact): Fact {
+    const known = fact.cause.kind === 'consequence' ? this.#last : fact.cause;
+    const grounds = this.#groundsOf(fact, known);
+    this.#last = grounds === undefined ? known : { ...grounds, ...known };
+    return this.#last === fact.cause ? fact : { ...fact, cause: this.#last };
+  }
+
+  #groundsOf(fact: Fact, cause: Cause): Grounds | undefined {
+    const { name } = fact;
+    switch (fact.kind) {
+      case 'node-suspected':
+        return this.#accuse(name, [], fact.from);
+      case 'suspicion-confirmed':
+        return this.#accuse(name, this.#accusers.get(name) ?? [], fact.from);
+      case 'node-refuted':
+        return this.#acquit(name);
+      case 'node-failed':
+        return {
+          ...this.#acquit(name),
+          ...this.#leaves.get(name),
+          // Empty if the fact was missed: then the accuser is unknown.
+          ...(fact.from !== '' && { by: fact.from }),
+        };
+      case 'node-left':
+        this.#accusers.delete(name);
+        return this.#leaves.get(name);
+      case 'member-leaving':
+        return this.#leave(name, fact.statusTime, cause);
+      case 'member-joined':
+        if (fact.memberState === 'leaving') return this.#leave(name, fact.statusTime, undefined);
+        this.#leaves.delete(name);
+        return undefined;
+      case 'member-left':
+        this.#leaves.delete(name);
+        return fact.forced ? { forced: true } : undefined;
+      case 'member-reaped':
+        this.#leaves.delete(name);
+        return isPrune(fact, cause) ? { forced: true } : undefined;
+      case 'member-stayed':
+        this.#leaves.delete(name);
+        return undefined;
+      case 'node-joined':
+      case 'node-refreshed':
+      case 'node-forgotten':
+      case 'name-conflicted':
+      case 'member-updated':
+      case 'member-time-advanced':
+      case 'member-failed':
+        return undefined;
+      default:
+        return fact satisfies never;
+    }
+  }
+
+  #accuse(name: string, before: readonly string[], by: string): Grounds | undefined {
+    // The accuser is unknown, because the fact was missed.
+    if (by === '') return undefined;
+    const accusers = [...before, by];
+    this.#accusers.set(name, accusers);
+    return { accusers, by };
+  }
+
+  /** Ends the suspicion of a member and returns its accusers. */
+  #acquit(name: string): Grounds | undefined {
+    const accusers = this.#accusers.get(name);
+    this.#accusers.delete(name);
+    return accusers && { accusers };
+  }
+
+  #leave(name: string, time: number, cause: Cause | undefined): Grounds {
+    const via = cause?.kind === 'intent' ? cause.via : undefined;
+    const isForced = cause?.kind === 'command' && cause.command === 'force-leave';
+    const grounds = { intent: { time, via }, ...(isForced && { forced: true }) };
+    this.#leaves.set(name, grounds);
+    return grounds;
+  }
+}
+
+/**
+ * Whether a record was removed on request. In facts derived from a checkpoint, the reason `prune` is a
+ * guess, and does not show that.
+ */
+function isPrune(fact: Extract<Fact, { kind: 'member-reaped' }>, { kind }: Cause): boolean {
+  return fact.reason === 'prune' && kind !== 'checkpoint';
+}

@@ -1,0 +1,244 @@
+/**
+ * Derives the facts that lead from the known members to those of a checkpoint. A gap is thus
+ * reported by facts like everything else, and the state computed from the facts stays correct.
+ */
+
+import { evolve } from '../../model/evolve.ts';
+import type { Members } from '../../model/evolve.ts';
+import type { Cause, Fact, NodeDescription } from '../../model/fact.ts';
+import type { Member, MemberState, NodeState } from '../../model/member.ts';
+import { sameDescription, sameTags } from './same-member.ts';
+
+/**
+ * The facts, all with the cause `checkpoint`, that evolve `known` into `members`: the shortest
+ * sequence that fits for each node. Detours, such as a suspicion that was refuted in the gap, are
+ * not invented. But a gone member that was not known as gone at that time first gets a join. The
+ * times come from the records if they have them, else from `at`. Accusers are unknown and left
+ * empty.
+ */
+export function factsBetween(
+  known: ReadonlyMap<string, Member>,
+  members: Iterable<Member>,
+  at: number,
+): readonly Fact[] {
+  const facts: Fact[] = [];
+  const seen = new Set<string>();
+  for (const now of members) {
+    seen.add(now.name);
+    const before = known.get(now.name);
+    if (before !== now) addChange(new NodeFacts(now.name, before, facts), before, now, at);
+  }
+  for (const before of known.values()) {
+    if (!seen.has(before.name)) addRemoval(new NodeFacts(before.name, before, facts), at);
+  }
+  return facts;
+}
+
+const cause: Cause = { kind: 'checkpoint' };
+
+/** A fact without the fields that a story adds. Distributes over the union. */
+type FactParts<F extends Fact> = F extends Fact ? Omit<F, 'name' | 'cause'> : never;
+
+/** The facts about one node so far, and the state that they lead to. */
+class NodeFacts {
+  readonly #name: string;
+  readonly #facts: Fact[];
+  readonly #members: Members = new Map();
+
+  constructor(name: string, before: Member | undefined, facts: Fact[]) {
+    this.#name = name;
+    this.#facts = facts;
+    if (before !== undefined) this.#members.set(name, before);
+  }
+
+  get member(): Member | undefined {
+    return this.#members.get(this.#name);
+  }
+
+  get nodeState(): NodeState {
+    return this.member?.nodeState ?? 'unknown';
+  }
+
+  get memberState(): MemberState {
+    return this.member?.memberState ?? 'none';
+  }
+
+  add(parts: FactParts<Fact>): void {
+    const fact: Fact = { ...parts, name: this.#name, cause };
+    evolve(this.#members, fact);
+    this.#facts.push(fact);
+  }
+}
+
+function addChange(facts: NodeFacts, before: Member | undefined, now: Member, at: number): void {
+  const hasJoined = hasMemberJoined(before, now);
+  if (hasJoined || hasNodeJoined(before, now)) {
+    facts.add({ kind: 'node-joined', at: now.nodeStateSince, ...descriptionOf(now) });
+  } else {
+    addDescription(facts, now, at);
+  }
+  if (hasJoined) {
+    const memberState = now.memberState === 'leaving' ? 'leaving' : 'alive';
+    const { nodeStateSince, statusTime } = now;
+    facts.add({ kind: 'member-joined', at: nodeStateSince, memberState, statusTime });
+  } else if (before !== undefined && isListed(before) && isListed(now)) {
+    if (!sameTags(before.tags, now.tags)) {
+      facts.add({ kind: 'member-updated', at, previousTags: before.tags });
+    }
+  }
+  addNodeState(facts, now);
+  addMemberState(facts, now, at);
+  if (facts.nodeState !== 'unknown' && now.nodeState === 'unknown') {
+    facts.add({ kind: 'node-forgotten', at: now.nodeStateSince });
+  }
+}
+
+/**
+ * Whether the member joined, for the first time or again: it was unknown or gone before, or has
+ * been gone since another time.
+ */
+function hasMemberJoined(before: Member | undefined, now: Member): boolean {
+  if (!isListed(now)) return false;
+  if (before === undefined || !isListed(before)) return true;
+  if (!isGone(before)) return false;
+  // A forced leave turns a failed member into a left one, but keeps the time of the failure.
+  return !isGone(now) || before.goneSince !== now.goneSince;
+}
+
+/** Whether the node came up, for the first time or again. */
+function hasNodeJoined(before: Member | undefined, now: Member): boolean {
+  if (before === undefined) return true;
+  if (isUp(before.nodeState)) {
+    // The node is up since another time, but had no suspicion to refute, so it must have come up
+    // again.
+    const isSame = before.nodeStateSince === now.nodeStateSince;
+    return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
+  }
+  if (isUp(now.nodeState)) return true;
+  // A gone node is forgotten after a while. If it had come back before that, its member record
+  // would show it.
+  if (now.nodeState === 'unknown') return false;
+  const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
+  return !isSame || !sameDescription(before, now);
+}
+
+/**
+ * Adds the newer alive message of a node that stayed up, which is a refutation if the node was
+ * suspected.
+ */
+function addDescription(facts: NodeFacts, now: Member, at: number): void {
+  const before = facts.member;
+  if (before === undefined || !isUp(before.nodeState)) return;
+  const isSame = before.nodeStateSince === now.nodeStateSince;
+  if (before.nodeState === 'suspect' && isUp(now.nodeState) && !isSame) {
+    facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
+    return;
+  }
+  // If the state changes too, the next fact carries the new incarnation.
+  const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
+  const described = isNext ? { ...now, incarnation: before.incarnation } : now;
+  if (!sameDescription(before, described)) {
+    facts.add({ kind: 'node-refreshed', at, ...descriptionOf(described) });
+  }
+}
+
+function addNodeState(facts: NodeFacts, now: Member): void {
+  if (facts.nodeState === now.nodeState) return;
+  const { incarnation, nodeStateSince: at } = now;
+  switch (now.nodeState) {
+    case 'alive':
+      return;
+    case 'suspect':
+      return facts.add({ kind: 'node-suspected', at, incarnation, from: '' });
+    case 'failed':
+      return facts.add({ kind: 'node-failed', at, incarnation, from: '' });
+    case 'left':
+      return facts.add({ kind: 'node-left', at, incarnation });
+    case 'unknown':
+      return addDeparture(facts, now);
+    default:
+      return now.nodeState satisfies never;
+  }
+}
+
+/** A forgotten node must have gone before; the member's state shows whether it left or failed. */
+function addDeparture(facts: NodeFacts, now: Member): void {
+  if (!isUp(facts.nodeState)) return;
+  const at = now.goneSince ?? now.nodeStateSince;
+  const incarnation = facts.member?.incarnation ?? 0;
+  if (now.memberState === 'left') facts.add({ kind: 'node-left', at, incarnation });
+  else facts.add({ kind: 'node-failed', at, incarnation, from: '' });
+}
+
+function addMemberState(facts: NodeFacts, now: Member, at: number): void {
+  const from = facts.memberState;
+  const { statusTime } = now;
+  const goneAt = now.goneSince ?? at;
+  if (from !== now.memberState) {
+    switch (now.memberState) {
+      case 'alive':
+        facts.add({ kind: 'member-stayed', at, statusTime });
+        break;
+      case 'leaving':
+        facts.add({ kind: 'member-leaving', at, statusTime });
+        break;
+      case 'left':
+        facts.add({
+          kind: 'member-left',
+          at: goneAt,
+          statusTime,
+          forced: from === 'failed',
+        });
+        break;
+      case 'failed':
+        facts.add({ kind: 'member-failed', at: goneAt });
+        break;
+      case 'none':
+        addReaped(facts, at);
+        break;
+      default:
+        now.memberState satisfies never;
+    }
+  }
+  if (facts.member !== undefined && facts.member.statusTime !== statusTime) {
+    facts.add({ kind: 'member-time-advanced', at, statusTime });
+  }
+}
+
+function addRemoval(facts: NodeFacts, at: number): void {
+  addReaped(facts, at);
+  if (facts.nodeState !== 'unknown') facts.add({ kind: 'node-forgotten', at });
+}
+
+function addReaped(facts: NodeFacts, at: number): void {
+  switch (facts.memberState) {
+    case 'none':
+      return;
+    case 'alive':
+    case 'leaving':
+      return facts.add({ kind: 'member-reaped', at, reason: 'prune' });
+    case 'left':
+      return facts.add({ kind: 'member-reaped', at, reason: 'tombstone-timeout' });
+    case 'failed':
+      return facts.add({ kind: 'member-reaped', at, reason: 'failed-timeout' });
+    default:
+      return facts.memberState satisfies never;
+  }
+}
+
+function isUp(state: NodeState): boolean {
+  return state === 'alive' || state === 'suspect';
+}
+
+function isGone(member: Member): boolean {
+  return member.memberState === 'left' || member.memberState === 'failed';
+}
+
+function isListed(member: Member): boolean {
+  return member.memberState !== 'none';
+}
+
+function descriptionOf(member: Member): NodeDescription {
+  const { ip, port, incarnation, meta, tags, versions } = member;
+  return { address: { ip, port }, incarnation, meta, tags, versions };
+}

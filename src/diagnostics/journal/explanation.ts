@@ -1,0 +1,193 @@
+/** Explains the status of a member: the facts that led to it, in order, with their causes. */
+
+import type { Fact } from '../../model/fact.ts';
+import { AddressBook } from './address-book.ts';
+import type { Journal, JournalEntry } from './journal.ts';
+import { isMissed, Narrator } from './narrator.ts';
+import type { KnownStatus, NarratedFact } from './narrator.ts';
+
+/**
+ * Maximum number of steps in a chain. Beyond this the second step is dropped, so that the first one
+ * stays.
+ */
+export const stepsMax = 64;
+
+/**
+ * Maximum number of name conflicts in a chain, and of refutations by the observer; the latest ones
+ * are kept.
+ */
+export const asidesMax = 3;
+
+/** One thing that happened. */
+export interface Step {
+  /** When, in milliseconds of the node's clock (Unix epoch). */
+  readonly at: number;
+  /** The fact, with its cause, and those that followed from it in the same step. */
+  readonly entries: readonly JournalEntry[];
+  /** The same in English: one line. */
+  readonly text: string;
+}
+
+/** The explanation of a member's status. Plain data. */
+export interface Reasons {
+  readonly name: string;
+  /** The node whose view is explained. */
+  readonly observer: string;
+  readonly status: KnownStatus;
+  /** When it got this status, by the clock of the observer; `undefined` if it is unknown. */
+  readonly since: number | undefined;
+  /** The steps that led to the status, oldest first, since the member last joined. */
+  readonly chain: readonly Step[];
+  /**
+   * Number of earlier suspicions that the member refuted since it last joined; they are not in the
+   * chain.
+   */
+  readonly refutedBefore: number;
+  /**
+   * What is missing. `dropped`: the journal has reached its limit and lost the beginning.
+   * `checkpoint`: some facts never reached this thread, so their causes are unknown.
+   */
+  readonly gaps: readonly ('dropped' | 'checkpoint')[];
+  /** When the journal begins; `undefined` if it has everything since the start. */
+  readonly journalSince: number | undefined;
+}
+
+/** Explains the status of `name` as it is after the latest entry. */
+export function reasonsFor(journal: Journal, name: string, observer: string): Reasons {
+  const base = journal.base.get(name);
+  const book = new AddressBook();
+  for (const member of journal.replay().values()) book.note(member.name, member);
+  const narrator = new Narrator(name, { before: base, observer, book });
+  const story = new Story(narrator);
+  for (const entry of journal.about(name)) story.take(entry);
+  const gaps: ('dropped' | 'checkpoint')[] = [];
+  if (base !== undefined && !story.hasBeginning) gaps.push('dropped');
+  if (story.chain.some(({ entries }) => isMissed(entries[0]?.fact))) gaps.push('checkpoint');
+  return {
+    name,
+    observer,
+    status: narrator.status,
+    since: narrator.since,
+    chain: story.chain,
+    refutedBefore: story.refutedBefore,
+    gaps,
+    journalSince: journal.baseAt,
+  };
+}
+
+/** Keeps those of the facts about one node that are relevant for its status. */
+class Story {
+  readonly #narrator: Narrator;
+  #steps: NarratedFact[] = [];
+  refutedBefore = 0;
+  /** Whether the chain begins with the member's join. */
+  hasBeginning = false;
+
+  constructor(narrator: Narrator) {
+    this.#narrator = narrator;
+  }
+
+  get chain(): readonly Step[] {
+    return this.#steps.map(({ entries, text }) => ({
+      at: entries.at(-1)?.fact.at ?? 0,
+      entries,
+      text,
+    }));
+  }
+
+  take(entry: JournalEntry): void {
+    const { fact } = entry;
+    const { narrated, isNew } = this.#narrator.narrate(entry);
+    if (comes(fact)) this.#beginWith(narrated);
+    else if (bears(fact) && !this.#steps.includes(narrated)) {
+      if (isNew) this.#forgetWhatIsSettled(fact);
+      this.#steps.push(narrated);
+    }
+    this.#shorten();
+  }
+
+  /** Restarts the chain at a join, because earlier steps do not explain the current status. */
+  #beginWith(narrated: NarratedFact): void {
+    this.#steps = [narrated];
+    this.hasBeginning = true;
+    this.refutedBefore = 0;
+  }
+
+  /**
+   * Removes earlier suspicions or leaves when a new one begins. Of the suspicions, only the number
+   * that was refuted is kept.
+   */
+  #forgetWhatIsSettled(fact: Fact): void {
+    if (fact.kind === 'node-suspected') {
+      this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;
+    } else if (fact.kind === 'member-leaving') {
+      this.#drop(leaveKinds);
+    }
+  }
+
+  #shorten(): void {
+    for (const kind of asideKinds) {
+      const asides = this.#steps.filter(({ entries }) => entries[0]?.fact.kind === kind);
+      const [oldest] = asides;
+      if (oldest === undefined || asides.length <= asidesMax) continue;
+      this.#steps = this.#steps.filter((step) => step !== oldest);
+    }
+    if (this.#steps.length > stepsMax) this.#steps.splice(1, 1);
+  }
+
+  /** Removes the steps of these kinds and returns their facts. */
+  #drop(kinds: ReadonlySet<Fact['kind']>): readonly Fact[] {
+    const isOne = ({ entries }: NarratedFact): boolean => {
+      const kind = entries[0]?.fact.kind;
+      return kind !== undefined && kinds.has(kind);
+    };
+    const facts = this.#steps.filter(isOne).flatMap(({ entries }) => entries);
+    this.#steps = this.#steps.filter((step) => !isOne(step));
+    return facts.map(({ fact }) => fact);
+  }
+}
+
+const suspicionKinds: ReadonlySet<Fact['kind']> = new Set([
+  'node-suspected',
+  'suspicion-confirmed',
+  'node-refuted',
+] as const);
+const leaveKinds: ReadonlySet<Fact['kind']> = new Set(['member-leaving', 'member-stayed'] as const);
+const asideKinds = ['name-conflicted', 'node-refreshed'] as const;
+
+/** Whether a fact is relevant for the status. */
+function bears(fact: Fact): boolean {
+  switch (fact.kind) {
+    case 'node-suspected':
+    case 'suspicion-confirmed':
+    case 'node-refuted':
+    case 'node-failed':
+    case 'node-left':
+    case 'name-conflicted':
+    case 'member-leaving':
+    case 'member-stayed':
+    case 'member-left':
+    case 'member-failed':
+    case 'member-reaped':
+      return true;
+    case 'node-refreshed':
+      return fact.cause.kind === 'refutation';
+    case 'node-joined':
+    case 'member-joined':
+    case 'node-forgotten':
+    case 'member-updated':
+    case 'member-time-advanced':
+      return false;
+    default:
+      return fact satisfies never;
+  }
+}
+
+/** Whether a fact starts a new chain: the node joined, or came back. */
+function comes(fact: Fact): boolean {
+  return fact.kind === 'node-joined' || (fact.kind === 'member-joined' && isMissed(fact));
+}
+
+function isRefutation({ kind }: Fact): boolean {
+  return kind === 'node-refuted';
+}

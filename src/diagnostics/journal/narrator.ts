@@ -1,0 +1,188 @@
+/** Puts the facts about one node into words: a step for each, with its consequences. */
+
+import { evolve } from '../../model/evolve.ts';
+import type { Members } from '../../model/evolve.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Member, MemberStatus } from '../../model/member.ts';
+import type { AddressBook } from './address-book.ts';
+import type { JournalEntry } from './journal.ts';
+import { consequenceText, sentenceOf } from './sentences.ts';
+import type { Setting } from './sentences.ts';
+
+/** `reaped`: it was a member once; `unknown`: nothing is known of it. */
+export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
+
+/** A fact and its consequences, which are added as they come. */
+export interface NarratedFact {
+  readonly entries: JournalEntry[];
+  text: string;
+}
+
+export interface NarratorOptions {
+  /** The node before the first fact. */
+  readonly before: Member | undefined;
+  /** The node whose journal it is. */
+  readonly observer: string;
+  readonly book: AddressBook;
+}
+
+export class Narrator {
+  readonly #name: string;
+  readonly #observer: string;
+  readonly #book: AddressBook;
+  readonly #members: Members = new Map();
+  /** The last step, to which the consequences of its fact are added. */
+  #open: NarratedFact | undefined;
+  #suspectedAt: number | undefined;
+  #confirmations = 0;
+  #since: number | undefined;
+  #wasListed: boolean;
+
+  constructor(name: string, { before, observer, book }: NarratorOptions) {
+    this.#name = name;
+    this.#observer = observer;
+    this.#book = book;
+    this.#wasListed = before !== undefined && isListed(before);
+    if (before === undefined) return;
+    this.#members.set(name, before);
+    this.#since = before.goneSince ?? before.nodeStateSince;
+    if (before.nodeState === 'suspect') this.#suspectedAt = before.nodeStateSince;
+  }
+
+  /** The node after the facts so far; `undefined` once it is forgotten. */
+  get member(): Member | undefined {
+    return this.#members.get(this.#name);
+  }
+
+  /** After the facts so far. */
+  get status(): KnownStatus {
+    const member = this.#members.get(this.#name);
+    if (member !== undefined && isListed(member)) return member.status;
+    return this.#wasListed ? 'reaped' : 'unknown';
+  }
+
+  /** When it got this status; `undefined` if it is unknown. */
+  get since(): number | undefined {
+    return this.status === 'unknown' ? undefined : this.#since;
+  }
+
+  /** The step of an entry: a new one, or the last one if the entry follows from it. */
+  narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
+    const { fact } = entry;
+    const before = this.#members.get(this.#name);
+    const statusBefore = this.status;
+    evolve(this.#members, fact);
+    const after = this.#members.get(this.#name);
+    this.#wasListed ||= after !== undefined && isListed(after);
+    if (this.status !== statusBefore) this.#since = fact.at;
+    const result = this.#continue(entry) ?? this.#begin(entry, before);
+    this.#count(fact);
+    return result;
+  }
+
+  #continue(
+    entry: JournalEntry,
+  ): { readonly narrated: NarratedFact; readonly isNew: false } | undefined {
+    const { fact } = entry;
+    const narrated = this.#open;
+    const first = narrated?.entries[0]?.fact;
+    if (narrated === undefined || first === undefined || !follows(entry, narrated.entries.at(-1))) {
+      return undefined;
+    }
+    narrated.entries.push(entry);
+    if (isMissed(fact)) narrated.text = missedText(this.status, this.#observer);
+    else narrated.text += consequenceText(fact, first);
+    return { narrated, isNew: false };
+  }
+
+  #begin(entry: JournalEntry, before: Member | undefined) {
+    const { fact } = entry;
+    const text = isMissed(fact)
+      ? missedText(this.status, this.#observer)
+      : sentenceOf(fact, this.#settingOf(fact, before));
+    const narrated: NarratedFact = { entries: [entry], text };
+    this.#open = narrated;
+    return { narrated, isNew: true };
+  }
+
+  #settingOf(fact: Fact, before: Member | undefined): Setting {
+    const isConfirmation = fact.kind === 'suspicion-confirmed';
+    return {
+      observer: this.#observer,
+      before,
+      suspectedAt: this.#suspectedAt,
+      confirmations: this.#confirmations + Number(isConfirmation),
+      nameAt: (address) => this.#book.nameAt(address),
+    };
+  }
+
+  #count(fact: Fact): void {
+    if (fact.kind === 'node-suspected') {
+      this.#suspectedAt = fact.at;
+      this.#confirmations = 0;
+    } else if (fact.kind === 'suspicion-confirmed') {
+      this.#confirmations += 1;
+    } else if (suspicionEnds.has(fact.kind)) {
+      this.#suspectedAt = undefined;
+    }
+  }
+}
+
+const suspicionEnds: ReadonlySet<Fact['kind']> = new Set([
+  'node-joined',
+  'node-refuted',
+  'node-failed',
+  'node-left',
+] as const);
+
+/** Whether an entry is a consequence of the one right before it. */
+function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
+  if (last === undefined || entry.index !== last.index + 1) return false;
+  return isMissed(entry.fact) ? isMissed(last.fact) : isConsequence(entry.fact, last.fact);
+}
+
+/**
+ * Whether a fact of Serf follows from the one before it in the same step: from a fact of SWIM, or
+ * from an intent with `prune`.
+ */
+function isConsequence(fact: Fact, { kind }: Fact): boolean {
+  switch (fact.kind) {
+    case 'member-joined':
+      return kind === 'node-joined';
+    case 'member-updated':
+      return kind === 'node-refreshed' || kind === 'node-refuted';
+    case 'member-failed':
+    case 'member-left':
+      return kind === 'node-failed' || kind === 'node-left';
+    case 'member-reaped':
+      return fact.reason === 'prune' && kind.startsWith('member-');
+    case 'node-joined':
+    case 'node-refreshed':
+    case 'node-refuted':
+    case 'node-suspected':
+    case 'suspicion-confirmed':
+    case 'node-failed':
+    case 'node-left':
+    case 'node-forgotten':
+    case 'name-conflicted':
+    case 'member-leaving':
+    case 'member-stayed':
+    case 'member-time-advanced':
+      return false;
+    default:
+      return fact satisfies never;
+  }
+}
+
+/** Whether the fact itself never reached this thread, and only the difference is known. */
+export function isMissed(fact: Fact | undefined): boolean {
+  return fact?.cause.kind === 'checkpoint';
+}
+
+function missedText(status: KnownStatus, observer: string): string {
+  return `What happened to it was missed, because the main thread of ${observer} was blocked for long or its engine was started again: how it came about is not known. Afterwards it was ${status}.`;
+}
+
+function isListed({ memberState }: Member): boolean {
+  return memberState !== 'none';
+}

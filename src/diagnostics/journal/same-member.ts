@@ -1,0 +1,48 @@
+/** Compares the records of members: all of their data, or only what a node announces of itself. */
+
+import { sameAddress } from '../../model/address.ts';
+import { sameBytes } from '../../model/bytes.ts';
+import type { Member, Tags, Versions } from '../../model/member.ts';
+
+/** Whether two records have the same content. */
+export function sameMember(a: Member, b: Member): boolean {
+  return (
+    a.name === b.name &&
+    a.nodeState === b.nodeState &&
+    a.memberState === b.memberState &&
+    a.status === b.status &&
+    a.statusTime === b.statusTime &&
+    a.nodeStateSince === b.nodeStateSince &&
+    a.goneSince === b.goneSince &&
+    sameDescription(a, b)
+  );
+}
+
+/** Same incarnation, address, tags (also as bytes) and versions. */
+export function sameDescription(a: Member, b: Member): boolean {
+  return (
+    a.incarnation === b.incarnation &&
+    sameAddress(a, b) &&
+    sameBytes(a.meta, b.meta) &&
+    sameTags(a.tags, b.tags) &&
+    sameVersions(a.versions, b.versions)
+  );
+}
+
+/** Same keys with the same values, in any order. */
+export function sameTags(a: Tags, b: Tags): boolean {
+  if (a.size !== b.size) return false;
+  for (const [key, value] of a) if (b.get(key) !== value) return false;
+  return true;
+}
+
+function sameVersions(a: Versions, b: Versions): boolean {
+  return (
+    a.protocolMin === b.protocolMin &&
+    a.protocolMax === b.protocolMax &&
+    a.protocolCurrent === b.protocolCurrent &&
+    a.delegateMin === b.delegateMin &&
+    a.delegateMax === b.delegateMax &&
+    a.delegateCurrent === b.delegateCurrent
+  );
+}

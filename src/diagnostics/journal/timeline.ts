@@ -1,0 +1,113 @@
+/** What happened in the cluster, in words, in the order in which this node learnt it. */
+
+import type { Fact } from '../../model/fact.ts';
+import type { Member } from '../../model/member.ts';
+import { AddressBook } from './address-book.ts';
+import type { Journal } from './journal.ts';
+import { Narrator } from './narrator.ts';
+import type { KnownStatus, NarratedFact } from './narrator.ts';
+import { changedTags } from './sentences.ts';
+
+export interface TimelineStep {
+  /** The index of its first fact: identifies the step, and orders the steps. */
+  readonly index: number;
+  /** When, in milliseconds of the node's clock (Unix epoch). */
+  readonly at: number;
+  /** The node that it is about. */
+  readonly name: string;
+  /** The status of that node afterwards. */
+  readonly status: KnownStatus;
+  readonly text: string;
+}
+
+/** Reads a journal from its beginning, and then what is new in it. */
+export class Timeline {
+  readonly #journal: Pick<Journal, 'base' | 'since'>;
+  readonly #observer: string;
+  readonly #book = new AddressBook();
+  readonly #narrators = new Map<string, Narrator>();
+  #lastIndex = 0;
+
+  /** `observer`: the node that keeps the journal. */
+  constructor(journal: Pick<Journal, 'base' | 'since'>, observer: string) {
+    this.#journal = journal;
+    this.#observer = observer;
+    for (const member of journal.base.values()) {
+      this.#book.note(member.name, member);
+      this.#begin(member.name, member);
+    }
+  }
+
+  /** The steps since the last call, oldest first. Facts that change nothing for people are left out. */
+  read(): readonly TimelineStep[] {
+    const entries = this.#journal.since(this.#lastIndex);
+    for (const { fact } of entries) if ('address' in fact) this.#book.note(fact.name, fact.address);
+    const steps = new Map<NarratedFact, { readonly name: string; readonly status: KnownStatus }>();
+    for (const entry of entries) {
+      const { name } = entry.fact;
+      const narrator = this.#narrators.get(name) ?? this.#begin(name, undefined);
+      const { narrated } = narrator.narrate(entry);
+      steps.set(narrated, { name, status: narrator.status });
+      this.#lastIndex = entry.index;
+    }
+    for (const name of new Set(entries.map(({ fact }) => fact.name))) this.#dropPast(name);
+    return [...steps].flatMap(
+      ([
+        {
+          entries: [first, ...others],
+          text,
+        },
+        { name, status },
+      ]) => {
+        if (first === undefined) return [];
+        const matters = [first, ...others].some(({ fact }) => isNoteworthy(fact, first.fact));
+        const { index, fact } = first;
+        return matters ? [{ index, at: fact.at, name, status, text }] : [];
+      },
+    );
+  }
+
+  /** Drops a forgotten node, or a node's former addresses, because a page may stay open for months. */
+  #dropPast(name: string): void {
+    const member = this.#narrators.get(name)?.member;
+    if (member !== undefined && !this.#book.hasMoved(name)) return;
+    this.#book.forget(name);
+    if (member === undefined) this.#narrators.delete(name);
+    else this.#book.note(name, member);
+  }
+
+  #begin(name: string, before: Member | undefined): Narrator {
+    const narrator = new Narrator(name, { before, observer: this.#observer, book: this.#book });
+    this.#narrators.set(name, narrator);
+    return narrator;
+  }
+}
+
+/** Whether a fact changes what people know of the node. `first`: that of its step. */
+function isNoteworthy(fact: Fact, first: Fact): boolean {
+  switch (fact.kind) {
+    case 'member-updated':
+      return !('tags' in first) || changedTags(fact.previousTags, first.tags).length > 0;
+    case 'node-joined':
+    case 'node-refuted':
+    case 'node-suspected':
+    case 'suspicion-confirmed':
+    case 'node-failed':
+    case 'node-left':
+    case 'name-conflicted':
+    case 'member-joined':
+    case 'member-leaving':
+    case 'member-stayed':
+    case 'member-left':
+    case 'member-failed':
+    case 'member-reaped':
+      return true;
+    case 'node-refreshed':
+      return fact.cause.kind === 'refutation';
+    case 'node-forgotten':
+    case 'member-time-advanced':
+      return false;
+    default:
+      return fact satisfies never;
+  }
+}

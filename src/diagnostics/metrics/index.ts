@@ -1,0 +1,41 @@
+/** The public exports of `folkmoot/metrics`: the metrics of a node for Prometheus. */
+
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import { optionError } from '../../node/option-values.ts';
+import { acceptedFormat } from './accepted-format.ts';
+import { metricsOf } from './node-metrics.ts';
+import { collectInto } from './prom-client.ts';
+import type { PromRegistry } from './prom-client.ts';
+import { contentTypes, textOf } from './text-format.ts';
+
+export interface MetricsText {
+  readonly contentType: string;
+  readonly text: string;
+}
+
+/**
+ * The present metrics of a node as text: in Prometheus's format, or in OpenMetrics if `accept`, the header of the
+ * request, prefers it.
+ *
+ * @throws FolkmootError `ERR_OPTION` for something that is not a node.
+ */
+export async function metricsText(node: FolkmootNode, accept?: string): Promise<MetricsText> {
+  const metrics = metricsOf(node);
+  const format = acceptedFormat(accept);
+  return { contentType: contentTypes[format], text: textOf(await metrics.read(), format) };
+}
+
+/**
+ * Adds the metrics of a node to a registry of the package `prom-client`, which reads them whenever it is asked.
+ *
+ * @throws FolkmootError `ERR_OPTION` for something that is not a node or not a registry.
+ */
+export function registerMetrics(node: FolkmootNode, register: PromRegistry): void {
+  if (typeof register?.registerMetric !== 'function') {
+    throw optionError('register', register, 'Give a Registry of prom-client.');
+  }
+  collectInto(register, metricsOf(node), internalsOf(node).idSuffix !== undefined);
+}
+
+export type { PromRegistry };

@@ -1,0 +1,51 @@
+/**
+ * Measures how late the event loop of this thread is. A timer is needed for this, so it only runs while
+ * somebody reads the result.
+ */
+
+import { Histogram } from '../../model/histogram.ts';
+import type { HistogramCounts } from '../../model/histogram.ts';
+
+export const lagTimes = {
+  /** Interval at which the delay is measured. */
+  intervalMs: 100,
+  /** The timer stops when nobody has read the result for this long, which is more than scrapers wait. */
+  idleMs: 300_000,
+} as const;
+
+const limitsMs = [1, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000];
+
+export class LoopLag {
+  readonly #now: () => number;
+  readonly #lags = new Histogram(limitsMs);
+  #timer: NodeJS.Timeout | undefined;
+  #measuredAt = 0;
+  #readAt = 0;
+
+  /** `now`: milliseconds of a clock that never goes backwards. */
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  /** The delays in ms that were measured so far. */
+  read(): HistogramCounts {
+    this.#readAt = this.#now();
+    if (this.#timer === undefined) {
+      this.#measuredAt = this.#readAt;
+      this.#timer = setInterval(() => this.#measure(), lagTimes.intervalMs).unref();
+    }
+    return this.#lags.counts;
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #measure(): void {
+    const now = this.#now();
+    this.#lags.add(Math.max(0, now - this.#measuredAt - lagTimes.intervalMs));
+    this.#measuredAt = now;
+    if (now - this.#readAt > lagTimes.idleMs) this.stop();
+  }
+}

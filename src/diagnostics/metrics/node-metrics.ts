@@ -1,0 +1,70 @@
+/** Reads the metrics of a node when they are asked for. */
+
+import { FolkmootError } from '../../model/error.ts';
+import type { FolkmootNode, NodeStats } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import type { NodeInternals } from '../../node/internals.ts';
+import type { Registry } from '../../registry/api.ts';
+import { LoopLag } from './loop-lag.ts';
+import type { MetricValues } from './metric.ts';
+import type { Reading, Services } from './reading.ts';
+import { metrics } from './table.ts';
+
+export class NodeMetrics {
+  readonly #node: FolkmootNode;
+  readonly #internals: NodeInternals;
+  readonly #lag = new LoopLag(() => performance.now());
+  #stats: NodeStats | undefined;
+  #pending: Promise<readonly MetricValues[]> | undefined;
+
+  /** Use {@link metricsOf}, so that all readers see the same counters. */
+  constructor(node: FolkmootNode) {
+    this.#node = node;
+    this.#internals = internalsOf(node);
+    // `closed` never rejects.
+    void node.closed.then(() => this.#lag.stop());
+  }
+
+  /** The present values of all metrics. Readers that ask at the same time get the same values. */
+  read(): Promise<readonly MetricValues[]> {
+    this.#pending ??= this.#read().finally(() => {
+      this.#pending = undefined;
+    });
+    return this.#pending;
+  }
+
+  async #read(): Promise<readonly MetricValues[]> {
+    try {
+      this.#stats = await this.#node.stats();
+    } catch (error) {
+      // While the thread is restarted, and after the end, its latest counters remain true.
+      if (!FolkmootError.is(error)) throw error;
+    }
+    const { requests, openRegistry } = this.#internals;
+    const reading: Reading = {
+      name: this.#node.name,
+      members: this.#node.members.values(),
+      stats: this.#stats,
+      services: servicesOf(openRegistry as Registry | undefined), // The registry stores itself there.
+      requests,
+      lag: this.#lag.read(),
+    };
+    return metrics.map(({ read, ...metric }) => ({ ...metric, samples: read(reading) }));
+  }
+}
+
+/** The metrics of a node. Throws `ERR_OPTION` unless `createNode` of this copy of the package created it. */
+export function metricsOf(node: FolkmootNode): NodeMetrics {
+  const internals = internalsOf(node);
+  internals.metrics ??= new NodeMetrics(node);
+  return internals.metrics as NodeMetrics; // Nothing else is stored there.
+}
+
+function servicesOf(registry: Registry | undefined): Services | undefined {
+  if (registry === undefined) return undefined;
+  const names = [...registry.services.keys()];
+  return {
+    instances: new Map(names.map((name) => [name, registry.resolve(name, { healthy: false })])),
+    freeze: registry.freeze,
+  };
+}

@@ -1,0 +1,26 @@
+/** What the metrics of a node are computed from. */
+
+import type { HistogramCounts } from '../../model/histogram.ts';
+import type { Member } from '../../model/member.ts';
+import type { NodeStats } from '../../node/api.ts';
+import type { RequestTally } from '../../node/request-tally.ts';
+import type { Freeze, ServiceInstance } from '../../registry/api.ts';
+
+export interface Reading {
+  /** The name of the node. */
+  readonly name: string;
+  readonly members: Iterable<Member>;
+  /** `undefined` as long as the protocol's thread has not answered once. */
+  readonly stats: NodeStats | undefined;
+  /** `undefined` if the node has no open registry. */
+  readonly services: Services | undefined;
+  readonly requests: Pick<RequestTally, 'http' | 'dns' | 'waiting'>;
+  /** Delays of the main thread's event loop in ms. */
+  readonly lag: HistogramCounts;
+}
+
+export interface Services {
+  /** All known instances by the name of their service. */
+  readonly instances: ReadonlyMap<string, readonly ServiceInstance[]>;
+  readonly freeze: Freeze;
+}

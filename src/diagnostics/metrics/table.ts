@@ -1,0 +1,323 @@
+/**
+ * All metrics of a node. The texts for Prometheus, the collectors for prom-client, the instruments of
+ * OpenTelemetry and the table in docs/METRICS.md are made from this one.
+ */
+
+import type { HistogramCounts } from '../../model/histogram.ts';
+import type { NodeStats, SeedStats } from '../../node/api.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { MetricDescription, Sample } from './metric.ts';
+import type { Reading, Services } from './reading.ts';
+
+export interface Metric extends MetricDescription {
+  /** Whether each process counts it for itself, even if several share a node. */
+  readonly isOfProcess?: true;
+  /** The present values; none if what the metric is about does not exist. */
+  readonly read: (reading: Reading) => readonly Sample[];
+}
+
+export const metrics: readonly Metric[] = [
+  {
+    name: 'folkmoot_node_info',
+    type: 'gauge',
+    help: 'The name of the node; always 1',
+    labels: ['node'],
+    read: ({ name }) => [{ labels: [name], value: 1 }],
+  },
+  {
+    name: 'folkmoot_members',
+    type: 'gauge',
+    help: 'Members by status, as this node sees them',
+    labels: ['status'],
+    read: ({ members }) => {
+      const counts = { alive: 0, suspect: 0, leaving: 0, left: 0, failed: 0 };
+      for (const { status } of members) counts[status] += 1;
+      return byLabel(Object.entries(counts));
+    },
+  },
+  ofThread(
+    'gauge',
+    'folkmoot_ready',
+    '1 once the node knows its cluster, or that it is the first',
+    ({ isReady }) => Number(isReady),
+  ),
+  {
+    name: 'folkmoot_seed_addresses',
+    type: 'gauge',
+    help: 'Addresses that a source of seeds gave at its last look-up',
+    labels: ['source'],
+    read: ({ stats }) =>
+      byLabel(stats?.seeds.map(({ source, addressCount }) => [source, addressCount]) ?? []),
+  },
+  {
+    name: 'folkmoot_seed_lookups_total',
+    isOfProcess: true,
+    type: 'counter',
+    help: 'Look-ups of a source of seeds, by ok and failed',
+    labels: ['source', 'result'],
+    read: ({ stats }) =>
+      bySource(stats, ({ lookUps, lookUpFailures }) => [lookUps - lookUpFailures, lookUpFailures]),
+  },
+  {
+    name: 'folkmoot_seed_joins_total',
+    isOfProcess: true,
+    type: 'counter',
+    help: 'Attempts to join an address of a source of seeds, by ok and failed',
+    labels: ['source', 'result'],
+    read: ({ stats }) => bySource(stats, ({ joins, joinFailures }) => [joins, joinFailures]),
+  },
+  ofThread(
+    'gauge',
+    'folkmoot_health_score',
+    "Lifeguard's local health: 0 is healthy",
+    ({ healthScore }) => healthScore,
+  ),
+  ofThread('counter', 'folkmoot_probes_total', 'Probes of other members', ({ probes }) => probes),
+  ofThread(
+    'counter',
+    'folkmoot_probes_failed_total',
+    'Probes without an answer in time',
+    ({ probesFailed }) => probesFailed,
+  ),
+  ofThread(
+    'histogram',
+    'folkmoot_probe_duration_seconds',
+    'How long probes took, answered or not',
+    ({ measures }) => inSeconds(measures.probeTimes),
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_suspicions_total',
+    'Suspicions of members, by any accuser',
+    ({ measures }) => measures.claimsSuspect,
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_suspicions_refuted_total',
+    'Suspicions that the suspected member refuted',
+    ({ measures }) => measures.suspicionsRefuted,
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_refutations_total',
+    'Untrue claims about this node that it refuted',
+    ({ refutations }) => refutations,
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_messages_received_total',
+    'Serf messages received: intents, events, queries',
+    ({ measures }) => measures.messageBytesReceived.count,
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_messages_sent_total',
+    'Serf messages gossiped, each transmission counted',
+    ({ measures }) => measures.messageBytesSent.count,
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_packets_received_total',
+    'UDP packets received',
+    ({ packetsReceived }) => packetsReceived,
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_packets_sent_total',
+    'UDP packets sent',
+    ({ packetsSent }) => packetsSent,
+  ),
+  {
+    name: 'folkmoot_received_bytes_total',
+    type: 'counter',
+    help: 'Bytes of gossip received, by udp and tcp',
+    labels: ['transport'],
+    read: ({ stats }) => byTransport(stats?.bytesReceived, stats?.measures.streamBytesReceived),
+  },
+  {
+    name: 'folkmoot_sent_bytes_total',
+    type: 'counter',
+    help: 'Bytes of gossip sent, by udp and tcp',
+    labels: ['transport'],
+    read: ({ stats }) => byTransport(stats?.bytesSent, stats?.measures.streamBytesSent),
+  },
+  {
+    name: 'folkmoot_messages_dropped_total',
+    type: 'counter',
+    help: 'Packets and messages that were refused',
+    labels: ['reason'],
+    read: ({ stats }) => (stats === undefined ? [] : byLabel(dropsOf(stats))),
+  },
+  ofThread(
+    'counter',
+    'folkmoot_send_errors_total',
+    'Packets that the system did not send',
+    ({ sendErrors }) => sendErrors,
+  ),
+  {
+    name: 'folkmoot_queue_messages',
+    type: 'gauge',
+    help: 'Messages that are still being gossiped',
+    labels: ['queue'],
+    read: ({ stats }) => (stats === undefined ? [] : byLabel(queuesOf(stats))),
+  },
+  ofThread(
+    'gauge',
+    'folkmoot_engine_pause_max_seconds',
+    "Longest pause of the protocol's thread so far",
+    ({ pausedMsMax }) => pausedMsMax / msPerSecond,
+  ),
+  ofThread(
+    'counter',
+    'folkmoot_engine_restarts_total',
+    "Restarts of the protocol's thread",
+    ({ restarts }) => restarts,
+  ),
+  {
+    name: 'folkmoot_event_loop_lag_seconds',
+    isOfProcess: true,
+    type: 'histogram',
+    help: 'Delays of the main thread, measured while metrics are read',
+    labels: [],
+    read: ({ lag }) => [{ labels: [], value: inSeconds(lag) }],
+  },
+  {
+    name: 'folkmoot_service_instances',
+    type: 'gauge',
+    help: 'Instances in the cluster: passing, warning, critical or maintenance',
+    labels: ['service', 'status'],
+    read: ({ services }) => (services === undefined ? [] : instancesByStatus(services)),
+  },
+  {
+    name: 'folkmoot_checks',
+    type: 'gauge',
+    help: 'Health checks of all services in the cluster',
+    labels: ['status'],
+    read: ({ services }) => (services === undefined ? [] : checksByStatus(services)),
+  },
+  {
+    name: 'folkmoot_registry_frozen',
+    type: 'gauge',
+    help: '1 while services of failed members are kept',
+    labels: [],
+    read: ({ services }) =>
+      services === undefined ? [] : [{ labels: [], value: services.freeze.isFrozen ? 1 : 0 }],
+  },
+  {
+    name: 'folkmoot_http_requests_total',
+    isOfProcess: true,
+    type: 'counter',
+    help: 'Answered HTTP requests by status code',
+    labels: ['code'],
+    read: ({ requests }) => byLabel(requests.http),
+  },
+  {
+    name: 'folkmoot_http_requests_waiting',
+    isOfProcess: true,
+    type: 'gauge',
+    help: 'HTTP requests that wait for a change',
+    labels: [],
+    read: ({ requests: { waiting } }) =>
+      waiting.size === 0 ? [] : [{ labels: [], value: sumOf([...waiting].map((read) => read())) }],
+  },
+  {
+    name: 'folkmoot_dns_queries_total',
+    isOfProcess: true,
+    type: 'counter',
+    help: 'Answered DNS queries by response code',
+    labels: ['rcode'],
+    read: ({ requests }) => byLabel(requests.dns),
+  },
+];
+
+const msPerSecond = 1_000;
+
+/** A metric without labels, from the statistics of the protocol's thread. */
+function ofThread(
+  type: Metric['type'],
+  name: string,
+  help: string,
+  value: (stats: NodeStats) => Sample['value'],
+): Metric {
+  const read = ({ stats }: Reading): readonly Sample[] =>
+    stats === undefined ? [] : [{ labels: [], value: value(stats) }];
+  return { name, type, help, labels: [], read };
+}
+
+function byLabel(values: Iterable<readonly [string, number]>): readonly Sample[] {
+  return [...values].map(([label, value]) => ({ labels: [label], value }));
+}
+
+function bySource(
+  stats: NodeStats | undefined,
+  counts: (source: SeedStats) => readonly [ok: number, failed: number],
+): readonly Sample[] {
+  return (stats?.seeds ?? []).flatMap((seeds) => {
+    const [ok, failed] = counts(seeds);
+    return [
+      { labels: [seeds.source, 'ok'], value: ok },
+      { labels: [seeds.source, 'failed'], value: failed },
+    ];
+  });
+}
+
+/** `all` includes the bytes of streams. */
+function byTransport(all: number | undefined, streams: number | undefined): readonly Sample[] {
+  if (all === undefined || streams === undefined) return [];
+  return byLabel([
+    ['udp', all - streams],
+    ['tcp', streams],
+  ]);
+}
+
+/** By reason: what could not be opened as a packet, and messages that the protocol refused. */
+function dropsOf({ drops, wireDrops }: NodeStats): ReadonlyMap<string, number> {
+  const sums = new Map<string, number>();
+  for (const [reason, count] of [...Object.entries(drops), ...Object.entries(wireDrops)]) {
+    sums.set(reason, (sums.get(reason) ?? 0) + count);
+  }
+  return sums;
+}
+
+function queuesOf(stats: NodeStats): readonly (readonly [string, number])[] {
+  return [
+    ['node', stats.nodeQueue],
+    ['intent', stats.intentQueue],
+    ['event', stats.eventQueue],
+    ['query', stats.queryQueue],
+  ];
+}
+
+function instancesByStatus({ instances }: Services): readonly Sample[] {
+  return [...instances].flatMap(([service, all]) => {
+    const counts = { passing: 0, warning: 0, critical: 0, maintenance: 0 };
+    for (const instance of all) counts[statusOf(instance)] += 1;
+    return Object.entries(counts).map(([status, value]) => ({ labels: [service, status], value }));
+  });
+}
+
+/** An instance that its owner has taken out on purpose is no problem, whatever its checks say. */
+function statusOf({
+  mode,
+  nodeStatus,
+  status,
+}: ServiceInstance): 'passing' | 'warning' | 'critical' | 'maintenance' {
+  if (mode !== 'serving') return 'maintenance';
+  return nodeStatus === 'failed' ? 'critical' : status;
+}
+
+function checksByStatus({ instances }: Services): readonly Sample[] {
+  const counts = { passing: 0, warning: 0, critical: 0 };
+  for (const all of instances.values()) {
+    for (const { checks } of all) for (const { status } of checks) counts[status] += 1;
+  }
+  return byLabel(Object.entries(counts));
+}
+
+function inSeconds({ limits, counts, sum }: HistogramCounts): HistogramCounts {
+  return { limits: limits.map((ms) => ms / msPerSecond), counts, sum: sum / msPerSecond };
+}
+
+function sumOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0);
+}

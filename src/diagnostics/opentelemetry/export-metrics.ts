@@ -1,0 +1,90 @@
+/** The metrics of a node as observable instruments of OpenTelemetry. */
+
+import { metrics as api } from '@opentelemetry/api';
+import type { BatchObservableCallback, Meter, Observable } from '@opentelemetry/api';
+
+import type { MetricDescription, MetricValues, Sample } from '../metrics/metric.ts';
+import { metricsOf } from '../metrics/node-metrics.ts';
+import { metrics } from '../metrics/table.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+
+/**
+ * Lets a meter read the metrics of a node whenever they are collected, until the node is shut down or the returned
+ * function is called.
+ *
+ * @param meter Default: one of the global provider.
+ * @throws FolkmootError `ERR_OPTION` for something that is not a node.
+ */
+export function exportMetrics(
+  node: FolkmootNode,
+  meter: Meter = api.getMeter('folkmoot'),
+): () => void {
+  const source = metricsOf(node);
+  const instruments = metrics.flatMap((metric) => instrumentsOf(metric, meter));
+  const collect: BatchObservableCallback = async (result) => {
+    const values = new Map((await source.read()).map((metric) => [metric.name, metric]));
+    for (const { metric, instrument, valueOf } of instruments) {
+      const { labels, samples } = values.get(metric) as MetricValues; // Both are of the same table.
+      for (const sample of samples) {
+        const attributes = Object.fromEntries(
+          labels.map((label, index) => [label, sample.labels[index]]),
+        );
+        result.observe(instrument, valueOf(sample), { ...attributes, 'folkmoot.node': node.name });
+      }
+    }
+  };
+  const observables = instruments.map(({ instrument }) => instrument);
+  meter.addBatchObservableCallback(collect, observables);
+  const stop = (): void => meter.removeBatchObservableCallback(collect, observables);
+  // `closed` never rejects.
+  void node.closed.then(stop);
+  return stop;
+}
+
+interface Instrument {
+  /** The name of the metric in our table. */
+  readonly metric: string;
+  readonly instrument: Observable;
+  readonly valueOf: (sample: Sample) => number;
+}
+
+/** There are no observable histograms. Their number of values and their sum still give the average. */
+function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instrument[] {
+  const { name, type, help: description } = metric;
+  const base = baseName(name);
+  const unit = unitOf(name);
+  if (type === 'histogram') {
+    const count = meter.createObservableCounter(`${base}.count`, { description });
+    const sum = meter.createObservableCounter(`${base}.sum`, { description, ...unit });
+    return [
+      { metric: name, instrument: count, valueOf: countOf },
+      { metric: name, instrument: sum, valueOf: sumOf },
+    ];
+  }
+  const create = type === 'counter' ? 'createObservableCounter' : 'createObservableGauge';
+  const instrument = meter[create](base, { description, ...unit });
+  return [{ metric: name, instrument, valueOf: sumOf }];
+}
+
+/** `folkmoot_received_bytes_total` → `folkmoot.received`: exporters for Prometheus add unit and type again. */
+function baseName(name: string): string {
+  return name
+    .replace(/_total$/, '')
+    .replace(/_(?:seconds|bytes)$/, '')
+    .replace('_', '.');
+}
+
+function unitOf(name: string): { readonly unit?: string } {
+  const [, word] = /_(?<unit>seconds|bytes)(?:_total)?$/.exec(name) ?? [];
+  if (word === undefined) return {};
+  return { unit: word === 'seconds' ? 's' : 'By' };
+}
+
+function countOf({ value }: Sample): number {
+  if (typeof value === 'number') return value;
+  return value.counts.reduce((count, inside) => count + inside, 0);
+}
+
+function sumOf({ value }: Sample): number {
+  return typeof value === 'number' ? value : value.sum;
+}

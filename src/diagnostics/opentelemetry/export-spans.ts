@@ -1,0 +1,57 @@
+/** The operations of all nodes and clients of this process as spans of OpenTelemetry. */
+
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
+import { SpanKind, SpanStatusCode, context, trace } from '@opentelemetry/api';
+import type { Span, Tracer } from '@opentelemetry/api';
+
+import { operationChannel } from '../../system/operations.ts';
+import type { ObservedOperation, OperationInfo, Outcome } from '../../system/operations.ts';
+
+const kinds: Readonly<Record<OperationInfo['kind'], SpanKind>> = {
+  internal: SpanKind.INTERNAL,
+  client: SpanKind.CLIENT,
+  server: SpanKind.SERVER,
+  producer: SpanKind.PRODUCER,
+};
+
+/**
+ * Makes a span of each join, event and query, each query that is answered here, and each request to a service by
+ * `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`, until the returned function is called.
+ *
+ * @param tracer Default: one of the global provider.
+ */
+export function exportSpans(tracer: Tracer = trace.getTracer('folkmoot')): () => void {
+  const begin = (message: unknown): void => {
+    const operation = message as ObservedOperation; // Nothing else is published there.
+    const { name, kind, attributes } = operation.info;
+    const outer = context.active();
+    const span = tracer.startSpan(name, { kind: kinds[kind], attributes }, outer);
+    const inner = trace.setSpan(outer, span);
+    operation.observe({
+      // Spans of what is used underneath, such as undici, become children of this one.
+      run: (part) => context.with(inner, part),
+      ended: (outcome) => end(span, outcome),
+    });
+  };
+  subscribe(operationChannel, begin);
+  return () => void unsubscribe(operationChannel, begin);
+}
+
+function end(span: Span, { failure, attributes = {} }: Outcome): void {
+  if (failure !== undefined) span.setAttribute('error.type', typeOf(failure));
+  span.setAttributes(attributes);
+  if (failure instanceof Error) span.recordException(failure);
+  if (failure !== undefined) {
+    const message = failure instanceof Error ? failure.message : failure;
+    span.setStatus({ code: SpanStatusCode.ERROR, message });
+  }
+  span.end();
+}
+
+/** The value by which failures are grouped. It must have few values, so the message does not serve. */
+function typeOf(failure: Error | string): string {
+  if (typeof failure === 'string') return failure;
+  const { code } = failure as NodeJS.ErrnoException;
+  return code ?? failure.name;
+}

@@ -1,5 +1,0 @@
-/** The public exports of `folkmoot/etcd`: the registry of services on etcd, instead of gossip. */
-
-export { connectEtcd, etcdDefaults } from './connect-etcd.ts';
-export type { EtcdOptions } from './connect-etcd.ts';
-export type { ServerRegistryOptions } from '../backends/server-options.ts';

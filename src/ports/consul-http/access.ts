@@ -1,0 +1,110 @@
+/** Access control of Consul's HTTP API: by tokens, and by the host name of the request. */
+
+import { createHash, timingSafeEqual } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+
+import { isLoopback } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
+import { parseHostPort } from '../../node/host-port.ts';
+import { optionError, parseBoolean } from '../../node/option-values.ts';
+
+/** The port of Consul's HTTP API. */
+export const consulHttpPort = 8_500;
+
+export interface AccessOptions {
+  /** The token for read access. Default: no token is needed. */
+  readonly readToken?: string;
+  /** The token for read and write access. Default: everyone with read access may also write. */
+  readonly writeToken?: string;
+  /** Host names that requests without a token may use, besides `localhost` and IP addresses. */
+  readonly hosts?: readonly string[];
+  /** Let clients register checks that run a script on this machine. Default false. */
+  readonly scriptChecks?: boolean;
+}
+
+/** Checked options. An empty token means that none is needed. */
+export type Access = Required<AccessOptions>;
+
+/** @throws FolkmootError `ERR_OPTION` */
+export function resolveAccess(options: AccessOptions): Access {
+  const { readToken = '', writeToken = '', hosts = [], scriptChecks = false } = options;
+  for (const [option, token] of Object.entries({ readToken, writeToken })) {
+    if (typeof token !== 'string') throw optionError(option, '(hidden)', 'Give a text.');
+  }
+  if (!Array.isArray(hosts) || !hosts.every((host) => typeof host === 'string')) {
+    throw optionError('hosts', hosts, "Give a list of host names, such as ['consul.example'].");
+  }
+  parseBoolean('scriptChecks', scriptChecks);
+  return { readToken, writeToken, hosts: hosts.map((host) => host.toLowerCase()), scriptChecks };
+}
+
+/** Whether anybody on another machine could register services, and make members leave. */
+export function isOpenToOthers(listen: Address, { writeToken }: Access): boolean {
+  return writeToken === '' && !isLoopback(listen.ip);
+}
+
+export interface Refusal {
+  readonly status: 401 | 403;
+  readonly text: string;
+}
+
+/** The `Host` header that was allowed last: most clients send the same one again and again. */
+const allowedLast = new WeakMap<Access, string>();
+
+type Asking = Pick<IncomingMessage, 'headers' | 'method' | 'url'>;
+
+/** Why a request is refused; `undefined` if it is allowed. */
+export function refusalOf(request: Asking, access: Access): Refusal | undefined {
+  const { headers, method } = request;
+  const { readToken, writeToken } = access;
+  const given = tokenOf(request);
+  // Against DNS rebinding: a web page could make its own host name point to this machine, and then send
+  // requests from its visitor's browser. Such a page has no token.
+  const { host = '' } = headers;
+  if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
+    const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;
+    return { status: 403, text };
+  }
+  const isRead = method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
+  const isOpen = readToken === '' && (isRead || writeToken === '');
+  const accepted = isRead || writeToken === '' ? [readToken, writeToken] : [writeToken];
+  if (isOpen || isAmong(given, accepted)) return undefined;
+  return given === ''
+    ? { status: 401, text: 'A token is needed: X-Consul-Token, Authorization: Bearer, or ?token=' }
+    : { status: 403, text: 'Permission denied' };
+}
+
+function isKnownHost(header: string, access: Access): boolean {
+  if (header === allowedLast.get(access)) return true;
+  const host = hostOf(header);
+  const isKnown =
+    host === '' || isIP(host) !== 0 || isLoopback(host) || access.hosts.includes(host);
+  if (isKnown) allowedLast.set(access, header);
+  return isKnown;
+}
+
+/** The host name of a `Host` header in lower case. One that cannot be parsed is returned whole, and so is refused. */
+function hostOf(header: string): string {
+  return (parseHostPort(header)?.host ?? header).toLowerCase();
+}
+
+/** The first token that is not empty, in Consul's order; empty if there is none. */
+function tokenOf({ headers, url = '' }: Asking): string {
+  const query = url.includes('token=') ? url.slice(url.indexOf('?') + 1) : undefined;
+  const inQuery = query === undefined ? null : new URLSearchParams(query).get('token');
+  if (inQuery) return inQuery;
+  const own = headers['x-consul-token'];
+  if (typeof own === 'string' && own !== '') return own;
+  return /^Bearer +(?<token>\S.*)$/i.exec(headers.authorization ?? '')?.groups?.['token'] ?? '';
+}
+
+function isAmong(given: string, tokens: readonly string[]): boolean {
+  return given !== '' && tokens.some((token) => isSame(token, given));
+}
+
+/** Compares tokens in constant time, which does not reveal where they differ. */
+function isSame(wanted: string, given: string): boolean {
+  const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
+  return timingSafeEqual(digest(wanted), digest(given));
+}

@@ -1,0 +1,122 @@
+/** The end points that are about the agent itself, and commands to it. */
+
+import { map } from 'rxjs';
+
+import { formatAddress, unmapIp } from '../../model/address.ts';
+import { agentHealthRoutes } from './agent-health.ts';
+import { agentServiceRoutes } from './agent-services.ts';
+import { Answer } from './answer.ts';
+import type { ConsulCluster } from './cluster.ts';
+import { ConsulError } from './consul-request.ts';
+import type { ApiRequest } from './consul-request.ts';
+import { consulMetrics } from './metrics-answer.ts';
+import { agentCoordinateRoutes, coordinateShape } from './coordinate-routes.ts';
+import { fireRoutes } from './event-routes.ts';
+import { said } from './node-errors.ts';
+import { targetsOf } from './prometheus-targets.ts';
+import type { AgentRoute, Routes } from './route.ts';
+import { consulVersion, memberShape, metaOf, nodeId } from './shapes.ts';
+
+export const agentRoutes: Routes<AgentRoute> = {
+  ...agentServiceRoutes,
+  ...agentHealthRoutes,
+  ...agentCoordinateRoutes,
+  ...fireRoutes,
+  // Start-up scripts take a leader as the sign that an agent can be used.
+  'status/leader': { ...read(({ node }) => formatAddress(node.address)), needsCluster: true },
+  'status/peers': { ...read(({ node }) => [formatAddress(node.address)]), needsCluster: true },
+  'prometheus/http_sd': {
+    method: 'GET',
+    needsCluster: true,
+    run: async ({ query }, cluster) => targetsOf(query, cluster),
+  },
+  'catalog/datacenters': read(({ datacenter }) => [datacenter]),
+  'catalog/register': { method: 'PUT', run: refuseExternal },
+  'catalog/deregister': { method: 'PUT', run: refuseExternal },
+  'agent/self': { method: 'GET', run: (_, cluster) => selfOf(cluster) },
+  'agent/metrics': { method: 'GET', run: ({ query }, { node }) => consulMetrics(node, query) },
+  'agent/members': { method: 'GET', run: async ({ query }, cluster) => membersOf(query, cluster) },
+  'agent/join': {
+    method: 'PUT',
+    run: async (_, { node }, address) => {
+      await said(() => node.join([address]));
+    },
+  },
+  'agent/force-leave': {
+    method: 'PUT',
+    run: async ({ query }, { node }, name) => {
+      const { known } = await said(() => node.forceLeave(name, { prune: query.has('prune') }));
+      if (!known) throw new ConsulError(500, `agent: No node found with name '${name}'`);
+    },
+  },
+  'agent/leave': { method: 'PUT', run: leave },
+  'agent/reload': {
+    method: 'PUT',
+    run: async (_, { actions }) => {
+      if (actions === undefined) throw new ConsulError(501, embedded);
+      await actions.reload();
+    },
+  },
+  'agent/monitor': { method: 'GET', run: async ({ query }, cluster) => monitor(query, cluster) },
+};
+
+const embedded = 'This node is embedded in a program, which has its own configuration and log';
+
+function read(answer: (cluster: ConsulCluster) => unknown): AgentRoute {
+  return { method: 'GET', run: async (_, cluster) => answer(cluster) };
+}
+
+async function refuseExternal(): Promise<never> {
+  const text =
+    'Folkmoot lists what its members offer. To offer a service outside the cluster, register it at any agent with its Address, its Port and a Check: PUT /v1/agent/service/register';
+  throw new ConsulError(501, text);
+}
+
+/** In Consul's WAN pool, the name of a member ends in its datacenter. */
+function membersOf(query: URLSearchParams, { node, datacenter }: ConsulCluster): readonly object[] {
+  const suffix = query.get('wan') ? `.${datacenter}` : '';
+  return node.members$
+    .getSnapshot()
+    .map((member) => ({ ...memberShape(member, datacenter), Name: member.name + suffix }));
+}
+
+async function selfOf(cluster: ConsulCluster): Promise<object> {
+  const { node, datacenter } = cluster;
+  const { local } = node;
+  const coordinate = (await cluster.coordinates()).get(node.name);
+  return {
+    Config: {
+      Datacenter: datacenter,
+      NodeName: node.name,
+      NodeID: nodeId(local),
+      Server: false,
+      Revision: '',
+      Version: consulVersion,
+    },
+    DebugConfig: { BindAddr: unmapIp(node.bound.ip) },
+    Coord: coordinate === undefined ? null : coordinateShape(coordinate),
+    Member: memberShape(local, datacenter),
+    // Some clients fail unless all values are strings.
+    Stats: {
+      agent: { name: 'folkmoot' },
+      consul: { leader_addr: formatAddress(node.address), server: 'false' },
+      serf_lan: { members: String(node.members.size) },
+    },
+    Meta: metaOf(local.tags),
+    xDS: { SupportedProxies: {} },
+  };
+}
+
+/** Leaves the cluster. An agent then ends, but only after it has answered. */
+async function leave(_: ApiRequest, { node, actions }: ConsulCluster): Promise<Answer> {
+  await said(() => node.leave());
+  return new Answer(200, '', {}, () => actions?.end());
+}
+
+function monitor(query: URLSearchParams, { actions }: ConsulCluster): Answer {
+  if (actions === undefined) throw new ConsulError(501, embedded);
+  const level = query.get('loglevel') || 'INFO';
+  const lines = actions.monitor(level);
+  if (lines === undefined) throw new ConsulError(400, `Unknown log level: ${level}`);
+  return new Answer(200, lines.pipe(map((line) => `${line}\n`)), { 'Content-Type': 'text/plain' });
+}

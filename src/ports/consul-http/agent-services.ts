@@ -1,0 +1,124 @@
+/** The end points `agent/services`, `agent/service/…` and `agent/maintenance`: the services of this node. */
+
+import { createHash } from 'node:crypto';
+
+import type { ServiceInstance } from '../../registry/api.ts';
+import { processNow } from '../../system/process-now.ts';
+import { agentCheckRoutes } from './agent-checks.ts';
+import { json } from './answer.ts';
+import type { Answer } from './answer.ts';
+import { filterOf } from './arrangement.ts';
+import { parse } from './body-fields.ts';
+import type { ConsulCluster } from './cluster.ts';
+import { booleanOf, ConsulError, waitMsOf } from './consul-request.ts';
+import type { ApiRequest } from './consul-request.ts';
+import { filterFields } from './filter/filter-fields.ts';
+import { said } from './node-errors.ts';
+import type { AgentRoute, Routes } from './route.ts';
+import { serviceOfDefinition } from './service-body.ts';
+import { agentServiceShape } from './shapes.ts';
+
+export const agentServiceRoutes: Routes<AgentRoute> = {
+  'agent/services': {
+    method: 'GET',
+    run: async ({ query }, cluster) => {
+      const test = filterOf(query, filterFields.service);
+      const shown = ownInstances(cluster).map((one) => agentServiceShape(one));
+      return Object.fromEntries(
+        (test ? shown.filter(test) : shown).map((service) => [service.ID, service]),
+      );
+    },
+  },
+  'agent/service': { method: 'GET', run: serviceById },
+  'agent/service/register': { method: 'PUT', run: register },
+  'agent/service/deregister': {
+    method: 'PUT',
+    run: async (_, { registry }, id) => registry.registrations.get(id)?.deregister(),
+  },
+  'agent/service/maintenance': { method: 'PUT', run: maintain },
+  'agent/maintenance': { method: 'PUT', run: maintainNode },
+  ...agentCheckRoutes,
+};
+
+/** The services of this node, as all nodes see them. */
+export function ownInstances({ node, registry }: ConsulCluster): readonly ServiceInstance[] {
+  return [...registry.registrations.values()].flatMap(({ instance }) =>
+    instance?.node === node.name ? [instance] : [],
+  );
+}
+
+/** One service. With `?hash=`, waits until it is another one than that of the hash. */
+async function serviceById(
+  { query, signal }: ApiRequest,
+  cluster: ConsulCluster,
+  id: string,
+): Promise<Answer> {
+  const { node, registry, indexes } = cluster;
+  const known = query.get('hash') ?? '';
+  const end = processNow() + waitMsOf(query);
+  const key = `offers/${node.name}`;
+  for (;;) {
+    const after = indexes.of(key);
+    const instance = registry.registrations.get(id)?.instance;
+    if (instance === undefined) throw new ConsulError(404, `unknown service ID: ${id}`);
+    const service = agentServiceShape(instance);
+    const ContentHash = hashOf(service);
+    const waitMs = end - processNow();
+    if (ContentHash !== known || waitMs <= 0 || signal.aborted) {
+      const answer = json(query, { ...service, ContentHash });
+      return answer.with({ 'X-Consul-Contenthash': ContentHash });
+    }
+    await cluster.passes(key, { after, waitMs }, signal);
+  }
+}
+
+function hashOf(value: object): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
+}
+
+/**
+ * Registering an id again replaces its service. As in Consul, its other checks stay, unless
+ * `?replace-existing-checks` is set. A registration that is not valid changes nothing.
+ */
+async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Promise<void> {
+  const service = serviceOfDefinition(parse(body), cluster);
+  const replace = query.get('replace-existing-checks');
+  const isReplaced = replace === '' || booleanOf(replace) === true;
+  const { own } = cluster.registry;
+  await said(async () => {
+    await own.put(service, { keepChecks: !isReplaced });
+    const registration = own.get(service.id);
+    // In Consul, maintenance is one of the checks that are replaced.
+    if (isReplaced && registration?.saved?.maintenance !== undefined) {
+      await registration.maintenance(false);
+    }
+  });
+}
+
+/** As in Consul, maintenance that is on already keeps its reason. */
+async function maintain(
+  { query }: ApiRequest,
+  { registry }: ConsulCluster,
+  id: string,
+): Promise<void> {
+  const isOn = enableOf(query);
+  const registration = registry.registrations.get(id);
+  if (registration === undefined) {
+    throw new ConsulError(404, `No service registered with ID "${id}"`);
+  }
+  const reason = registration.instance?.maintenanceReason ?? query.get('reason') ?? '';
+  await said(() => registration.maintenance(isOn, reason));
+}
+
+async function maintainNode({ query }: ApiRequest, { registry }: ConsulCluster): Promise<void> {
+  const isOn = enableOf(query);
+  const reason = registry.own.maintenanceReason ?? query.get('reason') ?? '';
+  await said(() => registry.own.maintenance(isOn, reason));
+}
+
+function enableOf(query: URLSearchParams): boolean {
+  if (!query.has('enable')) throw new ConsulError(400, 'Missing value for enable');
+  const isOn = booleanOf(query.get('enable'));
+  if (isOn !== undefined) return isOn;
+  throw new ConsulError(400, 'Invalid value for enable');
+}

@@ -1,0 +1,40 @@
+/** Filters and orders the lists of answers, as `?filter=` and `?near=` request. */
+
+import { nearestFirst } from '../../coordinates/proximity.ts';
+import type { ConsulCluster } from './cluster.ts';
+import { compileFilter } from './filter/compile-filter.ts';
+import type { Test } from './filter/compile-filter.ts';
+import type { FilterFields } from './filter/filter-fields.ts';
+
+type Arrange = <T>(items: readonly T[], nodeOf: (item: T) => string) => readonly T[];
+
+/**
+ * Returns a function for lists whose items have these fields.
+ *
+ * @throws ConsulError if the filter is not valid.
+ */
+export function arrangement(
+  query: URLSearchParams,
+  cluster: ConsulCluster,
+  fields: FilterFields,
+): Arrange {
+  const { node, registry } = cluster;
+  const test = filterOf(query, fields);
+  const near = query.get('near') ?? '';
+  return (items, nodeOf) => {
+    const found = test === undefined ? items : items.filter(test);
+    if (near === '') return found;
+    const from = near === '_agent' ? node.name : (cluster.member(near)?.name ?? near);
+    return nearestFirst(registry.coordinates, from, found, nodeOf);
+  };
+}
+
+/**
+ * The requested filter; `undefined` if there is none.
+ *
+ * @throws ConsulError if it is not valid.
+ */
+export function filterOf(query: URLSearchParams, fields: FilterFields): Test | undefined {
+  const expression = query.get('filter') ?? '';
+  return expression === '' ? undefined : compileFilter(expression, fields);
+}

@@ -1,0 +1,137 @@
+/** Reads the JSON bodies of requests as Go does: without regard to the case of keys, and strictly typed. */
+
+import { errorMessage } from '../../model/error-message.ts';
+import { parseGoDuration } from '../../model/go-duration.ts';
+import { isObject } from '../../registry/service-values.ts';
+import { parseJson } from '../../system/parse-json.ts';
+import { decodeText } from '../../system/read-text.ts';
+import { ConsulError } from './consul-request.ts';
+
+/** The fields of an object that say something, by their {@link fieldName}. */
+export type Fields = ReadonlyMap<string, unknown>;
+
+/**
+ * Parses a JSON body in any Unicode encoding, because many bodies are files (`curl --data-binary @web.json`).
+ *
+ * @throws ConsulError 400
+ */
+export function parse(body: Uint8Array | undefined): unknown {
+  if (body === undefined) throw new ConsulError(400, 'Request decode failed: EOF');
+  try {
+    return parseJson(decodeText(body));
+  } catch (error) {
+    throw new ConsulError(400, `Request decode failed: ${errorMessage(error)}`);
+  }
+}
+
+/** What keys are compared by: the API writes `ServiceID`, and configuration files `service_id`. */
+export function fieldName(key: string): string {
+  return key.toLowerCase().replaceAll('_', '');
+}
+
+/**
+ * Returns the fields of an object. A field with a zero value counts as missing, known or not, because typed
+ * clients send all the fields that their version of Consul has.
+ */
+export function fieldsOf(value: unknown, known: readonly string[]): Fields {
+  if (!isObject(value)) {
+    throw new ConsulError(400, 'Request decode failed: json: an object is wanted');
+  }
+  const names = new Set(known.map(fieldName));
+  const fields = new Map<string, unknown>();
+  for (const [key, field] of Object.entries(value)) {
+    const name = fieldName(key);
+    if (isZero(field, keepsItsKeys.has(name) ? 1 : nestingMax)) continue;
+    if (!names.has(name)) {
+      throw new ConsulError(400, `Request decode failed: json: unknown field "${key}"`);
+    }
+    fields.set(name, field);
+  }
+  return fields;
+}
+
+/** Maps whose keys are the client's own, and say something even with empty values. */
+const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
+
+/** Consul's definitions are not nested deeper. */
+const nestingMax = 8;
+
+/** Whether a value is Go's zero value, or an object of nothing else down to this depth. */
+function isZero(value: unknown, depth: number): boolean {
+  if (depth === 0) return false;
+  if (Array.isArray(value)) return value.length === 0;
+  return isObject(value) ? Object.values(value).every((one) => isZero(one, depth - 1)) : !value;
+}
+
+/**
+ * Refuses the fields that have a reason here, and a namespace or partition other than Consul's default.
+ *
+ * @throws ConsulError 400, which names the field.
+ */
+export function refuseFields(fields: Fields, reasons: Readonly<Record<string, string>>): void {
+  for (const [name, reason] of Object.entries(reasons)) {
+    if (fields.has(fieldName(name))) throw new ConsulError(400, `${reason} (${name})`);
+  }
+  for (const name of ['Namespace', 'Partition']) {
+    if (['', 'default'].includes(textAt(fields, name))) continue;
+    throw new ConsulError(400, `Folkmoot has no namespaces or partitions but "default" (${name})`);
+  }
+}
+
+export function textOf(value: unknown, name: string): string {
+  if (value === null || typeof value === 'string') return value ?? '';
+  throw wrongType(value, name, 'string');
+}
+
+export function textAt(fields: Fields, name: string): string {
+  return textOf(fields.get(name.toLowerCase()) ?? '', name);
+}
+
+export function numberAt(fields: Fields, name: string): number {
+  const value = fields.get(name.toLowerCase()) ?? 0;
+  if (typeof value === 'number' && Number.isInteger(value)) return value;
+  throw wrongType(value, name, 'int');
+}
+
+export function listOf(value: unknown, name: string): readonly unknown[] {
+  if (Array.isArray(value)) return value;
+  throw wrongType(value, name, '[]string');
+}
+
+export function textsAt(fields: Fields, name: string): readonly string[] {
+  return listOf(fields.get(name.toLowerCase()) ?? [], name).map((item) => textOf(item, name));
+}
+
+/**
+ * A duration in milliseconds, from a string in Go's format or a number of nanoseconds; `undefined` unless it is
+ * above zero.
+ */
+export function durationAt(fields: Fields, name: string): number | undefined {
+  const value = fields.get(name.toLowerCase()) ?? 0;
+  const fromText = typeof value === 'string' ? parseGoDuration(value) : undefined;
+  const ms = typeof value === 'number' ? value / 1_000_000 : fromText;
+  if (ms !== undefined) return ms > 0 ? ms : undefined;
+  throw new ConsulError(
+    400,
+    `Request decode failed: time: invalid duration ${JSON.stringify(value)}`,
+  );
+}
+
+export function booleanAt(fields: Fields, name: string): boolean {
+  const value = fields.get(name.toLowerCase()) ?? false;
+  if (typeof value === 'boolean') return value;
+  throw wrongType(value, name, 'bool');
+}
+
+/** An object with keys of the client's own. */
+export function mapAt(fields: Fields, name: string): ReadonlyMap<string, unknown> {
+  const value = fields.get(name.toLowerCase()) ?? {};
+  if (isObject(value)) return new Map(Object.entries(value));
+  throw wrongType(value, name, 'map[string]string');
+}
+
+function wrongType(value: unknown, name: string, wanted: string): ConsulError {
+  const type = typeof value === 'boolean' ? 'bool' : typeof value;
+  const text = `json: cannot unmarshal ${type} into Go struct field .${name} of type ${wanted}`;
+  return new ConsulError(400, `Request decode failed: ${text}`);
+}

@@ -1,0 +1,101 @@
+/** The end points `catalog/…`: members, services, and the services of a member. */
+
+import type { Member } from '../../model/member.ts';
+import { nameKey } from '../../model/service.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { arrangement, filterOf } from './arrangement.ts';
+import type { ConsulCluster } from './cluster.ts';
+import { wanted } from './consul-request.ts';
+import { filterFields } from './filter/filter-fields.ts';
+import type { ReadRoute, Routes } from './route.ts';
+import { catalogServiceShape, metaOf, nodeServiceShape, nodeShape } from './shapes.ts';
+
+export const catalogRoutes: Routes<ReadRoute> = {
+  'catalog/nodes': (_, query, cluster) => {
+    const arrange = arrangement(query, cluster, filterFields.node);
+    return {
+      key: 'nodes',
+      read: () => {
+        const members = cluster.members.filter(({ tags }) => hasMeta(tags, query));
+        const nodes = members.map((member) => nodeShape(member, cluster.context));
+        return arrange(nodes, ({ Node }) => Node);
+      },
+    };
+  },
+  'catalog/services': (_, query, cluster) => ({
+    // Which services a selection of nodes has may change while the whole list does not.
+    key: query.has('node-meta') ? 'all' : 'services',
+    read: () => {
+      // Consul's servers are a service, too, and some clients rely on it.
+      const hasServers = cluster.members.some(({ tags }) => hasMeta(tags, query));
+      const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
+      for (const { service, tags } of cluster.allInstances().filter(isIn(cluster, query))) {
+        const all = tagsByName.get(service) ?? new Set();
+        for (const tag of tags) all.add(tag);
+        tagsByName.set(service, all);
+      }
+      return Object.fromEntries(Array.from(tagsByName, ([name, tags]) => [name, [...tags]]));
+    },
+  }),
+  'catalog/service': (name, query, cluster) => {
+    const arrange = arrangement(query, cluster, filterFields.catalogService);
+    return {
+      key: `service/${wanted(name, 'service name')}`,
+      read: () => {
+        const instances = cluster.instances(name).filter(isIn(cluster, query));
+        const shown = instances.map((instance) => catalogServiceShape(instance, cluster.context));
+        return arrange(shown, ({ Node }) => Node);
+      },
+    };
+  },
+  'catalog/node': (name, query, cluster) => {
+    const services = servicesOf(query, cluster);
+    return {
+      key: `offers/${wanted(name, 'node name')}`,
+      read: () => {
+        const member = cluster.member(name);
+        if (member === undefined) return null;
+        const shown = services(member).map((service) => [service.ID, service]);
+        return { Node: nodeShape(member, cluster.context), Services: Object.fromEntries(shown) };
+      },
+    };
+  },
+  'catalog/node-services': (name, query, cluster) => {
+    const services = servicesOf(query, cluster);
+    return {
+      key: `offers/${wanted(name, 'node name')}`,
+      read: () => {
+        const member = cluster.member(name);
+        if (member === undefined) return { Node: null, Services: null };
+        return { Node: nodeShape(member, cluster.context), Services: services(member) };
+      },
+    };
+  },
+};
+
+/** Returns a function for the services of a member that match the filter. */
+function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
+  const test = filterOf(query, filterFields.service);
+  return ({ name }: Member) => {
+    const instances = cluster.instancesOf(name);
+    const services = instances.map((instance) => nodeServiceShape(instance, cluster.context));
+    return test === undefined ? services : services.filter(test);
+  };
+}
+
+/** Returns a filter for instances that have all requested tags, and whose node has all requested metadata. */
+export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
+  const tags = query.getAll('tag').map(nameKey);
+  const isAnyNode = !query.has('node-meta');
+  return (instance: ServiceInstance): boolean =>
+    tags.every((tag) => instance.tags.some((each) => nameKey(each) === tag)) &&
+    (isAnyNode || hasMeta(cluster.node.members.get(instance.node)?.tags ?? new Map(), query));
+}
+
+/** Whether the tags of a member have all requested metadata. */
+export function hasMeta(tags: ReadonlyMap<string, string>, query: URLSearchParams): boolean {
+  return query.getAll('node-meta').every((pair) => {
+    const [key = '', ...value] = pair.split(':');
+    return metaOf(tags)[key] === value.join(':');
+  });
+}

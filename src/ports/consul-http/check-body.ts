@@ -1,0 +1,257 @@
+/** Converts health checks from Consul's format to the registry's, with Consul's defaults. */
+
+import { checkTimeMsMax } from '../../checks/check-spec.ts';
+import type { CheckStatus } from '../../model/service.ts';
+import type { CheckInput, CheckOptions } from '../../registry/check-input.ts';
+import type { NamedCheck } from '../../registry/local-registration.ts';
+import { limits } from '../../wire/limits.ts';
+import {
+  booleanAt,
+  durationAt,
+  fieldsOf,
+  listOf,
+  mapAt,
+  numberAt,
+  refuseFields,
+  textAt,
+  textsAt,
+} from './body-fields.ts';
+import type { Fields } from './body-fields.ts';
+import { ConsulError } from './consul-request.ts';
+
+export interface CheckRules {
+  /** Whether clients may register checks that run a script. */
+  readonly scriptChecks: boolean;
+}
+
+const durationFields = ['Interval', 'Timeout', 'TTL', 'DeregisterCriticalServiceAfter'];
+
+const refusedFields: Readonly<Record<string, string>> = {
+  DockerContainerID: 'Folkmoot has no checks in containers: run `docker exec` by Args',
+  H2PING: 'Folkmoot has no checks by HTTP/2 ping: use HTTP, GRPC or TCP',
+  UDP: 'Folkmoot has no UDP checks: run a script by Args',
+  OSService: 'Folkmoot has no checks of system services: run a script by Args',
+};
+
+const checkFields: readonly string[] = [
+  'CheckID',
+  'ID',
+  'Name',
+  'Notes',
+  'ServiceID',
+  'Status',
+  'OutputMaxSize',
+  'SuccessBeforePassing',
+  'FailuresBeforeWarning',
+  'FailuresBeforeCritical',
+  'HTTP',
+  'Method',
+  'Header',
+  'Body',
+  'DisableRedirects',
+  'TCP',
+  'TCPUseTLS',
+  'GRPC',
+  'GRPCUseTLS',
+  'TLSSkipVerify',
+  'TLSServerName',
+  'Args',
+  'ScriptArgs',
+  'AliasNode',
+  'AliasService',
+  // These two only qualify what is refused.
+  'Shell',
+  'H2PingUseTLS',
+  // There are no ACLs, and one namespace.
+  'Token',
+  'Namespace',
+  'Partition',
+  ...durationFields,
+  ...Object.keys(refusedFields),
+];
+
+/** Consul raises shorter times to these. */
+const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
+
+const consulTimeoutMs = { script: 30_000, others: 10_000 };
+
+/** Consul sends these unless the check has its own. Servers know its checks by them, to leave them out of logs. */
+const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
+
+/**
+ * A check as `agent/check/register` and configuration files have it, and its service: `''` for the node.
+ *
+ * @throws ConsulError 400, with Consul's text if it has one
+ */
+export function checkOfDefinition(
+  value: unknown,
+  rules: CheckRules,
+): { readonly serviceId: string; readonly check: NamedCheck } {
+  const fields = fieldsOf(value, checkFields);
+  const title = textAt(fields, 'Name');
+  if (title === '') throw new ConsulError(400, 'Missing check name');
+  const serviceId = textAt(fields, 'ServiceID');
+  const check = converted(fields, { id: title, title }, rules);
+  if (serviceId !== '') return { serviceId, check };
+  // As in Consul, a check of the node deregisters nothing.
+  const { deregisterCriticalAfterMs: _never, ...ofNode } = check;
+  return { serviceId, check: ofNode };
+}
+
+/**
+ * The checks inside the definition of a service, without the empty ones. Of two with one id the last counts.
+ *
+ * @throws ConsulError 400, with Consul's text if it has one
+ */
+export function checksOfService(
+  values: readonly unknown[],
+  service: { readonly id: string; readonly name: string },
+  rules: CheckRules,
+): readonly NamedCheck[] {
+  const given = values.map((value) => fieldsOf(value, checkFields)).filter(saysAnything);
+  const checks = given.map((fields, index) => {
+    if (![service.id, ''].includes(textAt(fields, 'ServiceID'))) {
+      throw invalid('ServiceID must be the ID of the service that contains the check');
+    }
+    const id = given.length === 1 ? `service:${service.id}` : `service:${service.id}:${index + 1}`;
+    return converted(fields, { id, title: `Service '${service.name}' check` }, rules);
+  });
+  return [...new Map(checks.map((check) => [check.name, check])).values()];
+}
+
+/** Typed clients send a check that is not set with all its durations as `0s`. */
+function saysAnything(fields: Fields): boolean {
+  const zeros = durationFields.filter(
+    (name) => fields.has(name.toLowerCase()) && durationAt(fields, name) === undefined,
+  );
+  return fields.size > zeros.length;
+}
+
+function converted(
+  fields: Fields,
+  defaults: { readonly id: string; readonly title: string },
+  rules: CheckRules,
+): NamedCheck {
+  refuseFields(fields, refusedFields);
+  const id = textAt(fields, 'CheckID') || textAt(fields, 'ID') || defaults.id;
+  const notes = textAt(fields, 'Notes');
+  const afterMs = timeAt(fields, 'DeregisterCriticalServiceAfter');
+  const outputBytes = numberAt(fields, 'OutputMaxSize');
+  if (outputBytes < 0) throw invalid('MaxOutputMaxSize must be positive');
+  return {
+    name: id,
+    id,
+    title: textAt(fields, 'Name') || defaults.title,
+    ...(notes !== '' && { notes }),
+    initialStatus: statusOf(textAt(fields, 'Status')),
+    ...(afterMs !== undefined && {
+      deregisterCriticalAfterMs: Math.max(consulMsMin.deregisterAfter, afterMs),
+    }),
+    ...(outputBytes > 0 && { outputBytesMax: Math.min(outputBytes, limits.checkOutputBytesMax) }),
+    ...behaviourOf(fields, rules),
+  };
+}
+
+/** What a check does, and when. */
+function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
+  const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
+  const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };
+  const isAlias = alias.node !== '' || alias.service !== '';
+  const probe = probeOf(fields);
+  if (intervalMs !== undefined && ttlMs !== undefined) {
+    throw invalid('Interval and TTL cannot both be specified');
+  }
+  if (probe === undefined) {
+    if (isAlias && ttlMs !== undefined) throw invalid('TTL must be not be set for Alias checks');
+    if (isAlias) return { alias };
+    if (ttlMs === undefined) throw invalid('TTL must be > 0 for TTL checks');
+    return { ttlMs };
+  }
+  if (intervalMs === undefined) {
+    throw invalid('Interval must be > 0 for Script, HTTP, or TCP checks');
+  }
+  if (isAlias) throw invalid('Interval cannot be set for Alias checks');
+  if ('script' in probe && !rules.scriptChecks) {
+    const text =
+      "Scripts are disabled on this agent; to enable, configure 'enable_script_checks' to true";
+    throw new ConsulError(400, text);
+  }
+  return {
+    ...probe,
+    intervalMs: Math.max(consulMsMin.interval, intervalMs),
+    timeoutMs:
+      timeAt(fields, 'Timeout') ?? consulTimeoutMs['script' in probe ? 'script' : 'others'],
+    ...thresholdsOf(fields),
+  };
+}
+
+function thresholdsOf(fields: Fields): Pick<CheckOptions, 'rise' | 'fall' | 'fallToWarning'> {
+  const fall = Math.max(1, numberAt(fields, 'FailuresBeforeCritical'));
+  const fallToWarning = numberAt(fields, 'FailuresBeforeWarning');
+  if (fallToWarning > fall) {
+    throw invalid("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
+  }
+  return {
+    rise: Math.max(1, numberAt(fields, 'SuccessBeforePassing')),
+    fall,
+    ...(fallToWarning > 0 && { fallToWarning }),
+  };
+}
+
+/** What a check runs; `undefined` if it runs nothing. Of several kinds the first counts, in Consul's order. */
+function probeOf(fields: Fields): CheckInput | undefined {
+  const servername = textAt(fields, 'TLSServerName');
+  const tls = {
+    ...(booleanAt(fields, 'TLSSkipVerify') && { skipVerify: true }),
+    ...(servername !== '' && { servername }),
+  };
+  const http = textAt(fields, 'HTTP');
+  if (http !== '') {
+    const body = textAt(fields, 'Body');
+    return {
+      http,
+      method: textAt(fields, 'Method') || 'GET',
+      redirects: !booleanAt(fields, 'DisableRedirects'),
+      headers: headersOf(fields),
+      ...(body !== '' && { body }),
+      ...(Object.keys(tls).length > 0 && { tls }),
+    };
+  }
+  const tcp = withHost(textAt(fields, 'TCP'));
+  if (tcp !== '') return { tcp, ...(booleanAt(fields, 'TCPUseTLS') && { tls }) };
+  const grpc = withHost(textAt(fields, 'GRPC'));
+  if (grpc !== '') return { grpc, ...(booleanAt(fields, 'GRPCUseTLS') && { tls }) };
+  const script = textsAt(fields, fields.has('args') ? 'Args' : 'ScriptArgs');
+  return script.length > 0 ? { script } : undefined;
+}
+
+/** Go dials this machine for `:8080`. */
+function withHost(target: string): string {
+  return /^:\d/.test(target) ? `127.0.0.1${target}` : target;
+}
+
+/** Converts the headers, each of which has a list of values. */
+function headersOf(fields: Fields): Readonly<Record<string, string>> {
+  const own = [...mapAt(fields, 'Header')]
+    .map(([name, values]) => [name, listOf(values ?? [], name).join(', ')] as const)
+    .filter(([, value]) => value !== '');
+  const names = new Set(own.map(([name]) => name.toLowerCase()));
+  const others = Object.entries(consulHeaders).filter(([name]) => !names.has(name.toLowerCase()));
+  return Object.fromEntries([...others, ...own]);
+}
+
+/** A duration in whole milliseconds. */
+function timeAt(fields: Fields, name: string): number | undefined {
+  const ms = durationAt(fields, name);
+  return ms === undefined ? undefined : Math.min(Math.ceil(ms), checkTimeMsMax);
+}
+
+function statusOf(text: string): CheckStatus {
+  if (text === '' || text === 'critical') return 'critical';
+  if (text === 'passing' || text === 'warning') return text;
+  throw new ConsulError(400, `Invalid check status: '${text}'`);
+}
+
+function invalid(reason: string): ConsulError {
+  return new ConsulError(400, `Invalid check: ${reason}`);
+}

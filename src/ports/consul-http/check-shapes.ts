@@ -1,0 +1,129 @@
+/** Health checks in the JSON format of Consul. */
+
+import type { Member } from '../../model/member.ts';
+import type { CheckStatus, CheckSummary } from '../../model/service.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { indexes } from './shapes.ts';
+import type { ShapeContext } from './shapes.ts';
+
+export type HealthCheck = ReturnType<typeof checkShape>;
+
+/**
+ * The checks of a node: the one by which Consul shows whether it is alive, and those of {@link nodeRecordChecks}.
+ *
+ * @param isKept Whether a failed member still counts as well, so that clients keep its services as `resolve` does.
+ */
+export function nodeChecks(
+  member: Member,
+  context: ShapeContext,
+  isKept = member.status === 'failed' && context.isKept(member.name),
+): readonly HealthCheck[] {
+  const isWell = member.status !== 'failed' && member.status !== 'left';
+  const trouble = `Agent not live or unreachable${isKept ? '; its services are kept for now' : ''}`;
+  const serf = checkShape(
+    {
+      node: member.name,
+      id: 'serfHealth',
+      name: 'Serf Health Status',
+      status: isWell || isKept ? 'passing' : 'critical',
+      output: isWell ? 'Agent alive and reachable' : trouble,
+    },
+    context.index(`node/${member.name}`),
+  );
+  return [serf, ...nodeRecordChecks(member.name, context)];
+}
+
+/** The checks that were registered for a node itself, and one more while it is in maintenance. */
+export function nodeRecordChecks(node: string, context: ShapeContext): readonly HealthCheck[] {
+  const record = context.nodeRecord(node);
+  if (record === undefined) return [];
+  const checks = record.checks.map((check) => shown(check, record, context));
+  const { nodeMaintenanceReason: reason } = record;
+  if (reason !== undefined) {
+    const notes = reason || noReason('node');
+    checks.unshift({ node, id: '_node_maintenance', name: 'Node Maintenance Mode', notes, ...out });
+  }
+  return checks.map((check) => checkShape(check, context.index(`node/${node}`)));
+}
+
+/** The checks of an instance, and one more while it is draining or in maintenance. */
+export function serviceChecks(
+  instance: ServiceInstance,
+  context: ShapeContext,
+): readonly HealthCheck[] {
+  const { node, id } = instance;
+  const checks = instance.checks.map((check) => shown(check, instance, context));
+  const notes = maintenanceReason(instance, context);
+  if (notes !== undefined) {
+    const name = 'Service Maintenance Mode';
+    checks.unshift({ node, id: `_service_maintenance:${id}`, name, notes, ...out });
+  }
+  return checks.map((check) => checkShape({ ...check, instance }, context.indexOf(instance)));
+}
+
+const out = { status: 'critical', type: 'maintenance' } as const;
+
+/** Only the owner of a check knows its output. */
+function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeContext): Check {
+  const { name, status, id = name, title, notes = '', kind = '' } = check;
+  const last = own.outputOf(instance, name);
+  return {
+    node: instance.node,
+    id,
+    name: title ?? titleOf(name, instance),
+    status,
+    notes,
+    // An output of another status would contradict this one.
+    output: last?.status === status ? last.output : '',
+    type: kind,
+  };
+}
+
+/** The name for people that Consul gives a check by default. */
+function titleOf(check: string, { id, service }: ServiceInstance): string {
+  const isUnnamed = check === `service:${id}` || check.startsWith(`service:${id}:`);
+  return isUnnamed ? `Service '${service}' check` : check;
+}
+
+/** Why an instance is not to be used; `undefined` if it is, or if only its whole node is not. */
+function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
+  const { mode, node, maintenanceReason: reason } = instance;
+  if (mode === 'serving') return undefined;
+  if (mode === 'draining') return 'It is draining.';
+  const isByNode = context.nodeRecord(node)?.nodeMaintenanceReason !== undefined;
+  return reason === undefined && isByNode ? undefined : reason || noReason('service');
+}
+
+/** Consul's own words. */
+function noReason(what: 'node' | 'service'): string {
+  return `Maintenance mode is enabled for this ${what}, but no reason was provided. This is a default message.`;
+}
+
+interface Check {
+  readonly node: string;
+  readonly id: string;
+  readonly name: string;
+  readonly status: CheckStatus;
+  readonly notes?: string;
+  readonly output?: string;
+  readonly type?: string;
+  readonly instance?: ServiceInstance;
+}
+
+function checkShape(check: Check, index: number) {
+  const { node, id, name, status, notes = '', output = '', type = '', instance } = check;
+  return {
+    Node: node,
+    CheckID: id,
+    Name: name,
+    Status: status,
+    Notes: notes,
+    Output: output,
+    ServiceID: instance?.id ?? '',
+    ServiceName: instance?.service ?? '',
+    ServiceTags: instance?.tags ?? [],
+    Type: type,
+    Definition: {},
+    ...indexes(index),
+  };
+}

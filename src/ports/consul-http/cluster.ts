@@ -1,0 +1,212 @@
+/** The cluster as Consul's end points need it, and the indexes of its changes. */
+
+import { Subscription } from 'rxjs';
+
+import type { CoordinateView } from '../../coordinates/proximity.ts';
+import type { Member } from '../../model/member.ts';
+import type { LifecycleState } from '../../model/status-change.ts';
+import { isServiceName, nameKey, nodeRecordService } from '../../model/service.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import type { Registration, ServiceInstance } from '../../registry/api.ts';
+import type { ServiceChanges } from '../../registry/service-index.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import type { AgentActions } from './agent-actions.ts';
+import { consulHttpLimits } from './consul-http-limits.ts';
+import { ConsulError } from './consul-request.ts';
+import type { Wait } from './consul-request.ts';
+import { EntryTexts } from './entry-texts.ts';
+import { EventLog } from './event-log.ts';
+import { Indexes } from './indexes.ts';
+import { keysOfChange, keysOfHealth, keysOfOffer } from './keys-of-change.ts';
+import { OwnServices } from './own-services.ts';
+import { ReadyAnswers } from './ready-answers.ts';
+import { ServiceList } from './service-list.ts';
+import { metaOf } from './shapes.ts';
+import type { ShapeContext } from './shapes.ts';
+
+export interface ClusterOptions {
+  readonly datacenter: string;
+  /** Returns milliseconds since the Unix epoch. */
+  readonly now: () => number;
+  /** Whether clients may register checks that run a script. */
+  readonly scriptChecks: boolean;
+  readonly actions: AgentActions | undefined;
+}
+
+export class ConsulCluster {
+  readonly node: FolkmootNode;
+  readonly registry: ServiceRegistry;
+  readonly datacenter: string;
+  readonly indexes: Indexes;
+  readonly context: ShapeContext;
+  readonly entryTexts: EntryTexts;
+  readonly ready: ReadyAnswers;
+  readonly events = new EventLog();
+  /** `undefined` for a node that is embedded in a program. */
+  readonly actions: AgentActions | undefined;
+  readonly scriptChecks: boolean;
+  readonly #subscription = new Subscription();
+  readonly #serviceList: ServiceList;
+  /** What lists of nodes show of each member. */
+  readonly #nodes = new Map<string, string>();
+
+  constructor(
+    node: FolkmootNode,
+    registry: ServiceRegistry,
+    { datacenter, now, scriptChecks, actions }: ClusterOptions,
+  ) {
+    this.actions = actions;
+    this.scriptChecks = scriptChecks;
+    this.node = node;
+    this.registry = registry;
+    this.datacenter = datacenter;
+    this.indexes = new Indexes(node.name, now);
+    const changedAt = new WeakMap<ServiceInstance, number>();
+    this.context = {
+      datacenter,
+      member: (name) => node.members.get(name),
+      nodeRecord: (name) => registry.nodeRecord(name),
+      isKept: (name) => registry.offeredBy(name).some(({ isStale }) => isStale),
+      index: (key) => this.indexes.of(key),
+      indexOf: (instance) => {
+        const index = changedAt.get(instance) ?? this.indexes.of(`health/${instance.service}`);
+        changedAt.set(instance, index);
+        return index;
+      },
+      own: new OwnServices(node.name, registry),
+    };
+    this.entryTexts = new EntryTexts(this.context);
+    this.ready = new ReadyAnswers(this.indexes, this.context.own);
+    for (const member of node.members.values()) this.#note(member, member.status);
+    this.#serviceList = new ServiceList(registry);
+    this.#subscription.add(
+      registry.changed$.subscribe((services) => this.#servicesChanged(services)),
+    );
+    this.#subscription.add(
+      node.status$.subscribe(({ member, from, to }) => {
+        if (this.#note(member, to)) this.#nodeChanged(member.name);
+        else if (isWell(from) !== isWell(to)) this.indexes.touch(this.#keysOfHealth(member.name));
+      }),
+    );
+    this.#subscription.add(
+      node.event$.subscribe((event) => {
+        this.events.add(event);
+        this.indexes.touch(['events', `event/${event.name}`]);
+      }),
+    );
+    this.#subscription.add(
+      node.member$.subscribe(({ kind, members }) => {
+        if (kind !== 'member-update') return;
+        for (const member of members) {
+          if (this.#note(member, member.status)) this.#nodeChanged(member.name);
+        }
+      }),
+    );
+  }
+
+  /** The members that Consul would have in its catalog: all except those that have left. */
+  get members(): readonly Member[] {
+    return this.node.members$.getSnapshot().filter(({ status }) => status !== 'left');
+  }
+
+  /** One of these by its name, in any letter case. */
+  member(name: string): Member | undefined {
+    const exact = this.node.members.get(name);
+    if (exact !== undefined && exact.status !== 'left') return exact;
+    const key = nameKey(name);
+    return this.members.find((member) => nameKey(member.name) === key);
+  }
+
+  /** All instances of a service, whatever their state, ordered by node and id. */
+  instances(service: string): readonly ServiceInstance[] {
+    return isServiceName(service) ? this.registry.listed(service) : [];
+  }
+
+  allInstances(): readonly ServiceInstance[] {
+    return [...this.registry.services.keys()].flatMap((service) => this.instances(service));
+  }
+
+  /** The services that a member offers. */
+  instancesOf(node: string): readonly ServiceInstance[] {
+    return this.registry.offeredBy(node);
+  }
+
+  /** The present coordinates of the members. */
+  coordinates(): Promise<CoordinateView> {
+    return internalsOf(this.node).runtime.coordinates();
+  }
+
+  /**
+   * As {@link Indexes.passes}.
+   *
+   * @throws ConsulError 429 if too many requests wait already.
+   */
+  async passes(key: string, wait: Wait, signal: AbortSignal): Promise<void> {
+    if (this.indexes.waiting < consulHttpLimits.waitersMax) {
+      return this.indexes.passes(key, wait, signal);
+    }
+    throw new ConsulError(429, `More than ${consulHttpLimits.waitersMax} requests wait already`);
+  }
+
+  close(): void {
+    this.#subscription.unsubscribe();
+  }
+
+  /** Wakes who has asked about a member, whose address or metadata have changed, or about its services. */
+  #nodeChanged(name: string): void {
+    const offers = this.instancesOf(name).flatMap((instance) => keysOfOffer(instance));
+    // Lists of services can be filtered by the metadata of their nodes.
+    const own = ['nodes', 'coordinates', 'services', `offers/${name}`];
+    this.indexes.touch(new Set([...own, ...this.#keysOfHealth(name), ...offers]));
+  }
+
+  /** Wakes who has asked about a service of this node of which only this node knows something new. */
+  ownChanged(
+    { id, service }: Pick<Registration, 'id' | 'service'>,
+    keysOf: typeof keysOfHealth,
+  ): void {
+    this.context.own.forgetOutputs(id);
+    const node = this.node.name;
+    const isOfNode = service === nodeRecordService;
+    this.indexes.touch(isOfNode ? this.#keysOfHealth(node) : keysOf({ service, node }));
+  }
+
+  /** Returns whether a member has come or gone, or has another address or other metadata. */
+  #note({ name, ip, tags }: Member, state: LifecycleState): boolean {
+    const before = this.#nodes.get(name);
+    const shown = isListed(state) ? JSON.stringify([ip, metaOf(tags)]) : undefined;
+    if (shown === undefined) this.#nodes.delete(name);
+    else this.#nodes.set(name, shown);
+    return shown !== before;
+  }
+
+  #servicesChanged(services: ServiceChanges): void {
+    this.context.own.changed(services);
+    const keys = new Set<string>();
+    for (const [service, changes] of services) {
+      const ofChanges =
+        service === nodeRecordService
+          ? changes.flatMap(({ before, now = before }) => [...this.#keysOfHealth(now?.node ?? '')])
+          : changes.flatMap(keysOfChange);
+      for (const key of ofChanges) keys.add(key);
+      if (this.#serviceList.isChangedBy(service, changes)) keys.add('services');
+    }
+    if (keys.size > 0) this.indexes.touch(keys);
+  }
+
+  /** The keys of all answers that show how well this member is. */
+  #keysOfHealth(name: string): ReadonlySet<string> {
+    const keys = this.instancesOf(name).flatMap((instance) => keysOfHealth(instance));
+    return new Set(['all', 'checks', `node/${name}`, `checks/${name}`, ...keys]);
+  }
+}
+
+/** Whether Consul would have such a member in its catalog. */
+function isListed(state: LifecycleState): boolean {
+  return state !== 'none' && state !== 'left';
+}
+
+function isWell(state: LifecycleState): boolean {
+  return isListed(state) && state !== 'failed';
+}

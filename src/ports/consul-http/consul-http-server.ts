@@ -1,0 +1,171 @@
+/** The server for Consul's HTTP API. */
+
+import { createServer } from 'node:http';
+import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
+import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
+import type { AddressInfo, Socket } from 'node:net';
+
+import { formatAddress } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { optionError } from '../../node/option-values.ts';
+import { isAmongLast } from '../../system/descriptors.ts';
+import { consulHttpLimits } from './consul-http-limits.ts';
+import { resolveServerTls } from './server-tls.ts';
+import type { ServerTls, ServerTlsOptions } from './server-tls.ts';
+
+export interface ServerSetting {
+  readonly listen: Address;
+  /** `undefined`: HTTP without TLS. */
+  readonly tls: ServerTls | undefined;
+  readonly connectionsMax: number;
+}
+
+/**
+ * How many new connections may wait to be accepted: after a restart of the agent, all its clients come at once. The
+ * system may have a lower limit.
+ */
+const backlog = 4_096;
+
+/** How many connections beyond the maximum are told so. Further ones are closed. */
+const surplusMax = 100;
+
+export class ConsulHttpServer implements AsyncDisposable {
+  readonly #server: Server | TlsServer;
+  readonly #answer: RequestListener;
+  readonly #closed: () => void;
+  readonly #connectionsMax: number;
+  readonly #tls: ServerTls | undefined;
+  /** Connections beyond the maximum, whose first request is refused. */
+  readonly #surplus = new WeakSet<Socket>();
+  #connections = 0;
+  #address: Address;
+
+  constructor(
+    { listen, tls, connectionsMax }: ServerSetting,
+    answer: RequestListener,
+    closed: () => void,
+  ) {
+    this.#address = listen;
+    this.#answer = answer;
+    this.#closed = closed;
+    this.#connectionsMax = connectionsMax;
+    this.#tls = tls;
+    // These times are for the request alone: a response may take as long as its client waits for news.
+    const { headerBytesMax, headerMsMax, requestMsMax } = consulHttpLimits;
+    const options = {
+      keepAliveTimeout: 60_000,
+      maxHeaderSize: headerBytesMax,
+      headersTimeout: headerMsMax,
+      requestTimeout: requestMsMax,
+      handshakeTimeout: headerMsMax,
+      // How often both are looked at. Requests that are complete do not count, and so cost nothing.
+      connectionsCheckingInterval: 1_000,
+    };
+    this.#server =
+      tls === undefined
+        ? createServer(options)
+        : createTlsServer({ ...options, ...tls, requestCert: tls.ca !== undefined });
+    this.#server.maxConnections = connectionsMax + surplusMax;
+    this.#server.on('connection', (socket: Socket) => {
+      // The node needs the last file descriptors itself.
+      if (isAmongLast(socket)) socket.destroy();
+    });
+    this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
+      this.#count(socket),
+    );
+    this.#server.on('request', (request, response) => this.#take(request, response));
+    this.#server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
+      // The client sends its body only after `100 Continue`, so one that is too long is refused before.
+      const isShort =
+        Number(request.headers['content-length'] ?? 0) <= consulHttpLimits.bodyBytesMax;
+      if (isShort) response.writeContinue();
+      else response.setHeader('Connection', 'close');
+      this.#take(request, response);
+    });
+  }
+
+  /** The address on which the server listens; port 0 is replaced by the actual port once it is open. */
+  get address(): Address {
+    return this.#address;
+  }
+
+  /**
+   * Replaces the certificates, for new connections.
+   *
+   * @throws FolkmootError `ERR_OPTION`, also if the server was opened without TLS, or if this would change
+   *   whether clients need a certificate.
+   */
+  setTls(tls: ServerTlsOptions): void {
+    const context = resolveServerTls(tls);
+    const before = this.#tls;
+    if (!(this.#server instanceof TlsServer) || before === undefined) {
+      throw optionError('tls', '(hidden)', 'This server has no TLS: open another one with it.');
+    }
+    // Node.js decides this once for a server: without this check, a new `ca` would be ignored.
+    if ((context.ca === undefined) !== (before.ca === undefined)) {
+      const remedy =
+        'Whether clients need a certificate is decided when a server opens: open another one.';
+      throw optionError('tls.ca', '(hidden)', remedy);
+    }
+    this.#server.setSecureContext(context);
+  }
+
+  /** @throws FolkmootError `ERR_BIND` */
+  async open(): Promise<void> {
+    const { ip, port } = this.#address;
+    await new Promise<void>((resolve, reject) => {
+      const onError = (cause: NodeJS.ErrnoException): void => {
+        const reason = cause.code ?? cause.message;
+        const address = formatAddress(this.#address);
+        const text = `Cannot listen for HTTP on ${address}: ${remedies[reason] ?? reason}`;
+        reject(new FolkmootError('ERR_BIND', text, { address, reason }, { cause }));
+      };
+      this.#server.once('error', onError);
+      this.#server.listen({ host: ip, port, backlog }, () => {
+        this.#server.off('error', onError);
+        resolve();
+      });
+    });
+    this.#address = { ip, port: (this.#server.address() as AddressInfo).port };
+  }
+
+  /** Never rejects. */
+  async close(): Promise<void> {
+    this.#closed();
+    const closed = new Promise((resolve) => {
+      this.#server.close(resolve);
+    });
+    this.#server.closeAllConnections();
+    await closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #count(socket: Socket): void {
+    this.#connections += 1;
+    socket.once('close', () => {
+      this.#connections -= 1;
+    });
+    if (this.#connections <= this.#connectionsMax) return;
+    this.#surplus.add(socket);
+    socket.setTimeout(consulHttpLimits.headerMsMax, () => socket.destroy());
+  }
+
+  #take(request: IncomingMessage, response: ServerResponse): void {
+    if (!this.#surplus.has(request.socket)) {
+      this.#answer(request, response);
+      return;
+    }
+    response.writeHead(429, { 'Content-Type': 'text/plain', Connection: 'close' });
+    response.end(`More than ${this.#connectionsMax} connections are open already`);
+  }
+}
+
+const remedies: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'another process listens there; choose another port, or stop it',
+  EADDRNOTAVAIL: 'this machine does not have that address',
+  EACCES: 'not permitted; choose a port above 1023',
+};

@@ -1,0 +1,95 @@
+/** The requests to Consul's HTTP API, and the query parameters that all end points share. */
+
+import { parseGoDuration } from '../../model/go-duration.ts';
+
+/** An error response. Its text is that of Consul, because some clients parse it. */
+export class ConsulError extends Error {
+  readonly status: number;
+
+  constructor(status: number, text: string) {
+    super(text);
+    this.status = status;
+  }
+}
+
+export interface ApiRequest {
+  readonly method: string;
+  /** The parts of the path after `/v1/`, decoded. */
+  readonly path: readonly string[];
+  readonly query: URLSearchParams;
+  /** The body of a write request; `undefined` if it is empty. */
+  readonly body: Uint8Array | undefined;
+  /** Aborted when the client has disconnected. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * The parameters of a blocking query: the answer is held back until the index is higher than `after`, or
+ * `waitMs` have passed.
+ */
+export interface Wait {
+  readonly after: number;
+  readonly waitMs: number;
+}
+
+const waitMsDefault = 300_000;
+const waitMsMax = 600_000;
+
+/** @throws ConsulError 400 */
+export function waitOf(query: URLSearchParams): Wait | undefined {
+  const after = wholeOf(query.get('index') ?? '');
+  if (after === undefined) throw new ConsulError(400, 'Invalid index');
+  const waitMs = waitMsOf(query);
+  return after === 0 ? undefined : { after, waitMs };
+}
+
+/**
+ * How long to wait at most. As in Consul, zero stands for the default: a client that sends it would else ask in a loop.
+ *
+ * @throws ConsulError 400
+ */
+export function waitMsOf(query: URLSearchParams): number {
+  const wait = query.get('wait') ?? '';
+  const waitMs = wait === '' ? 0 : parseGoDuration(wait);
+  if (waitMs === undefined || waitMs < 0) throw new ConsulError(400, 'Invalid wait time');
+  return waitMs === 0 ? waitMsDefault : Math.min(waitMs, waitMsMax);
+}
+
+function wholeOf(text: string): number | undefined {
+  if (text === '') return 0;
+  return /^\d{1,20}$/.test(text) ? Number(text) : undefined;
+}
+
+/**
+ * Parses a boolean as Go does; a parameter without a value is true. Returns `undefined` if the text is
+ * neither true nor false.
+ */
+export function booleanOf(text: string | null): boolean | undefined {
+  if (text === null) return false;
+  if (['', '1', 't', 'T', 'true', 'TRUE', 'True'].includes(text)) return true;
+  return ['0', 'f', 'F', 'false', 'FALSE', 'False'].includes(text) ? false : undefined;
+}
+
+/**
+ * The requested consistency mode. All modes have the same result, the state of this node, because there is no
+ * leader.
+ *
+ * @throws ConsulError 400
+ */
+export function consistencyOf(query: URLSearchParams): 'leader' | 'stale' | 'consistent' {
+  const [isStale, isConsistent] = [query.has('stale'), query.has('consistent')];
+  if (isStale && isConsistent) {
+    throw new ConsulError(400, 'Cannot specify ?stale with ?consistent, conflicting semantics.');
+  }
+  if (isConsistent && query.has('cached')) {
+    throw new ConsulError(400, 'Cannot specify ?cached with ?consistent, conflicting semantics.');
+  }
+  if (isStale) return 'stale';
+  return isConsistent ? 'consistent' : 'leader';
+}
+
+/** @throws ConsulError 400 if a part of the path is missing. */
+export function wanted(name: string, what: string): string {
+  if (name !== '') return name;
+  throw new ConsulError(400, `Missing ${what}`);
+}

@@ -1,0 +1,111 @@
+/**
+ * The instances of `health/service` as JSON, each of which is kept until something in it changes. Of a service with a
+ * thousand instances, a change then costs one.
+ */
+
+import type { ServiceInstance } from '../../registry/api.ts';
+import { SlicedQueue } from '../../system/sliced-queue.ts';
+import { ReadyBody } from './answer.ts';
+import { entryOf, isPassing } from './service-entry.ts';
+import type { ShapeContext } from './shapes.ts';
+
+const closing = Buffer.from(']');
+
+/** The number of texts that are made before the event loop may run. */
+const textsPerStep = 50;
+
+interface EntryText {
+  /** The JSON of the instance after a comma, so that lists are put together by copying. */
+  readonly bytes: Buffer;
+  readonly isPassing: boolean;
+  // Besides the instance, which never changes, the text depends on these.
+  readonly basis: NodeBasis;
+  readonly revision: number;
+}
+
+/** What all instances of one node show of it. */
+interface NodeBasis {
+  readonly node: string;
+  readonly member: unknown;
+  readonly index: number;
+  /** Of the outputs of its own checks. */
+  readonly revision: number;
+}
+
+export class EntryTexts {
+  readonly #context: ShapeContext;
+  readonly #texts = new WeakMap<ServiceInstance, EntryText>();
+  readonly #queue = new SlicedQueue();
+  /** How many texts were made so far. */
+  #made = 0;
+
+  constructor(context: ShapeContext) {
+    this.#context = context;
+  }
+
+  /** The JSON of a list of the current instances; with `passing` of those only that pass all checks. */
+  async listOf(current: () => readonly ServiceInstance[], passing: boolean): Promise<ReadyBody> {
+    const entries = await this.#queue.resultOf(this.#read(current));
+    return joined(entries.filter((entry) => entry.isPassing || !passing));
+  }
+
+  /** Makes the missing texts in steps. After a pause it reads the list again, so that the result is consistent. */
+  *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
+    const entries: EntryText[] = [];
+    const first = this.#made;
+    let pauses = 0;
+    for (const entry of this.#entriesOf(current())) {
+      entries.push(entry);
+      if (this.#made - first < (pauses + 1) * textsPerStep) continue;
+      pauses += 1;
+      yield;
+    }
+    return pauses === 0 ? entries : [...this.#entriesOf(current())];
+  }
+
+  *#entriesOf(instances: readonly ServiceInstance[]): Generator<EntryText, void, void> {
+    let basis: NodeBasis | undefined;
+    for (const instance of instances) {
+      if (basis?.node !== instance.node) basis = this.#basisOf(instance.node);
+      yield this.#of(instance, basis);
+    }
+  }
+
+  #of(instance: ServiceInstance, basis: NodeBasis): EntryText {
+    const { own } = this.#context;
+    const revision = instance.node === own.node ? own.revisionOf(instance.id) : 0;
+    const known = this.#texts.get(instance);
+    if (known?.revision === revision && isSame(known.basis, basis)) return known;
+    const entry = entryOf(instance, this.#context);
+    const made = {
+      bytes: Buffer.from(`,${JSON.stringify(entry)}`),
+      isPassing: isPassing(entry),
+      basis,
+      revision,
+    };
+    this.#texts.set(instance, made);
+    this.#made += 1;
+    return made;
+  }
+
+  #basisOf(node: string): NodeBasis {
+    const { member, nodeRecord, index, own } = this.#context;
+    const record = node === own.node ? nodeRecord(node) : undefined;
+    const revision = record === undefined ? 0 : own.revisionOf(record.id);
+    return { node, member: member(node), index: index(`node/${node}`), revision };
+  }
+}
+
+function joined(entries: readonly EntryText[]): ReadyBody {
+  if (entries.length === 0) return new ReadyBody(Buffer.from('[]'));
+  const list = Buffer.concat([...entries.map(({ bytes }) => bytes), closing]);
+  // In place of the first comma.
+  list.write('[');
+  return new ReadyBody(list);
+}
+
+function isSame(one: NodeBasis, other: NodeBasis): boolean {
+  return (
+    one.member === other.member && one.index === other.index && one.revision === other.revision
+  );
+}

@@ -1,0 +1,67 @@
+/** Keeps the latest user events in the JSON format of Consul. */
+
+import { createHash } from 'node:crypto';
+
+import type { LamportTime } from '../../model/lamport.ts';
+
+/** Maximum number of events that are kept, as in Consul. */
+export const eventsKeptMax = 256;
+
+export type ConsulEvent = ReturnType<typeof eventShape>;
+
+/** What it takes of a user event. */
+export interface FiredEvent {
+  readonly name: string;
+  readonly payload: Uint8Array;
+  readonly time: LamportTime;
+}
+
+/** An event in the format of `event/list`. Its ID is the same on all nodes. */
+export function eventShape({ name, payload, time }: FiredEvent) {
+  const body = Buffer.from(payload).toString('base64');
+  return {
+    ID: eventId(JSON.stringify([name, body, Number(time)]), time),
+    Name: name,
+    Payload: body === '' ? null : body,
+    NodeFilter: '',
+    ServiceFilter: '',
+    TagFilter: '',
+    Version: 1,
+    LTime: Number(time),
+  };
+}
+
+/**
+ * Clients get the index of an event by an exclusive-or of the halves of its ID. The second half is chosen so that this
+ * index rises with the Lamport time: when it falls, Go's watch starts over and runs all old events again.
+ */
+function eventId(content: string, time: LamportTime): string {
+  const hash = createHash('sha256').update(content).digest();
+  const first = hash.readBigUInt64BE(0);
+  // The lower 20 bits tell concurrent events apart. The index stays below 2^53 for clients in JavaScript.
+  const index = ((BigInt(time) + 1n) << 20n) | (hash.readBigUInt64BE(8) >> 44n);
+  hash.writeBigUInt64BE(BigInt.asUintN(64, first ^ index), 8);
+  return hash.toString('hex', 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+export class EventLog {
+  readonly #events: ConsulEvent[] = [];
+
+  add(event: FiredEvent): void {
+    this.#events.push(eventShape(event));
+    if (this.#events.length > eventsKeptMax) this.#events.shift();
+  }
+
+  /** The events, the newest last. An empty name stands for all. */
+  list(name: string): readonly ConsulEvent[] {
+    return this.#events.filter((event) => name === '' || event.Name === name);
+  }
+
+  /** The index of that list, by which clients find the last event that they have seen; 1 if it is empty. */
+  indexOf(name: string): string {
+    const last = this.list(name).at(-1);
+    if (last === undefined) return '1';
+    const id = Buffer.from(last.ID.replaceAll('-', ''), 'hex');
+    return String(id.readBigUInt64BE(0) ^ id.readBigUInt64BE(8));
+  }
+}

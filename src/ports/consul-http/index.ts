@@ -1,0 +1,77 @@
+/** The public exports of `folkmoot/consul-http`: members and services for clients of Consul's HTTP API. */
+
+import { dnsDefaults } from '../dns/dns-limits.ts';
+import { resolveZone } from '../dns/dns-options.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import { parseSocketAddress, refuseUnknown } from '../../node/option-values.ts';
+import { createRegistry } from '../../registry/create-registry.ts';
+import { consulHttpPort, resolveAccess } from './access.ts';
+import type { AccessOptions } from './access.ts';
+import type { ConsulHttpServer } from './consul-http-server.ts';
+import { consulHandler, openConsulHttp } from './open-consul-http.ts';
+import type { ConsulHandler, ConsulApiOptions } from './open-consul-http.ts';
+import { resolveServerTls } from './server-tls.ts';
+import type { ServerTlsOptions } from './server-tls.ts';
+
+export interface ConsulHttpOptions extends AccessOptions {
+  /** The name of the datacenter, which stands for the whole cluster. Default `dc1`. */
+  readonly datacenter?: string;
+}
+
+export interface ConsulHttpServerOptions extends ConsulHttpOptions {
+  /** The address to listen on. Default `127.0.0.1:8500`; port 0: any free port. */
+  readonly listen?: string;
+  /** Serve HTTPS with these certificates, which `setTls` of the server can replace. Default: HTTP. */
+  readonly tls?: ServerTlsOptions;
+}
+
+const names = ['datacenter', 'readToken', 'writeToken', 'hosts', 'scriptChecks'] as const;
+
+/**
+ * Creates a request listener that can be mounted in any HTTP server. It answers `/v1/…` as an agent of Consul
+ * does. Opens the registry of the node if it is not open.
+ *
+ * @throws FolkmootError `ERR_OPTION`; `ERR_STATE` if the node is not up.
+ */
+export async function createConsulHandler(
+  node: FolkmootNode,
+  options: ConsulHttpOptions = {},
+): Promise<ConsulHandler> {
+  refuseUnknown('', options, names);
+  const resolved = resolveOptions(options);
+  await openRegistryOf(node);
+  return consulHandler(node, resolved);
+}
+
+/**
+ * Starts a server with this request listener; it closes with the node.
+ *
+ * @throws FolkmootError `ERR_OPTION`; `ERR_BIND`; `ERR_STATE` if the node is not up.
+ */
+export async function serveConsulHttp(
+  node: FolkmootNode,
+  options: ConsulHttpServerOptions = {},
+): Promise<ConsulHttpServer> {
+  refuseUnknown('', options, ['listen', 'tls', ...names]);
+  const { listen = `127.0.0.1:${consulHttpPort}`, tls: given, ...rest } = options;
+  const tls = given === undefined ? undefined : resolveServerTls(given);
+  const address = parseSocketAddress('listen', listen, { ip: '127.0.0.1', port: consulHttpPort });
+  const resolved = resolveOptions(rest);
+  await openRegistryOf(node);
+  return openConsulHttp(node, { listen: address, tls }, resolved);
+}
+
+function resolveOptions({
+  datacenter = dnsDefaults.datacenter,
+  ...access
+}: ConsulHttpOptions): ConsulApiOptions {
+  return { datacenter: resolveZone({ datacenter }).datacenter, ...resolveAccess(access) };
+}
+
+async function openRegistryOf(node: FolkmootNode): Promise<void> {
+  if (internalsOf(node).openRegistry === undefined) await createRegistry(node);
+}
+
+export { consulHttpLimits } from './consul-http-limits.ts';
+export type { AccessOptions, ConsulHandler, ConsulHttpServer, ServerTlsOptions };

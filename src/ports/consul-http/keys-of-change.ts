@@ -1,0 +1,43 @@
+/**
+ * Which answers a change concerns, so that nobody is woken for another one. Consul keeps apart what is offered and how
+ * well it is.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { InstanceChange } from '../../registry/service-index.ts';
+
+/** The keys of the answers that are different after the change of an instance. */
+export function keysOfChange({ before, now }: InstanceChange): readonly string[] {
+  if (before === undefined || now === undefined) {
+    const instance = before ?? now;
+    return instance === undefined ? [] : keysOfOffer(instance);
+  }
+  if (!isDeepStrictEqual(offerOf(before), offerOf(now))) return keysOfOffer(now);
+  return isDeepStrictEqual(healthOf(before), healthOf(now)) ? [] : keysOfHealth(now);
+}
+
+type ServiceOfNode = Pick<ServiceInstance, 'service' | 'node'>;
+
+/** The keys of the answers that show how well an instance is. */
+export function keysOfHealth({ service, node }: ServiceOfNode): readonly string[] {
+  return ['all', 'checks', `checks/${node}`, `health/${service}`];
+}
+
+/** The keys of the answers that show an instance at all. */
+export function keysOfOffer(offer: ServiceOfNode): readonly string[] {
+  return [...keysOfHealth(offer), `service/${offer.service}`, `offers/${offer.node}`];
+}
+
+function offerOf(instance: ServiceInstance): readonly unknown[] {
+  const { service, address, givenAddress, port, taggedAddresses, tags, meta } = instance;
+  const { weight, warningWeight, enableTagOverride } = instance;
+  const place = [address, givenAddress, port, taggedAddresses];
+  return [service, place, tags, meta, weight, warningWeight, enableTagOverride];
+}
+
+function healthOf(instance: ServiceInstance): readonly unknown[] {
+  const { mode, maintenanceReason, checks, nodeStatus, isStale } = instance;
+  return [mode, maintenanceReason, checks, nodeStatus === 'failed' && isStale];
+}

@@ -1,0 +1,21 @@
+/** The metrics of the node, for Prometheus. */
+
+import { metricsText } from '../../diagnostics/metrics/index.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { Answer } from './answer.ts';
+import { ConsulError } from './consul-request.ts';
+
+/** `accept`: the header of the request, which chooses the format. */
+export async function metricsAnswer(node: FolkmootNode, accept?: string): Promise<Answer> {
+  const { contentType, text } = await metricsText(node, accept);
+  return new Answer(200, text, { 'Content-Type': contentType });
+}
+
+/** @throws ConsulError 501 for the format that Consul has by default. */
+export async function consulMetrics(node: FolkmootNode, query: URLSearchParams): Promise<Answer> {
+  if (query.get('format') === 'prometheus') return metricsAnswer(node);
+  throw new ConsulError(
+    501,
+    'Folkmoot has metrics in the format of Prometheus only: ask with ?format=prometheus',
+  );
+}

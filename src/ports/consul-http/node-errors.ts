@@ -1,0 +1,15 @@
+/** Converts errors of the node to responses. */
+
+import { FolkmootError } from '../../model/error.ts';
+import { ConsulError } from './consul-request.ts';
+
+/** Runs a command of the node. Its errors have the same text as responses: 400 for an invalid request, 500 for a failure. */
+export async function said<T>(command: () => Promise<T>): Promise<T> {
+  try {
+    return await command();
+  } catch (error) {
+    if (!FolkmootError.is(error)) throw error;
+    const isWrong = ['ERR_OPTION', 'ERR_SERVICE_LIMIT', 'ERR_EVENT_SIZE'].includes(error.code);
+    throw new ConsulError(isWrong ? 400 : 500, error.message);
+  }
+}

@@ -1,0 +1,106 @@
+/** Consul's HTTP API for a node with an open registry: as a request listener, and as a server. */
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
+import { formatAddress } from '../../model/address.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import { optionError } from '../../node/option-values.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import { UiHandler } from '../ui/ui-handler.ts';
+import { isOpenToOthers, refusalOf } from './access.ts';
+import type { Access } from './access.ts';
+import type { AgentActions } from './agent-actions.ts';
+import { text } from './answer.ts';
+import { ConsulCluster } from './cluster.ts';
+import { consulHttpLimits } from './consul-http-limits.ts';
+import { ConsulHttpServer } from './consul-http-server.ts';
+import type { ServerSetting } from './consul-http-server.ts';
+import { handle } from './handler.ts';
+import { closeWith } from './pipelined.ts';
+import { isProbe, probeAnswer } from './readiness.ts';
+import { send } from './send.ts';
+
+export interface ConsulApiOptions extends Access {
+  /** The name of the datacenter, which stands for the whole cluster. */
+  readonly datacenter: string;
+}
+
+/** A request listener. `close` ends its subscriptions to the node and the registry. */
+export interface ConsulHandler {
+  (request: IncomingMessage, response: ServerResponse): void;
+  close(): void;
+}
+
+/** `actions`: what a whole agent can do besides. */
+export function consulHandler(
+  node: FolkmootNode,
+  options: ConsulApiOptions,
+  actions?: AgentActions,
+): ConsulHandler {
+  const { openRegistry, requests } = internalsOf(node);
+  const registry = openRegistry as ServiceRegistry; // The registry stores itself there.
+  const cluster = new ConsulCluster(node, registry, {
+    datacenter: options.datacenter,
+    now: () => Date.now(),
+    scriptChecks: options.scriptChecks,
+    actions,
+  });
+  const ui = new UiHandler({ node, registry, datacenter: options.datacenter });
+  const waiting = (): number => cluster.indexes.waiting;
+  requests.waiting.add(waiting);
+  const answer = (request: IncomingMessage, response: ServerResponse): void => {
+    if (refusalOf(request, options) === undefined && cluster.ready.serve(request, response)) {
+      requests.answered('http', '200');
+      return;
+    }
+    closeWith(request.socket, response);
+    response.once('finish', () => requests.answered('http', String(response.statusCode)));
+    // A probe has no token, and learns nothing of the cluster.
+    if (isProbe(request)) {
+      void send(probeAnswer(cluster), request, response);
+      return;
+    }
+    const kind = UiHandler.kindOf(request);
+    // The files of the page are public: it asks for the token itself, and sends it with each request for data.
+    const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);
+    if (refusal === undefined && kind !== undefined) void ui.handle(request, response);
+    else if (refusal === undefined) void handle(request, response, cluster);
+    else void send(text(refusal.status, refusal.text), request, response);
+  };
+  const close = (): void => {
+    requests.waiting.delete(waiting);
+    ui.close();
+    cluster.close();
+  };
+  return Object.assign(answer, { close });
+}
+
+/**
+ * @throws FolkmootError `ERR_BIND`; `ERR_OPTION` for an address that other machines can reach, unless there
+ *   is a write token.
+ */
+export async function openConsulHttp(
+  node: FolkmootNode,
+  { listen, tls }: Omit<ServerSetting, 'connectionsMax'>,
+  options: ConsulApiOptions,
+  actions?: AgentActions,
+): Promise<ConsulHttpServer> {
+  if (isOpenToOthers(listen, options)) {
+    const remedy = 'Other machines reach it: set a write token, or listen on 127.0.0.1.';
+    throw optionError('listen', formatAddress(listen), remedy);
+  }
+  const handler = consulHandler(node, options, actions);
+  const { connectionsMax } = consulHttpLimits;
+  const setting = { listen, tls, connectionsMax };
+  const server = new ConsulHttpServer(setting, handler, () => handler.close());
+  try {
+    await server.open();
+  } catch (error) {
+    handler.close();
+    throw error;
+  }
+  // Neither promise rejects.
+  void node.closed.then(() => server.close());
+  return server;
+}

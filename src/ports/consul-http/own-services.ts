@@ -1,0 +1,171 @@
+/** The outputs of this node's checks, which other nodes do not get, and the main thread has to ask for. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+
+import type { CheckOutput } from '../../model/service.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { ServiceChanges } from '../../registry/service-index.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import { processNow } from '../../system/process-now.ts';
+
+type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
+
+/** What is known of one service from the thread of its checks. */
+interface Reported {
+  /** The instance for which it was asked. */
+  readonly instance: ServiceInstance | undefined;
+  readonly outputs: readonly CheckOutput[];
+}
+
+/** How old outputs may be that have not changed the status of their check. */
+const outputsAgeMsMax = 1_000;
+
+/**
+ * The services whose outputs are asked for at a time though nothing has changed. Beyond that many they take turns, and
+ * so get older: the engine's thread has its gossip to do.
+ */
+const outputsTurnMax = 64;
+
+/** How long an answer waits for outputs. Only the engine's thread is asked, which could be restarting. */
+const outputsWaitMsMax = 100;
+
+export class OwnServices {
+  readonly node: string;
+  readonly #registry: ServiceRegistry;
+  readonly #reported = new Map<string, Reported>();
+  /** When the outputs of all services were last requested. */
+  #askedAt = Number.NEGATIVE_INFINITY;
+  /** The ids of the services that have changed since that request. Their outputs may be stale. */
+  readonly #changed: Set<string>;
+  #asking: Promise<void> | undefined;
+  #revision = 0;
+  /** By service, the revision of its last change. */
+  readonly #revisions = new Map<string, number>();
+
+  constructor(node: string, registry: ServiceRegistry) {
+    this.node = node;
+    this.#registry = registry;
+    this.#changed = new Set(registry.own.all.map(({ id }) => id));
+  }
+
+  /** The latest output of a check, as of the last {@link refresh}. */
+  outputOf({ node, id }: InstanceName, check: string): CheckOutput | undefined {
+    const reported = node === this.node ? this.#reported.get(id) : undefined;
+    return reported?.outputs.find(({ name }) => name === check);
+  }
+
+  /** Called with the names of the services that have changed anywhere. */
+  changed(services: ServiceChanges): void {
+    for (const changes of services.values()) {
+      for (const { before, now } of changes) {
+        const instance = now ?? before;
+        if (instance?.node !== this.node) continue;
+        if (this.#registry.own.get(instance.id)?.instance === undefined) this.#forget(instance.id);
+        else this.#changed.add(instance.id);
+      }
+    }
+  }
+
+  /** Called with the ID of a service of which a check may have reported another output with the same status. */
+  forgetOutputs(id: string): void {
+    this.#reported.delete(id);
+    this.#changed.add(id);
+  }
+
+  /** Increases whenever a refresh has found other outputs. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** Increases whenever the outputs of this service may have changed. */
+  revisionOf(id: string): number {
+    return this.#revisions.get(id) ?? 0;
+  }
+
+  /**
+   * Whether the outputs are as new as an answer needs them. Asks for newer ones in time, so that this stays true while
+   * requests keep coming.
+   */
+  isCurrent(): boolean {
+    if (this.#isIdle) return true;
+    const ageMs = processNow() - this.#askedAt;
+    if (this.#changed.size > 0 || ageMs >= 2 * outputsAgeMsMax) return false;
+    if (ageMs >= outputsAgeMsMax) void this.refresh();
+    return true;
+  }
+
+  /** Gets the outputs if those that are known may be old. Never rejects, and takes 100 ms at most. */
+  async refresh(): Promise<void> {
+    const ids = this.#toAsk();
+    if (ids.length > 0) {
+      const asking = this.#ask(ids).finally(() => {
+        if (this.#asking === asking) this.#asking = undefined;
+      });
+      this.#asking = asking;
+    }
+    if (this.#asking === undefined) return;
+    await Promise.race([this.#asking, pause(outputsWaitMsMax, undefined, { ref: false })]);
+  }
+
+  /** Whether this node has neither services nor checks. */
+  get #isIdle(): boolean {
+    return this.#registry.registrations.size === 0 && this.#registry.own.all.length === 0;
+  }
+
+  #touch(id: string): void {
+    this.#revision += 1;
+    this.#revisions.set(id, this.#revision);
+  }
+
+  #forget(id: string): void {
+    this.#changed.delete(id);
+    this.#revisions.delete(id);
+  }
+
+  /** The services that have changed, and after a while those whose outputs are the oldest. */
+  #toAsk(): readonly string[] {
+    const { own } = this.#registry;
+    const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
+    if (this.#isIdle || (!isDue && this.#changed.size === 0)) return [];
+    if (isDue) {
+      this.#askedAt = processNow();
+      for (const id of this.#reported.keys())
+        if (own.get(id) === undefined) this.#reported.delete(id);
+    }
+    // Check all services periodically, to retry those whose outputs could not be fetched.
+    const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
+      (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
+    );
+    this.#changed.clear();
+    const oldest = isDue ? [...this.#reported.keys()].slice(0, outputsTurnMax) : [];
+    return [...new Set([...changed, ...oldest])];
+  }
+
+  async #ask(ids: readonly string[]): Promise<void> {
+    const asked = ids.map(async (id) => {
+      const instance = this.#registry.own.get(id)?.instance;
+      try {
+        const outputs = await this.#registry.outputs({ node: this.node, id });
+        if (!isSame(outputs, this.#reported.get(id)?.outputs)) this.#touch(id);
+        // Deleted first, so that the map is in the order of age.
+        this.#reported.delete(id);
+        this.#reported.set(id, { instance, outputs });
+      } catch {
+        // The service has just been deregistered, or the node is shut down.
+        this.#reported.delete(id);
+      }
+    });
+    await Promise.all(asked);
+  }
+}
+
+/** Whether two lists of outputs look the same in an answer. */
+function isSame(one: readonly CheckOutput[], other: readonly CheckOutput[] | undefined): boolean {
+  return (
+    one.length === other?.length &&
+    one.every(({ name, status, output }, index) => {
+      const its = other[index];
+      return its?.name === name && its.status === status && its.output === output;
+    })
+  );
+}

@@ -1,0 +1,26 @@
+/** Lists the services as targets for Prometheus's discovery by HTTP (`http_sd_configs`). */
+
+import { formatAddress } from '../../model/address.ts';
+import { isServiceName } from '../../model/service.ts';
+import type { ConsulCluster } from './cluster.ts';
+
+/** The targets for all instances that can be used and have a port, filtered by `service` and `tag` in the query. */
+export function targetsOf(query: URLSearchParams, { registry }: ConsulCluster): readonly object[] {
+  const service = query.get('service');
+  const tag = query.getAll('tag');
+  const names = service === null ? [...registry.services.keys()] : [service].filter(isServiceName);
+  return names
+    .flatMap((name) => registry.resolve(name, { tag }))
+    .filter(({ port }) => port !== 0)
+    .map((instance) => ({
+      targets: [formatAddress({ ip: instance.address, port: instance.port })],
+      labels: {
+        __meta_folkmoot_service: instance.service,
+        __meta_folkmoot_service_id: instance.id,
+        __meta_folkmoot_node: instance.node,
+        __meta_folkmoot_zone: instance.zone,
+        // Has a separator at both ends, so that a tag can be matched as `,v1,`.
+        __meta_folkmoot_tags: `,${instance.tags.join(',')},`,
+      },
+    }));
+}

@@ -1,0 +1,37 @@
+/** Keeps a node that does not know its cluster yet from saying that a service has no instances. */
+
+import type { IncomingMessage } from 'node:http';
+
+import { readinessOf } from '../../serving/readiness.ts';
+import { text } from './answer.ts';
+import type { Answer } from './answer.ts';
+import type { ConsulCluster } from './cluster.ts';
+import { consulHttpLimits } from './consul-http-limits.ts';
+import { ConsulError } from './consul-request.ts';
+
+const unready = 'Not ready: this node does not have the members and services of its cluster yet';
+
+/**
+ * Waits briefly for the registry to become ready.
+ *
+ * @throws ConsulError 503, at which clients keep what they had
+ */
+export async function whenReady({ registry }: ConsulCluster): Promise<void> {
+  if (registry.isReady) return;
+  try {
+    await registry.ready({ signal: AbortSignal.timeout(consulHttpLimits.readyMsMax) });
+  } catch {
+    throw new ConsulError(503, unready);
+  }
+}
+
+/** Whether a request is for `/ready`. */
+export function isProbe({ method, url = '' }: IncomingMessage): boolean {
+  return (method === 'GET' || method === 'HEAD') && /^\/ready(?:\?|$)/.test(url);
+}
+
+/** The answer to a readiness probe, which does not wait. */
+export function probeAnswer({ registry }: ConsulCluster): Answer {
+  const { statusCode, status } = readinessOf(registry);
+  return text(statusCode, status);
+}

@@ -1,0 +1,30 @@
+/** The certificates of the server for Consul's HTTP API. */
+
+import { optionError, refuseUnknown } from '../../node/option-values.ts';
+import type { Pem } from '../../registry/check-input.ts';
+import { parseTls } from '../../registry/tls-input.ts';
+
+export interface ServerTlsOptions {
+  /** The certificate, followed by those between it and the root. */
+  readonly cert: Pem;
+  readonly key: Pem;
+  /** Clients need a certificate of this authority. Default: they need none. */
+  readonly ca?: Pem;
+}
+
+/** Checked certificates, as texts. */
+export interface ServerTls {
+  readonly cert: string;
+  readonly key: string;
+  readonly ca?: string;
+}
+
+/** @throws FolkmootError `ERR_OPTION`, which never contains a key. */
+export function resolveServerTls(options: ServerTlsOptions): ServerTls {
+  refuseUnknown('tls', options, ['cert', 'key', 'ca']);
+  const { cert, key, ca } = parseTls('tls', options);
+  if (cert === undefined || key === undefined) {
+    throw optionError('tls.cert', undefined, 'Give cert and key.');
+  }
+  return { cert, key, ...(ca !== undefined && { ca }) };
+}

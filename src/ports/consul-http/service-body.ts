@@ -1,0 +1,122 @@
+/** Converts the definition of a service from Consul's format to the registry's, with Consul's defaults. */
+
+import type { TaggedAddress } from '../../model/service.ts';
+import type { ServiceInput } from '../../registry/api.ts';
+import type { NamedService } from '../../registry/local-registration.ts';
+import { isObject } from '../../registry/service-values.ts';
+import {
+  booleanAt,
+  fieldName,
+  fieldsOf,
+  listOf,
+  mapAt,
+  numberAt,
+  refuseFields,
+  textAt,
+  textOf,
+  textsAt,
+} from './body-fields.ts';
+import type { Fields } from './body-fields.ts';
+import { checksOfService } from './check-body.ts';
+import type { CheckRules } from './check-body.ts';
+import { ConsulError } from './consul-request.ts';
+
+const noMesh = 'Folkmoot has no service mesh';
+
+const refusedFields: Readonly<Record<string, string>> = {
+  Kind: noMesh,
+  Proxy: noMesh,
+  Connect: noMesh,
+  SocketPath: 'Folkmoot has no services at Unix sockets: put the path into Meta',
+  Locality: 'Folkmoot has no localities: put the region into Meta, or give the agent a zone',
+};
+
+const serviceFields: readonly string[] = [
+  'ID',
+  'Name',
+  'Tags',
+  'Address',
+  'Port',
+  'Meta',
+  'Weights',
+  'TaggedAddresses',
+  'EnableTagOverride',
+  'Check',
+  'Checks',
+  'Token',
+  'Namespace',
+  'Partition',
+  ...Object.keys(refusedFields),
+];
+
+/**
+ * A service as `agent/service/register` and configuration files have it.
+ *
+ * @throws ConsulError 400, with Consul's text if it has one
+ */
+export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedService {
+  const fields = fieldsOf(value, serviceFields);
+  refuseFields(fields, refusedFields);
+  if (asksForSidecar(value)) throw new ConsulError(400, `${noMesh} (Connect)`);
+  const name = textAt(fields, 'Name');
+  if (name === '') throw new ConsulError(400, 'Missing service name');
+  const id = textAt(fields, 'ID') || name;
+  const address = textAt(fields, 'Address');
+  if (address === '0.0.0.0' || address === '::' || address === '[::]') {
+    throw new ConsulError(400, 'Invalid service address');
+  }
+  const taggedAddresses = addressesOf(fields);
+  const checks = [fields.get('check'), ...listOf(fields.get('checks') ?? [], 'Checks')];
+  return {
+    service: name,
+    id,
+    port: numberAt(fields, 'Port'),
+    ...(address !== '' && { address }),
+    tags: textsAt(fields, 'Tags'),
+    meta: metaOf(fields),
+    ...weightsOf(fields),
+    ...(Object.keys(taggedAddresses).length > 0 && { taggedAddresses }),
+    ...(booleanAt(fields, 'EnableTagOverride') && { enableTagOverride: true }),
+    checks: checksOfService(
+      checks.map((check) => check ?? {}),
+      { id, name },
+      rules,
+    ),
+  };
+}
+
+/** `Connect: { SidecarService: {} }` is the one empty object that asks for something. */
+function asksForSidecar(definition: unknown): boolean {
+  const at = (value: unknown, name: string): unknown =>
+    Object.entries(isObject(value) ? value : {}).find(([key]) => fieldName(key) === name)?.[1];
+  return isObject(at(at(definition, 'connect'), 'sidecarservice'));
+}
+
+function weightsOf(fields: Fields): Pick<ServiceInput, 'weight' | 'warningWeight'> {
+  if (!fields.has('weights')) return { weight: 1 };
+  const weights = fieldsOf(fields.get('weights'), ['Passing', 'Warning']);
+  const [weight, warningWeight] = [numberAt(weights, 'Passing'), numberAt(weights, 'Warning')];
+  if (weight < 1) throw new ConsulError(400, 'Invalid Weights: Passing must be greater than 0');
+  if (warningWeight < 0) {
+    throw new ConsulError(400, 'Invalid Weights: Warning must be greater or equal than 0');
+  }
+  return { weight, warningWeight };
+}
+
+function metaOf(fields: Fields): Readonly<Record<string, string>> {
+  const meta = [...mapAt(fields, 'Meta')].map(([key, given]) => {
+    const value = textOf(given, 'Meta');
+    if (/^[\w-]+$/.test(key)) return [key, value] as const;
+    const text = `Couldn't load metadata pair ('${key}', '${value}'): Key contains invalid characters`;
+    throw new ConsulError(400, `Invalid Service Meta: ${text}`);
+  });
+  return Object.fromEntries(meta);
+}
+
+function addressesOf(fields: Fields): Readonly<Record<string, TaggedAddress>> {
+  const addresses = [...mapAt(fields, 'TaggedAddresses')].map(([tag, value]) => {
+    const tagged = fieldsOf(value ?? {}, ['Address', 'Port']);
+    return [tag, { address: textAt(tagged, 'Address'), port: numberAt(tagged, 'Port') }] as const;
+  });
+  return Object.fromEntries(addresses);
+}

@@ -1,0 +1,206 @@
+/**
+ * Members and services in the JSON format of Consul. The fields have the same order as in Consul, since
+ * people compare the texts.
+ */
+
+import { createHash } from 'node:crypto';
+import { isIP } from 'node:net';
+
+import { unmapIp } from '../../model/address.ts';
+import type { Member, MemberStatus, Tags } from '../../model/member.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { registryTag } from '../../registry/index.ts';
+import type { OwnServices } from './own-services.ts';
+
+export interface ShapeContext {
+  readonly datacenter: string;
+  /** The member of an instance; `undefined` if it is no longer one. */
+  readonly member: (name: string) => Member | undefined;
+  /** The checks and the maintenance of a node itself; `undefined` if it has neither. */
+  readonly nodeRecord: (name: string) => ServiceInstance | undefined;
+  /** Whether services of a failed member are kept, because it restarts or the registry is frozen. */
+  readonly isKept: (name: string) => boolean;
+  readonly index: (key: string) => number;
+  /** The index at which an instance was first seen as it is now. */
+  readonly indexOf: (instance: ServiceInstance) => number;
+  readonly own: OwnServices;
+}
+
+/** Clients derive from the version which features they may use. */
+export const consulVersion = '1.8.7';
+
+const statusNumbers: Readonly<Record<MemberStatus, number>> = {
+  alive: 1,
+  suspect: 1,
+  leaving: 2,
+  left: 3,
+  failed: 4,
+};
+
+/**
+ * A member in the format of `agent/members`. By some of its tags, Consul's clients know what kind of agent it
+ * is: all have those of a Consul agent that is no server, unless they have their own.
+ */
+export function memberShape(member: Member, datacenter: string): object {
+  const { name, ip, port, tags, status, versions } = member;
+  const consul = {
+    acls: '0',
+    build: `${consulVersion}:`,
+    dc: datacenter,
+    id: nodeId(member),
+    role: 'node',
+    segment: '',
+    vsn: '2',
+    vsn_max: '3',
+    vsn_min: '2',
+  };
+  return {
+    Name: name,
+    Addr: unmapIp(ip),
+    Port: port,
+    Tags: { ...consul, ...ownTags(tags) },
+    Status: statusNumbers[status],
+    ProtocolMin: versions.protocolMin,
+    ProtocolMax: versions.protocolMax,
+    ProtocolCur: versions.protocolCurrent,
+    DelegateMin: versions.delegateMin,
+    DelegateMax: versions.delegateMax,
+    DelegateCur: versions.delegateCurrent,
+  };
+}
+
+/** The ID of a node: its tag `id`, or else a UUID that is derived from its name, and so is the same everywhere. */
+export function nodeId({ name, tags }: Pick<Member, 'name' | 'tags'>): string {
+  const own = tags.get('id') ?? '';
+  if (/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(own)) return own;
+  return uuidOf(name);
+}
+
+/** Derives a UUID from a text. */
+function uuidOf(text: string): string {
+  const digits = createHash('sha256').update(text).digest('hex');
+  const parts = [digits.slice(0, 8), digits.slice(8, 12), `4${digits.slice(13, 16)}`];
+  return [...parts, `8${digits.slice(17, 20)}`, digits.slice(20, 32)].join('-');
+}
+
+function addressesOf(member: Member): Readonly<Record<string, string>> {
+  const ip = unmapIp(member.ip);
+  return ip.includes(':')
+    ? { lan: ip, lan_ipv6: ip, wan: ip, wan_ipv6: ip }
+    : { lan: ip, lan_ipv4: ip, wan: ip, wan_ipv4: ip };
+}
+
+/** The metadata of a node: its tags, and the one that each node has in Consul. */
+export function metaOf(tags: Tags): Readonly<Record<string, string>> {
+  return { 'consul-network-segment': '', ...ownTags(tags) };
+}
+
+/** The tags of a member without that of its registry, which would be another one after each restart. */
+function ownTags(tags: Tags): Readonly<Record<string, string>> {
+  return Object.fromEntries([...tags].filter(([key]) => key !== registryTag));
+}
+
+export function nodeShape(member: Member, { datacenter, index }: ShapeContext) {
+  return {
+    ID: nodeId(member),
+    Node: member.name,
+    Address: unmapIp(member.ip),
+    Datacenter: datacenter,
+    TaggedAddresses: addressesOf(member),
+    Meta: metaOf(member.tags),
+    ...indexes(index(`node/${member.name}`)),
+  };
+}
+
+export function indexes(index: number) {
+  return { CreateIndex: index, ModifyIndex: index };
+}
+
+interface ServiceAddress {
+  readonly Address: string;
+  readonly Port: number;
+}
+
+/** The addresses of a service by tag: those that were registered, and those that Consul derives from an IP address. */
+function taggedAddresses(
+  instance: ServiceInstance,
+): Readonly<Record<string, ServiceAddress>> | undefined {
+  const { givenAddress: address = '', port } = instance;
+  const version = isIP(address);
+  const place = { address, port };
+  const derived =
+    version === 0 ? {} : { [`lan_ipv${version}`]: place, [`wan_ipv${version}`]: place };
+  const all = Object.entries({ ...derived, ...instance.taggedAddresses })
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([tag, one]) => [tag, { Address: one.address, Port: one.port }] as const);
+  return all.length === 0 ? undefined : Object.fromEntries(all);
+}
+
+function weightsOf({ weight, warningWeight }: ServiceInstance) {
+  const Passing = Math.max(1, Math.round(weight));
+  return { Passing, Warning: Math.ceil(warningWeight ?? Passing) };
+}
+
+/** An instance in the format of `agent/services`. */
+export function agentServiceShape(instance: ServiceInstance) {
+  const { id, service, tags, meta, port } = instance;
+  const TaggedAddresses = taggedAddresses(instance);
+  return {
+    ID: id,
+    Service: service,
+    Tags: tags,
+    Meta: meta,
+    Port: port,
+    Address: instance.givenAddress ?? '',
+    ...(TaggedAddresses !== undefined && { TaggedAddresses }),
+    Weights: weightsOf(instance),
+    EnableTagOverride: instance.enableTagOverride ?? false,
+  };
+}
+
+const noProxy = { MeshGateway: {}, Expose: {} };
+
+/** An instance in the format of `catalog/service`. */
+export function catalogServiceShape(instance: ServiceInstance, context: ShapeContext) {
+  const member = context.member(instance.node);
+  const ServiceTaggedAddresses = taggedAddresses(instance);
+  return {
+    ID: nodeId(member ?? { name: instance.node, tags: new Map() }),
+    Node: instance.node,
+    Address: member === undefined ? instance.address : unmapIp(member.ip),
+    Datacenter: context.datacenter,
+    TaggedAddresses: member === undefined ? {} : addressesOf(member),
+    NodeMeta: metaOf(member?.tags ?? new Map()),
+    ServiceKind: '',
+    ServiceID: instance.id,
+    ServiceName: instance.service,
+    ServiceTags: instance.tags,
+    ServiceAddress: instance.givenAddress ?? '',
+    ...(ServiceTaggedAddresses !== undefined && { ServiceTaggedAddresses }),
+    ServiceWeights: weightsOf(instance),
+    ServiceMeta: instance.meta,
+    ServicePort: instance.port,
+    ServiceEnableTagOverride: instance.enableTagOverride ?? false,
+    ServiceProxy: noProxy,
+    ServiceConnect: {},
+    ...indexes(context.indexOf(instance)),
+  };
+}
+
+/** An instance in the format of `health/service` and `catalog/node`, where empty metadata is `null`. */
+export function nodeServiceShape(instance: ServiceInstance, context: ShapeContext) {
+  const { Meta, Port, Weights, EnableTagOverride, Address, TaggedAddresses, ...names } =
+    agentServiceShape(instance);
+  return {
+    ...names,
+    Address,
+    ...(TaggedAddresses !== undefined && { TaggedAddresses }),
+    Meta: Object.keys(Meta).length === 0 ? null : Meta,
+    Port,
+    Weights,
+    EnableTagOverride,
+    Proxy: noProxy,
+    Connect: {},
+    ...indexes(context.indexOf(instance)),
+  };
+}

@@ -1,0 +1,111 @@
+/** The end points `internal/ui/…` of Consul's own web interface: summaries of services and nodes. */
+
+import type { Member } from '../../model/member.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { arrangement, filterOf } from './arrangement.ts';
+import { nodeChecks, serviceChecks } from './check-shapes.ts';
+import type { HealthCheck } from './check-shapes.ts';
+import type { ConsulCluster } from './cluster.ts';
+import { wanted } from './consul-request.ts';
+import { filterFields } from './filter/filter-fields.ts';
+import { entryOf } from './service-entry.ts';
+import type { ReadRoute, Routes } from './route.ts';
+import { nodeServiceShape, nodeShape } from './shapes.ts';
+
+export const uiRoutes: Routes<ReadRoute> = {
+  'internal/ui/services': (_, query, cluster) => {
+    const test = filterOf(query, filterFields.entry) ?? (() => true);
+    return {
+      key: 'all',
+      read: () =>
+        [...cluster.registry.services.keys()].toSorted().flatMap((name) => {
+          const entries = cluster
+            .instances(name)
+            .map((instance) => entryOf(instance, cluster.context));
+          const found = entries.filter(test);
+          return found.length === 0 ? [] : [summaryOf(name, found)];
+        }),
+    };
+  },
+  'internal/ui/nodes': (_, query, cluster) => {
+    const arrange = arrangement(query, cluster, filterFields.nodeInfo);
+    return {
+      key: 'all',
+      read: () => {
+        const byNode = instancesByNode(cluster);
+        const nodes = cluster.members.map((member) =>
+          nodeInfo(member, byNode.get(member.name) ?? [], cluster),
+        );
+        return arrange(nodes, ({ Node }) => Node);
+      },
+    };
+  },
+  'catalog/connect': none,
+  'session/node': none,
+  'internal/ui/node': (name, _, cluster) => ({
+    key: `checks/${wanted(name, 'node name')}`,
+    read: () => {
+      const member = cluster.member(name);
+      return member === undefined
+        ? null
+        : nodeInfo(member, cluster.instancesOf(member.name), cluster);
+    },
+  }),
+};
+
+/** What no member has. Without this answer, Consul's web interface would not show a service or a node at all. */
+function none(): ReturnType<ReadRoute> {
+  return { key: 'none', read: () => [] };
+}
+
+function instancesByNode(cluster: ConsulCluster): ReadonlyMap<string, readonly ServiceInstance[]> {
+  const byNode = new Map<string, ServiceInstance[]>();
+  for (const instance of cluster.allInstances()) {
+    const others = byNode.get(instance.node);
+    if (others === undefined) byNode.set(instance.node, [instance]);
+    else others.push(instance);
+  }
+  return byNode;
+}
+
+function summaryOf(name: string, entries: readonly ReturnType<typeof entryOf>[]): object {
+  const checks = entries.flatMap(({ Checks }) => Checks);
+  const count = (status: HealthCheck['Status']): number =>
+    checks.filter(({ Status }) => Status === status).length;
+  const tags = [...new Set(entries.flatMap(({ Service }) => Service.Tags))].toSorted();
+  return {
+    Name: name,
+    Tags: tags.length === 0 ? null : tags,
+    Nodes: entries.map(({ Node }) => Node?.Node ?? ''),
+    InstanceCount: entries.length,
+    ChecksPassing: count('passing'),
+    ChecksWarning: count('warning'),
+    ChecksCritical: count('critical'),
+    ExternalSources: null,
+    GatewayConfig: {},
+  };
+}
+
+/** A member with its services and all checks. Here Consul has `null` for no tags. */
+function nodeInfo(member: Member, instances: readonly ServiceInstance[], cluster: ConsulCluster) {
+  const { context } = cluster;
+  const { ID, Node, Address, TaggedAddresses, Meta } = nodeShape(member, context);
+  const services = instances.map((instance) => nodeServiceShape(instance, context));
+  const checks = [
+    ...nodeChecks(member, context),
+    ...instances.flatMap((instance) => serviceChecks(instance, context)),
+  ];
+  return {
+    ID,
+    Node,
+    Address,
+    TaggedAddresses,
+    Meta,
+    Services: services.map((service) => ({ ...service, Tags: orNull(service.Tags) })),
+    Checks: checks.map((check) => ({ ...check, ServiceTags: orNull(check.ServiceTags) })),
+  };
+}
+
+function orNull<T>(items: readonly T[]): readonly T[] | null {
+  return items.length === 0 ? null : items;
+}

@@ -1,0 +1,106 @@
+/** Parses DNS names by the scheme of Consul: `web.service`, `v1.web.service.eu`, `db-1.node`, … */
+
+import { ipFromBytes } from '../../model/address.ts';
+
+export type Target =
+  /** `[tag.]name.service[.where]`, or by RFC 2782 `_name._tcp[.service][.where]` and `_name._tag[.service][.where]`. */
+  | {
+      readonly kind: 'service';
+      readonly service: string;
+      readonly tag: string | undefined;
+      /** Whether the tag may also be meant as a protocol, so that it only counts if some instance has it. */
+      readonly isTagOptional?: boolean;
+      /** A zone, or the name of the datacenter, which stands for all zones. */
+      readonly where: string | undefined;
+    }
+  /** A member. Its name may contain dots. */
+  | { readonly kind: 'node'; readonly name: string; readonly where: string | undefined }
+  /**
+   * An IP address in hexadecimal digits. SRV records point to such a name if an instance does not have the
+   * address of its member.
+   */
+  | { readonly kind: 'address'; readonly ip: string; readonly where: string | undefined }
+  /** The name server. */
+  | { readonly kind: 'server' }
+  /** `service`, `node`, `addr`, a zone or the datacenter: a name without records, but with other names below it. */
+  | { readonly kind: 'between'; readonly where: string | undefined }
+  | { readonly kind: 'nothing' };
+
+export type ServiceTarget = Extract<Target, { readonly kind: 'service' }>;
+
+/** Characters of a DNS name, without its final dot. */
+const nameLengthMax = 253;
+
+const nothing: Target = { kind: 'nothing' };
+
+/** Parses a name, given without the domain and in lower case. */
+export function targetOf(name: string): Target {
+  if (name === 'ns') return { kind: 'server' };
+  const labels = name.split('.');
+  const last = labels.length - 1;
+  // The last label is the kind of the name, or a zone or datacenter, and then the label before it is the kind.
+  const places = [
+    { at: last, where: undefined },
+    { at: last - 1, where: labels[last] },
+  ];
+  for (const { at, where } of places) {
+    const read = readers[labels[at] ?? ''];
+    if (read === undefined) continue;
+    return at === 0 ? { kind: 'between', where } : read(labels.slice(0, at), where);
+  }
+  // Names by RFC 2782 may leave out `service`.
+  for (const { at, where } of places) {
+    if (labels[at]?.startsWith('_') === true) return readService(labels.slice(0, at + 1), where);
+  }
+  return last === 0 ? { kind: 'between', where: name } : nothing;
+}
+
+type Read = (labels: readonly string[], where: string | undefined) => Target;
+
+const readers: Readonly<Record<string, Read | undefined>> = Object.assign(
+  Object.create(null) as object,
+  {
+    service: readService,
+    node: (labels, where) => ({ kind: 'node', name: labels.join('.'), where }),
+    addr: readAddress,
+  } satisfies Record<string, Read>,
+);
+
+function readService(labels: readonly string[], where: string | undefined): Target {
+  const [first = '', second = ''] = labels;
+  if (labels.length === 2 && first.startsWith('_') && second.startsWith('_')) {
+    const tag = second === '_tcp' ? undefined : second.slice(1);
+    return { kind: 'service', service: first.slice(1), tag, isTagOptional: tag === 'udp', where };
+  }
+  const tag = labels.slice(0, -1).join('.');
+  return {
+    kind: 'service',
+    service: labels.at(-1) ?? '',
+    tag: tag === '' ? undefined : tag,
+    where,
+  };
+}
+
+function readAddress(labels: readonly string[], where: string | undefined): Target {
+  const [digits = ''] = labels;
+  const isHex = labels.length === 1 && /^(?:[\da-f]{8}|[\da-f]{32})$/.test(digits);
+  const ip = isHex ? ipFromBytes(Buffer.from(digits, 'hex')) : undefined;
+  return ip === undefined ? nothing : { kind: 'address', ip, where };
+}
+
+/** The IP address in a name for reverse look-ups, such as `5.0.0.10.in-addr.arpa`. */
+export function reversedIp(name: string): string | undefined {
+  const ipv4 = /^((?:\d{1,3}\.){4})in-addr\.arpa$/.exec(name)?.[1];
+  if (ipv4 !== undefined) {
+    const bytes = ipv4.split('.').slice(0, 4).map(Number).toReversed();
+    return bytes.every((byte) => byte < 256) ? ipFromBytes(Uint8Array.from(bytes)) : undefined;
+  }
+  const ipv6 = /^((?:[\da-f]\.){32})ip6\.arpa$/.exec(name)?.[1];
+  if (ipv6 === undefined) return undefined;
+  return ipFromBytes(Buffer.from(ipv6.replaceAll('.', '').split('').toReversed().join(''), 'hex'));
+}
+
+/** Whether a text can be a name in DNS as it is. */
+export function isDnsName(name: string): boolean {
+  return name.length <= nameLengthMax && /^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name);
+}

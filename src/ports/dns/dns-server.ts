@@ -1,0 +1,228 @@
+/** A DNS server on UDP and TCP. It answers from memory, so no query waits for another. */
+
+import { createSocket } from 'node:dgram';
+import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
+import { createServer } from 'node:net';
+import type { Server, Socket } from 'node:net';
+
+import { formatAddress } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { dnsLimits } from './dns-limits.ts';
+import type { DnsLimits } from './dns-limits.ts';
+import { refusal } from './message.ts';
+import type { DnsAnswer, DnsQuery, DnsQuestion, Rcode } from './message.ts';
+import { readQuery } from './read-query.ts';
+import { writeResponse } from './write-response.ts';
+
+/** The largest UDP response that resolvers accept without EDNS. */
+const plainUdpBytes = 512;
+const tcpBytes = 65_535;
+/** Maximum number of attempts with port 0: the port that the system chooses for UDP may already be in use for TCP. */
+const portTriesMax = 16;
+
+/** Statistics of a DNS server. Counters never decrease. */
+export interface DnsStats {
+  readonly queries: number;
+  /** Messages that are not a DNS query. */
+  readonly unreadable: number;
+  /** Connections that were refused because there were `connectionsMax` already. */
+  readonly refused: number;
+}
+
+/** Answers a question, usually at once. A promise must not reject. */
+type Answering = (question: DnsQuestion) => DnsAnswer | Promise<DnsAnswer>;
+
+export class DnsServer implements AsyncDisposable {
+  readonly #answer: Answering;
+  readonly #limits: DnsLimits;
+  readonly #responded: (rcode: Rcode) => void;
+  readonly #connections = new Set<Socket>();
+  readonly #stats = { queries: 0, unreadable: 0, refused: 0 };
+  #address: Address;
+  #udp: UdpSocket | undefined;
+  #tcp: Server | undefined;
+
+  constructor(
+    listen: Address,
+    answer: Answering,
+    limits: DnsLimits = dnsLimits,
+    responded: (rcode: Rcode) => void = () => undefined,
+  ) {
+    this.#address = listen;
+    this.#answer = answer;
+    this.#limits = limits;
+    this.#responded = responded;
+  }
+
+  /** The address on which the server listens; port 0 is replaced by the actual port once it is open. */
+  get address(): Address {
+    return this.#address;
+  }
+
+  get stats(): DnsStats {
+    return { ...this.#stats };
+  }
+
+  /** @throws FolkmootError `ERR_BIND` */
+  async open(): Promise<void> {
+    const { ip, port } = this.#address;
+    for (let tries = 1; ; tries += 1) {
+      const udp = await this.#listenUdp({ ip, port });
+      const address = { ip, port: udp.address().port };
+      this.#udp = udp;
+      try {
+        this.#tcp = await this.#listenTcp(address);
+        this.#address = address;
+        return;
+      } catch (error) {
+        this.#udp = undefined;
+        udp.close();
+        if (port !== 0 || tries >= portTriesMax) throw error;
+      }
+    }
+  }
+
+  /** Never rejects. */
+  async close(): Promise<void> {
+    const [udp, tcp] = [this.#udp, this.#tcp];
+    this.#udp = undefined;
+    this.#tcp = undefined;
+    for (const connection of this.#connections) connection.destroy();
+    await Promise.all([
+      udp && new Promise<void>((resolve) => udp.close(() => resolve())),
+      tcp && new Promise<void>((resolve) => tcp.close(() => resolve())),
+    ]);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #listenUdp(address: Address): Promise<UdpSocket> {
+    const isIpv6 = address.ip.includes(':');
+    const socket = createSocket({
+      type: isIpv6 ? 'udp6' : 'udp4',
+      // Responses go to addresses only. Without this, Node would put each off until it has looked that up.
+      lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
+    });
+    socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));
+    await listening(socket, address, () =>
+      socket.bind({ address: address.ip, port: address.port }),
+    );
+    // A response that cannot be sent is like a lost packet: the client asks again.
+    socket.on('error', () => undefined);
+    return socket;
+  }
+
+  async #listenTcp(address: Address): Promise<Server> {
+    const server = createServer((socket) => this.#accept(socket));
+    await listening(server, address, () => server.listen({ host: address.ip, port: address.port }));
+    server.on('error', () => undefined);
+    return server;
+  }
+
+  #hear(socket: UdpSocket, bytes: Uint8Array, { address, port }: RemoteInfo): void {
+    const query = this.#read(bytes);
+    if (query === undefined || port === 0) return;
+    const { udpBytesMax = plainUdpBytes } = query.edns ?? {};
+    const bytesMax = Math.min(this.#limits.udpBytesMax, Math.max(plainUdpBytes, udpBytesMax));
+    this.#respond(query, bytesMax, (response) => {
+      // The server may have been closed while the query waited.
+      if (socket === this.#udp) socket.send(response, port, address, () => undefined);
+    });
+  }
+
+  #accept(socket: Socket): void {
+    if (this.#connections.size >= this.#limits.connectionsMax) {
+      this.#stats.refused += 1;
+      socket.destroy();
+      return;
+    }
+    this.#connections.add(socket);
+    // Only a complete query restarts it, so that a client cannot keep its place by sending single bytes.
+    const idle = setTimeout(() => socket.destroy(), this.#limits.idleMs);
+    socket.once('close', () => {
+      clearTimeout(idle);
+      this.#connections.delete(socket);
+    });
+    socket.on('error', () => undefined);
+    let waiting: Buffer = Buffer.alloc(0);
+    socket.on('data', (chunk) => {
+      waiting = waiting.length === 0 ? chunk : Buffer.concat([waiting, chunk]);
+      while (waiting.length >= 2 && waiting.length >= 2 + waiting.readUInt16BE(0)) {
+        const end = 2 + waiting.readUInt16BE(0);
+        idle.refresh();
+        this.#answerStream(socket, waiting.subarray(2, end));
+        waiting = waiting.subarray(end);
+      }
+    });
+    // Reading is paused while the client does not read its responses.
+    socket.on('drain', () => socket.resume());
+  }
+
+  #answerStream(socket: Socket, bytes: Uint8Array): void {
+    const query = this.#read(bytes);
+    if (query === undefined) {
+      socket.destroy();
+      return;
+    }
+    this.#respond(query, tcpBytes, (response) => {
+      const length = Buffer.alloc(2);
+      length.writeUInt16BE(response.length);
+      if (!socket.write(Buffer.concat([length, response]))) socket.pause();
+    });
+  }
+
+  #read(bytes: Uint8Array): DnsQuery | undefined {
+    const query = readQuery(bytes);
+    if (query === undefined) this.#stats.unreadable += 1;
+    else this.#stats.queries += 1;
+    return query;
+  }
+
+  #respond(query: DnsQuery, bytesMax: number, send: (response: Uint8Array) => void): void {
+    const respond = (answer: DnsAnswer): void => {
+      this.#responded(answer.rcode);
+      send(writeResponse(query, answer, bytesMax));
+    };
+    const answer = this.#answerTo(query);
+    if (answer instanceof Promise) void answer.then(respond);
+    else respond(answer);
+  }
+
+  #answerTo({ question, opcode, edns }: DnsQuery): ReturnType<Answering> {
+    if (opcode !== 0) return refusal('NOTIMP');
+    if (question === undefined) return refusal('FORMERR');
+    if (edns !== undefined && edns.version !== 0) return refusal('BADVERS');
+    return this.#answer(question);
+  }
+}
+
+/** @throws FolkmootError `ERR_BIND` */
+function listening(
+  socket: Pick<UdpSocket | Server, 'once' | 'off'>,
+  address: Address,
+  listen: () => void,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const onError = (cause: NodeJS.ErrnoException): void => {
+      const reason = cause.code ?? cause.message;
+      const where = formatAddress(address);
+      const text = `Cannot listen for DNS on ${where}: ${remedies[reason] ?? reason}`;
+      reject(new FolkmootError('ERR_BIND', text, { address: where, reason }, { cause }));
+    };
+    socket.once('error', onError);
+    socket.once('listening', () => {
+      socket.off('error', onError);
+      resolve();
+    });
+    listen();
+  });
+}
+
+const remedies: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'another process listens there; choose another port, or stop it',
+  EADDRNOTAVAIL: 'this machine does not have that address',
+  EACCES: 'not permitted; choose a port above 1023',
+};

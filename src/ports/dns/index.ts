@@ -1,0 +1,44 @@
+/** The public exports of `folkmoot/dns`: members and services for all programs that use DNS. */
+
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import { parseSocketAddress, refuseUnknown } from '../../node/option-values.ts';
+import { createRegistry } from '../../registry/create-registry.ts';
+import { dnsPort } from './dns-limits.ts';
+import { resolveZone } from './dns-options.ts';
+import type { DnsZoneOptions } from './dns-options.ts';
+import { DnsServer } from './dns-server.ts';
+import type { DnsStats } from './dns-server.ts';
+import { openDns } from './open-dns.ts';
+
+export interface DnsOptions extends DnsZoneOptions {
+  /** The address to listen on, for UDP and TCP. Default `127.0.0.1:8600`; port 0: any free port. */
+  readonly listen?: string;
+}
+
+/**
+ * Starts a DNS server that answers queries about the members of a node's cluster and their services:
+ * `web.service.folkmoot`, `db-1.node.folkmoot`. Opens the registry of the node if it is not open. The server
+ * closes with the node.
+ *
+ * @throws FolkmootError `ERR_OPTION`; `ERR_BIND`; `ERR_STATE` if the node is not up.
+ */
+export async function serveDns(node: FolkmootNode, options: DnsOptions = {}): Promise<DnsServer> {
+  refuseUnknown('', options, ['listen', 'domains', 'datacenter', 'ttlSeconds']);
+  const { listen = `127.0.0.1:${dnsPort}`, ...zone } = options;
+  const address = parseSocketAddress('listen', listen, { ip: '127.0.0.1', port: dnsPort });
+  const resolved = resolveZone(zone);
+  // The registry comes first: until it is open, every service would be answered as missing.
+  const hasRegistry = internalsOf(node).openRegistry !== undefined;
+  const opened = hasRegistry ? undefined : await createRegistry(node);
+  try {
+    return await openDns(node, address, resolved);
+  } catch (error) {
+    await opened?.close();
+    throw error;
+  }
+}
+
+export { dnsLimits } from './dns-limits.ts';
+export { DnsServer };
+export type { DnsStats, DnsZoneOptions };

@@ -1,0 +1,33 @@
+/** The members that DNS answers for, by their names in lower case. */
+
+import type { Member } from '../../model/member.ts';
+
+export class MemberNames {
+  /** The list from which this was made. */
+  readonly members: readonly Member[];
+  readonly #byName = new Map<string, Member>();
+  /** `example.com` and `com` for a member `db.example.com`. */
+  readonly #parents = new Set<string>();
+
+  constructor(members: readonly Member[]) {
+    this.members = members;
+    for (const member of members.filter(isWell)) {
+      const name = member.name.toLowerCase();
+      this.#byName.set(name, member);
+      for (const { index } of name.matchAll(/\./g)) this.#parents.add(name.slice(index + 1));
+    }
+  }
+
+  get(name: string): Member | undefined {
+    return this.#byName.get(name.toLowerCase());
+  }
+
+  /** Whether the name of some member ends in this one. */
+  isParent(name: string): boolean {
+    return this.#parents.has(name);
+  }
+}
+
+export function isWell({ status }: Member): boolean {
+  return status !== 'failed' && status !== 'left';
+}

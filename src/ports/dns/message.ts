@@ -1,0 +1,131 @@
+/** The parts of DNS queries and responses that a server of members and services needs. */
+
+import { unmapIp } from '../../model/address.ts';
+import type { Random } from '../../model/random.ts';
+
+/** Record types by their numbers. */
+export const recordTypes = {
+  A: 1,
+  NS: 2,
+  CNAME: 5,
+  SOA: 6,
+  PTR: 12,
+  TXT: 16,
+  AAAA: 28,
+  SRV: 33,
+  OPT: 41,
+  ANY: 255,
+} as const;
+
+/** Response codes by their numbers. */
+export const rcodes = {
+  NOERROR: 0,
+  FORMERR: 1,
+  SERVFAIL: 2,
+  NXDOMAIN: 3,
+  NOTIMP: 4,
+  REFUSED: 5,
+  BADVERS: 16,
+} as const;
+
+export type Rcode = keyof typeof rcodes;
+
+/** The class of the internet, the only one for which this server has records. */
+export const classIn = 1;
+
+/** A DNS record. Names have no dot at the end. */
+export type DnsRecord = { readonly name: string; readonly ttl: number } & (
+  | { readonly type: 'A' | 'AAAA'; readonly ip: string }
+  | { readonly type: 'CNAME' | 'NS' | 'PTR'; readonly target: string }
+  | {
+      readonly type: 'SRV';
+      readonly priority: number;
+      readonly weight: number;
+      readonly port: number;
+      readonly target: string;
+    }
+  | { readonly type: 'TXT'; readonly texts: readonly string[] }
+  | {
+      readonly type: 'SOA';
+      readonly primary: string;
+      readonly contact: string;
+      readonly serial: number;
+      readonly refresh: number;
+      readonly retry: number;
+      readonly expire: number;
+      /** How long resolvers may cache that a name or record does not exist, in seconds. */
+      readonly minimum: number;
+    }
+);
+
+export interface DnsQuestion {
+  /** The name as the client sent it, without the dot at the end. */
+  readonly name: string;
+  readonly type: number;
+  readonly class: number;
+}
+
+export interface DnsQuery {
+  readonly id: number;
+  readonly opcode: number;
+  readonly isRecursionDesired: boolean;
+  /** `undefined` if there is no question, more than one, or one that cannot be read. */
+  readonly question: DnsQuestion | undefined;
+  /**
+   * The question as it was received. The response repeats it with the same upper and lower case, which some
+   * resolvers check.
+   */
+  readonly questionBytes: Uint8Array;
+  /** The client's EDNS record, which says how large a UDP response it accepts. */
+  readonly edns:
+    | {
+        readonly version: number;
+        readonly udpBytesMax: number;
+        /** Whether the client can take records of DNSSEC. There are none, but the response repeats the flag. */
+        readonly isDnssecOk: boolean;
+      }
+    | undefined;
+}
+
+/** Answers and additional records as bytes. */
+export interface ReadyRecords {
+  /** The size of all of them. */
+  readonly bytes: number;
+  /** Writes as many as fit, from `start` to `bytesMax`. */
+  fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled;
+}
+
+export interface Filled {
+  /** The end of the last record. */
+  readonly end: number;
+  readonly answers: number;
+  readonly additionals: number;
+  /** Whether answers were left out. */
+  readonly isCut: boolean;
+}
+
+export interface DnsAnswer {
+  readonly rcode: Rcode;
+  /** Whether this server is responsible for the name. */
+  readonly isAuthoritative: boolean;
+  readonly answers: readonly DnsRecord[];
+  readonly authorities: readonly DnsRecord[];
+  /** Records that save the client further queries; left out if there is no room. */
+  readonly additionals: readonly DnsRecord[];
+  /** The answers and additional records as bytes, which are sent in another order each time. */
+  readonly ready?: ReadyRecords;
+}
+
+/** An answer without records, which resolvers do not cache. */
+export function refusal(rcode: Rcode): DnsAnswer {
+  return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
+}
+
+/** The owner of records, and how long they are valid. */
+export type Named = Pick<DnsRecord, 'name' | 'ttl'>;
+
+/** The A or AAAA record of an address. */
+export function addressRecord(named: Named, ip: string): DnsRecord {
+  const plain = unmapIp(ip);
+  return { ...named, type: plain.includes(':') ? 'AAAA' : 'A', ip: plain };
+}

@@ -1,0 +1,48 @@
+/** Opens a DNS server for a node, and for its registry if it has one. */
+
+import type { Address } from '../../model/address.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import type { Registry, ServiceInstance } from '../../registry/api.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import { dnsLimits } from './dns-limits.ts';
+import { DnsServer } from './dns-server.ts';
+import type { DnsAnswer, DnsQuestion } from './message.ts';
+import { whenReady } from './when-ready.ts';
+import { Zone } from './zone.ts';
+import type { ZoneOptions } from './zone.ts';
+
+const none: readonly ServiceInstance[] = [];
+
+/** @throws FolkmootError `ERR_BIND` */
+export async function openDns(
+  node: FolkmootNode,
+  listen: Address,
+  options: ZoneOptions,
+): Promise<DnsServer> {
+  const zone = new Zone(options);
+  const internals = internalsOf(node);
+  // Read for each query, because a program may close its registry and open another.
+  const registry = (): ServiceRegistry | undefined =>
+    internals.openRegistry as ServiceRegistry | undefined; // The registry stores itself there.
+  const resolve = ((service: string) => registry()?.resolve(service) ?? []) as Registry['resolve'];
+  const listed = (service: string): readonly ServiceInstance[] =>
+    registry()?.listed(service) ?? none;
+  const answer = (question: DnsQuestion): DnsAnswer =>
+    zone.answer(question, {
+      self: node.local,
+      members: node.members$.getSnapshot(),
+      resolve,
+      services: () => registry()?.services.keys() ?? [],
+      listed,
+      now: Date.now(),
+    });
+  const answerWhenReady = whenReady(() => registry() ?? node, answer);
+  const server = new DnsServer(listen, answerWhenReady, dnsLimits, (rcode) =>
+    internals.requests.answered('dns', rcode),
+  );
+  await server.open();
+  // Neither promise rejects.
+  void node.closed.then(() => server.close());
+  return server;
+}

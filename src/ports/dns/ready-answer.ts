@@ -1,0 +1,107 @@
+/**
+ * The answer about a service, whose records are encoded once and sent many times, each time in another order. A record
+ * that names its owner by a pointer to the question is the same in all responses.
+ */
+
+import { randomInteger } from '../../model/random.ts';
+import type { Random } from '../../model/random.ts';
+import type { DnsAnswer, DnsRecord, Filled, ReadyRecords } from './message.ts';
+import { headerBytes, lastPointer, pointerMark, ResponseWriter } from './response-writer.ts';
+
+const none: readonly Uint8Array[] = [];
+
+interface ReadyRecord {
+  readonly bytes: Uint8Array;
+  /** The addresses of its target, without their owner; several records may share them. */
+  readonly additionals: readonly Uint8Array[];
+}
+
+/** Where the target of an SRV record is: after the pointer to its owner, ten bytes, and three numbers. */
+const srvTargetAt = 18;
+const recordBytesMax = 1_024;
+
+export class ReadyAnswer implements ReadyRecords {
+  /** The preferred first. Within a group, the order changes with each response. */
+  readonly #groups: readonly ReadyRecord[][];
+  /** The size of all records. */
+  readonly bytes: number;
+
+  /** `rankOf`: equal for neighbours that are in no order. */
+  constructor(
+    { answers, additionals }: Pick<DnsAnswer, 'answers' | 'additionals'>,
+    rankOf: (record: DnsRecord) => number,
+  ) {
+    const byOwner = new Map<string, Uint8Array[]>();
+    for (const record of additionals) {
+      const known = byOwner.get(record.name) ?? [];
+      known.push(encode(record).subarray(2));
+      byOwner.set(record.name, known);
+    }
+    const groups = new Map<number, ReadyRecord[]>();
+    let bytes = 0;
+    for (const record of answers) {
+      const ready = {
+        bytes: encode(record),
+        additionals: (record.type === 'SRV' ? byOwner.get(record.target) : undefined) ?? none,
+      };
+      const group = groups.get(rankOf(record)) ?? [];
+      group.push(ready);
+      groups.set(rankOf(record), group);
+      bytes += ready.bytes.length;
+    }
+    for (const records of byOwner.values()) {
+      for (const { length } of records) bytes += 2 + length;
+    }
+    this.#groups = [...groups.values()];
+    this.bytes = bytes;
+  }
+
+  /** Writes records from `start` to `bytesMax`, in random order within each group. */
+  fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
+    let at = start;
+    let answers = 0;
+    /** Where the target of each set of additional records was written. */
+    const targets = new Map<readonly Uint8Array[], number>();
+    for (const group of this.#groups) {
+      for (let index = 0; index < group.length; index += 1) {
+        const record = draw(group, index, random);
+        const end = at + record.bytes.length;
+        if (end > bytesMax) return { end: at, answers, additionals: 0, isCut: true };
+        buffer.set(record.bytes, at);
+        if (record.additionals.length > 0 && at + srvTargetAt <= lastPointer) {
+          targets.set(record.additionals, at + srvTargetAt);
+        }
+        at = end;
+        answers += 1;
+      }
+    }
+    let additionals = 0;
+    for (const [records, target] of targets) {
+      for (const record of records) {
+        if (at + 2 + record.length > bytesMax) break;
+        buffer.writeUInt16BE(pointerMark | target, at);
+        buffer.set(record, at + 2);
+        at += 2 + record.length;
+        additionals += 1;
+      }
+    }
+    return { end: at, answers, additionals, isCut: false };
+  }
+}
+
+/** Moves one of the records from `index` on to there, so that only those that are sent are drawn. */
+function draw(group: ReadyRecord[], index: number, random: Random): ReadyRecord {
+  const other = index + randomInteger(random, group.length - index);
+  const record = group[other] as ReadyRecord;
+  group[other] = group[index] as ReadyRecord;
+  group[index] = record;
+  return record;
+}
+
+/** A record whose owner is a pointer to the question. */
+function encode(record: DnsRecord): Uint8Array {
+  const writer = new ResponseWriter(recordBytesMax);
+  writer.point(record.name, headerBytes);
+  writer.records([record]);
+  return writer.written;
+}

@@ -1,0 +1,104 @@
+/** The records of a service: the addresses of its instances, or their ports as SRV records. */
+
+import { ipToBytes, parseIp, unmapIp } from '../../model/address.ts';
+import { weightMax, weightOf } from '../../model/service.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { doubt } from '../../registry/selection.ts';
+import { isDnsName } from './dns-name.ts';
+import type { MemberNames } from './member-names.ts';
+import { addressRecord } from './message.ts';
+import type { DnsRecord, Named } from './message.ts';
+
+/** The records of a name that exists, before they are filtered by the requested type. */
+export interface Found {
+  readonly records: readonly DnsRecord[];
+  readonly additionals?: readonly DnsRecord[];
+  /** Of records in order of preference: those of the same rank are sent in any order. */
+  readonly ranks?: ReadonlyMap<DnsRecord, number>;
+}
+
+export interface RecordSetting {
+  readonly named: Named;
+  readonly domain: string;
+  readonly members: MemberNames;
+}
+
+/** The priority of all SRV records. Resolvers try lower ones first (RFC 2782). */
+const priority = 1;
+
+/** A and AAAA records; a CNAME record if the instances have host names only. */
+export function addressRecords(
+  instances: readonly ServiceInstance[],
+  setting: RecordSetting,
+): Found {
+  const ranks = new Map<DnsRecord, number>();
+  const seen = new Set<string>();
+  for (const instance of instances) {
+    for (const ip of ipsOf(instance, setting)) {
+      if (!seen.has(ip)) ranks.set(addressRecord(setting.named, ip), doubt(instance));
+      seen.add(ip);
+    }
+  }
+  if (ranks.size > 0) return { records: [...ranks.keys()], ranks };
+  // A name can have only one CNAME record.
+  const target = instances.map((one) => hostOf(one, setting)).find((host) => isDnsName(host));
+  return { records: target === undefined ? [] : [{ ...setting.named, type: 'CNAME', target }] };
+}
+
+/** The SRV records of the instances that have a port, and the addresses of their targets. */
+export function srvRecords(instances: readonly ServiceInstance[], setting: RecordSetting): Found {
+  const { named } = setting;
+  const reachable = instances.filter(({ port }) => port !== 0);
+  // Weights are whole numbers in DNS, so fractions are scaled up.
+  const scale = reachable.every((instance) => Number.isInteger(weightOf(instance))) ? 1 : 100;
+  const ranks = new Map<DnsRecord, number>();
+  const additionals = new Map<string, DnsRecord>();
+  const seen = new Set<string>();
+  for (const instance of reachable) {
+    const { port } = instance;
+    const host = taggedIps(instance).at(-1) ?? hostOf(instance, setting);
+    const ip = parseIp(host);
+    const target = ip === undefined ? host : nameOfIp(ip, instance.node, setting);
+    if (!isDnsName(target) || seen.has(`${target}:${port}`)) continue;
+    seen.add(`${target}:${port}`);
+    if (ip !== undefined) additionals.set(target, addressRecord({ ...named, name: target }, ip));
+    const weight = srvWeight(instance, scale);
+    ranks.set({ ...named, type: 'SRV', priority, weight, port, target }, doubt(instance));
+  }
+  return { records: [...ranks.keys()], ranks, additionals: [...additionals.values()] };
+}
+
+/** Only a warning weight can be 0, by which an instance sheds all its load. */
+function srvWeight(instance: ServiceInstance, scale: number): number {
+  if (instance.status === 'warning' && instance.warningWeight === 0) return 0;
+  return Math.min(weightMax, Math.max(1, Math.round(weightOf(instance) * scale)));
+}
+
+/** One address of each family at most. */
+function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly string[] {
+  const own = parseIp(hostOf(instance, setting));
+  const ips = [...(own === undefined ? [] : [unmapIp(own)]), ...taggedIps(instance)];
+  return [...new Map(ips.map((ip) => [ip.includes(':'), ip])).values()];
+}
+
+/** As in Consul, these take the place of the address of an instance, and SRV prefers the last. */
+function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
+  return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {
+    const ip = parseIp(taggedAddresses[tag]?.address ?? '');
+    return ip === undefined ? [] : [unmapIp(ip)];
+  });
+}
+
+/** The address of an instance; that of its member if it is the requested name itself, which would be a loop. */
+function hostOf({ address, node }: ServiceInstance, { named, members }: RecordSetting): string {
+  const host = address.endsWith('.') ? address.slice(0, -1) : address;
+  return host.toLowerCase() === named.name.toLowerCase() ? (members.get(node)?.ip ?? '') : host;
+}
+
+/** The name to which an SRV record points: that of the member, if that has the same address. */
+function nameOfIp(ip: string, node: string, { domain, members }: RecordSetting): string {
+  const member = members.get(node);
+  const name = `${node}.node.${domain}`;
+  if (member !== undefined && unmapIp(member.ip) === unmapIp(ip) && isDnsName(name)) return name;
+  return `${Buffer.from(ipToBytes(unmapIp(ip))).toString('hex')}.addr.${domain}`;
+}

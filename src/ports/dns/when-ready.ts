@@ -1,0 +1,31 @@
+/** Keeps a node that does not know its cluster yet from saying that a name does not exist. */
+
+import type { FolkmootNode } from '../../node/api.ts';
+import { readyMsMax, unreadyQueriesMax } from './dns-limits.ts';
+import { refusal } from './message.ts';
+import type { DnsAnswer, DnsQuestion } from './message.ts';
+
+/** Lets questions wait briefly until their source is ready. They get SERVFAIL if it is not. */
+export function whenReady(
+  source: () => Pick<FolkmootNode, 'isReady' | 'ready'>,
+  answer: (question: DnsQuestion) => DnsAnswer,
+): (question: DnsQuestion) => DnsAnswer | Promise<DnsAnswer> {
+  let waiting = 0;
+  const later = async (question: DnsQuestion): Promise<DnsAnswer> => {
+    waiting += 1;
+    try {
+      await source().ready({ signal: AbortSignal.timeout(readyMsMax) });
+      return answer(question);
+    } catch {
+      return refusal('SERVFAIL');
+    } finally {
+      waiting -= 1;
+    }
+  };
+  return (question) => {
+    const found = answer(question);
+    // Other domains are refused whatever the cluster has.
+    if (source().isReady || found.rcode === 'REFUSED') return found;
+    return waiting < unreadyQueriesMax ? later(question) : refusal('SERVFAIL');
+  };
+}

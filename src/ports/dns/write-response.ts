@@ -1,0 +1,72 @@
+/** Writes DNS responses of at most a given size. */
+
+import type { Random } from '../../model/random.ts';
+import { rcodes } from './message.ts';
+import type { DnsAnswer, DnsQuery, Filled, ReadyRecords } from './message.ts';
+import { dnssecOkFlag } from './read-query.ts';
+import { ednsBytes, headerBytes, ResponseWriter } from './response-writer.ts';
+
+/**
+ * Writes the response to a query, in at most `bytesMax` bytes. If answers do not fit, they are left out and
+ * the flag TC (truncated) is set; additional records are left out without the flag.
+ */
+export function writeResponse(
+  query: DnsQuery,
+  answer: DnsAnswer,
+  bytesMax: number,
+  random: Random = Math.random,
+): Uint8Array {
+  const { edns, questionBytes } = query;
+  const { ready } = answer;
+  const roomBytes = bytesMax - (edns === undefined ? 0 : ednsBytes);
+  const neededBytes = headerBytes + questionBytes.length + (ready?.bytes ?? roomBytes);
+  const writer = new ResponseWriter(Math.min(roomBytes, neededBytes));
+  const { answers, authorities, additionals, isCut } =
+    ready === undefined
+      ? writeRecords(writer, questionBytes, answer)
+      : writeReady(writer, questionBytes, ready, random);
+  const rcode = rcodes[answer.rcode];
+  if (edns !== undefined) writer.edns(rcode >> 4, edns.isDnssecOk ? dnssecOkFlag : 0);
+  return writer.finish({
+    id: query.id,
+    flags:
+      0x8000 |
+      (query.opcode << 11) |
+      (answer.isAuthoritative ? 0x0400 : 0) |
+      (isCut ? 0x0200 : 0) |
+      (query.isRecursionDesired ? 0x0100 : 0) |
+      (rcode & 0xf),
+    counts: [
+      questionBytes.length === 0 ? 0 : 1,
+      answers,
+      authorities,
+      additionals + (edns === undefined ? 0 : 1),
+    ],
+  });
+}
+
+type Written = Omit<Filled, 'end'> & { readonly authorities: number };
+
+function writeRecords(writer: ResponseWriter, question: Uint8Array, answer: DnsAnswer): Written {
+  writer.question(question);
+  const answers = writer.records(answer.answers);
+  const authorities = writer.records(answer.authorities);
+  const isCut = answers < answer.answers.length || authorities < answer.authorities.length;
+  return {
+    answers,
+    authorities,
+    isCut,
+    additionals: isCut ? 0 : writer.records(answer.additionals),
+  };
+}
+
+function writeReady(
+  writer: ResponseWriter,
+  question: Uint8Array,
+  ready: ReadyRecords,
+  random: Random,
+): Written {
+  writer.plainQuestion(question);
+  const filled = writer.fill((buffer, at, bytesMax) => ready.fill(buffer, at, bytesMax, random));
+  return { ...filled, authorities: 0 };
+}

@@ -1,0 +1,330 @@
+/** Answers DNS queries about members and services from the current state. */
+
+import { parseIp, unmapIp } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import { isServiceName } from '../../model/service.ts';
+import type { Registry, ServiceInstance } from '../../registry/api.ts';
+import { isDnsName, reversedIp, targetOf } from './dns-name.ts';
+import type { ServiceTarget, Target } from './dns-name.ts';
+import { isWell, MemberNames } from './member-names.ts';
+import { addressRecord, classIn, recordTypes, refusal } from './message.ts';
+import type { DnsAnswer, DnsQuestion, DnsRecord, Named, Rcode } from './message.ts';
+import { ReadyAnswer } from './ready-answer.ts';
+import { addressRecords, srvRecords } from './service-records.ts';
+import type { Found } from './service-records.ts';
+
+export interface ZoneOptions {
+  /** The domains in which names end, in lower case, such as `folkmoot` and `consul`. */
+  readonly domains: readonly string[];
+  /**
+   * The name of the datacenter: in the position of a zone, it stands for the whole cluster, as in
+   * `web.service.dc1.consul`.
+   */
+  readonly datacenter: string;
+  /** How long resolvers may cache an answer, in seconds. */
+  readonly ttl: number;
+}
+
+/** The state from which a query is answered. */
+export interface ZoneSource {
+  readonly self: Member;
+  /** All members. The same array until one changes. */
+  readonly members: readonly Member[];
+  readonly resolve: Registry['resolve'];
+  /** The names of all services. */
+  readonly services: () => Iterable<string>;
+  /** All instances of a service in any state. The same array until one changes. */
+  readonly listed: (service: string) => readonly ServiceInstance[];
+  /** Milliseconds since the Unix epoch. */
+  readonly now: number;
+}
+
+/** How many CNAME records are followed for one query. */
+const aliasesMax = 4;
+const followedTypes: ReadonlySet<number> = new Set([
+  recordTypes.A,
+  recordTypes.AAAA,
+  recordTypes.ANY,
+]);
+
+/** How many answers about services are kept, and the size of their records. Beyond that all are dropped. */
+const keptMax = 1_024;
+const keptBytesMax = 4 * 1024 * 1024;
+
+/** An answer about a service, and what it was made of. */
+interface Kept {
+  readonly service: string;
+  readonly instances: readonly ServiceInstance[];
+  readonly members: readonly Member[];
+  readonly answer: DnsAnswer;
+}
+
+interface Asked {
+  readonly question: DnsQuestion;
+  readonly domain: string;
+  readonly source: ZoneSource;
+}
+
+/** A name without records that has other names below it: NXDOMAIN would deny these, too (RFC 8020). */
+const parent: Found = { records: [] };
+
+export class Zone {
+  readonly #options: ZoneOptions;
+  #members = new MemberNames([]);
+  /** By type and name of the question. */
+  readonly #kept = new Map<string, Kept>();
+  #keptBytes = 0;
+
+  constructor(options: ZoneOptions) {
+    this.#options = options;
+  }
+
+  answer(question: DnsQuestion, source: ZoneSource): DnsAnswer {
+    const name = question.name.toLowerCase();
+    if (question.class !== classIn) return refusal('REFUSED');
+    const kept = this.#kept.get(`${question.type} ${name}`);
+    if (kept !== undefined && isTrue(kept, source)) return kept.answer;
+    const ip = reversedIp(name);
+    if (ip !== undefined) return this.#reverse(question, ip, source);
+    const domain = this.#domainOf(name);
+    if (domain === undefined) return refusal('REFUSED');
+    const target = targetOf(name.slice(0, -domain.length - 1));
+    const asked = { question, domain, source };
+    const found = name === domain ? this.#apex(asked) : this.#find(target, asked);
+    if (found === undefined) return this.#none('NXDOMAIN', domain, source);
+    const { type } = question;
+    const records = found.records.filter((record) => isWanted(record, type));
+    if (records.length === 0) return this.#none('NOERROR', domain, source);
+    const { ranks, additionals = [] } = found;
+    const ofTargets = this.#addressesOfTargets(records, additionals, source);
+    const answer: DnsAnswer = {
+      rcode: 'NOERROR',
+      isAuthoritative: true,
+      answers: this.#followed(records, type, source),
+      authorities: [],
+      additionals: [...additionals, ...(ofTargets ?? [])],
+    };
+    if (target.kind !== 'service' || ranks === undefined) return answer;
+    const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
+    // An answer that depends on other names would be outdated unnoticed.
+    if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
+    return made;
+  }
+
+  /** Appends the records to which a CNAME leads within the own domains: stub resolvers do not ask again. */
+  #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
+    if (!followedTypes.has(type)) return records;
+    const chain = [...records];
+    for (let count = 0; count < aliasesMax; count += 1) {
+      const last = chain.at(-1);
+      if (last?.type !== 'CNAME') break;
+      const name = last.target.toLowerCase();
+      if (chain.some((record) => record.name.toLowerCase() === name)) break;
+      chain.push(...(this.#recordsOf(last.target, type, source) ?? []));
+    }
+    return chain;
+  }
+
+  /** The addresses of those SRV targets that are host names in the own domains; `undefined` if none is. */
+  #addressesOfTargets(
+    records: readonly DnsRecord[],
+    known: readonly DnsRecord[],
+    source: ZoneSource,
+  ): readonly DnsRecord[] | undefined {
+    const targets = new Set(records.flatMap((one) => (one.type === 'SRV' ? [one.target] : [])));
+    for (const { name } of known) targets.delete(name);
+    const own = [...targets].filter((name) => this.#domainOf(name.toLowerCase()) !== undefined);
+    if (own.length === 0) return undefined;
+    return own.flatMap((name) =>
+      [recordTypes.A, recordTypes.AAAA]
+        .flatMap((type) => this.#followed(this.#recordsOf(name, type, source) ?? [], type, source))
+        .flatMap((record) => (record.type === 'CNAME' ? [] : [{ ...record, name }])),
+    );
+  }
+
+  /** The records of a name that another record points to; `undefined` if this zone does not have it. */
+  #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
+    const lower = name.toLowerCase();
+    const domain = this.#domainOf(lower);
+    if (domain === undefined) return undefined;
+    const asked = { question: { name, type, class: classIn }, domain, source };
+    const found = this.#find(targetOf(lower.slice(0, -domain.length - 1)), asked);
+    return found?.records.filter((record) => isWanted(record, type));
+  }
+
+  #keep(key: string, service: string, answer: DnsAnswer, source: ZoneSource): void {
+    const before = this.#kept.get(key)?.answer.ready?.bytes ?? 0;
+    this.#keptBytes += (answer.ready?.bytes ?? 0) - before;
+    if (this.#kept.size >= keptMax || this.#keptBytes > keptBytesMax) {
+      this.#kept.clear();
+      this.#keptBytes = answer.ready?.bytes ?? 0;
+    }
+    const { members } = source;
+    this.#kept.set(key, { service, instances: source.listed(service), members, answer });
+  }
+
+  #find(target: Target, asked: Asked): Found | undefined {
+    const { question, source } = asked;
+    const named = { name: question.name, ttl: this.#options.ttl };
+    switch (target.kind) {
+      case 'service':
+        return this.#service(target, asked);
+      case 'node': {
+        if (!this.#isHere(target.where)) return undefined;
+        const members = this.#membersOf(source);
+        const member = members.get(target.name);
+        if (member === undefined) return members.isParent(target.name) ? parent : undefined;
+        return { records: [addressRecord(named, member.ip), ...tags(named, member)] };
+      }
+      case 'address':
+        return this.#isHere(target.where)
+          ? { records: [addressRecord(named, target.ip)] }
+          : undefined;
+      case 'server':
+        return { records: [addressRecord(named, source.self.ip)] };
+      case 'between': {
+        const isThere = (instance: ServiceInstance): boolean => this.#isIn(instance, target.where);
+        return this.#isHere(target.where) || isAny(source, isThere) ? parent : undefined;
+      }
+      case 'nothing':
+        return undefined;
+      default:
+        return target satisfies never;
+    }
+  }
+
+  #service(target: ServiceTarget, { question, domain, source }: Asked): Found | undefined {
+    const { service, tag, isTagOptional = false, where } = target;
+    const all = isServiceName(service)
+      ? source.resolve(service).filter((instance) => this.#isIn(instance, where))
+      : [];
+    const tagged = tag === undefined ? all : all.filter((one) => hasTag(one, tag));
+    const instances = tagged.length === 0 && isTagOptional ? all : tagged;
+    if (instances.length === 0) return this.#isParent(target, all, source) ? parent : undefined;
+    const named = { name: question.name, ttl: this.#options.ttl };
+    const records = question.type === recordTypes.SRV ? srvRecords : addressRecords;
+    return records(instances, { named, domain, members: this.#membersOf(source) });
+  }
+
+  /** Whether a name is the end of another: `b.web.service` of `a.b.web.service`, `_v1.service` of `_web._v1.service`. */
+  #isParent(
+    { service, tag, where }: ServiceTarget,
+    instances: readonly ServiceInstance[],
+    source: ZoneSource,
+  ): boolean {
+    if (tag !== undefined) {
+      return instances.some((one) => one.tags.some((it) => it.toLowerCase().endsWith(`.${tag}`)));
+    }
+    if (!service.startsWith('_')) return false;
+    const isProtocol = service === '_tcp' || service === '_udp';
+    return isAny(
+      source,
+      (one) => this.#isIn(one, where) && (isProtocol || hasTag(one, service.slice(1))),
+    );
+  }
+
+  #apex({ question, domain, source }: Asked): Found {
+    const { ttl } = this.#options;
+    const name = `ns.${domain}`;
+    return {
+      records: [
+        { ...this.#start(domain, source), name: question.name },
+        { name: question.name, ttl, type: 'NS', target: name },
+      ],
+      additionals: [addressRecord({ name, ttl }, source.self.ip)],
+    };
+  }
+
+  #reverse(question: DnsQuestion, ip: string, source: ZoneSource): DnsAnswer {
+    const [domain = ''] = this.#options.domains;
+    const names = ownersOf(ip, domain, source);
+    if (names.length === 0) return refusal('NXDOMAIN');
+    const isAsked = question.type === recordTypes.PTR || question.type === recordTypes.ANY;
+    const named = { name: question.name, ttl: this.#options.ttl };
+    const records = names.map((target) => ({ ...named, type: 'PTR', target }) as const);
+    return { ...refusal('NOERROR'), isAuthoritative: true, answers: isAsked ? records : [] };
+  }
+
+  #none(rcode: Rcode, domain: string, source: ZoneSource): DnsAnswer {
+    const authorities = [this.#start(domain, source)];
+    return { rcode, isAuthoritative: true, answers: [], authorities, additionals: [] };
+  }
+
+  #start(domain: string, { now }: ZoneSource): DnsRecord {
+    const { ttl } = this.#options;
+    return {
+      name: domain,
+      ttl,
+      type: 'SOA',
+      primary: `ns.${domain}`,
+      contact: `hostmaster.${domain}`,
+      serial: Math.floor(now / 1_000) % 2 ** 32,
+      refresh: 3_600,
+      retry: 600,
+      expire: 86_400,
+      minimum: ttl,
+    };
+  }
+
+  #isHere(where: string | undefined): boolean {
+    return where === undefined || where === this.#options.datacenter;
+  }
+
+  #isIn({ zone }: ServiceInstance, where: string | undefined): boolean {
+    return this.#isHere(where) || zone.toLowerCase() === where;
+  }
+
+  /** The longest domain in which the name ends, since one domain may contain another. */
+  #domainOf(name: string): string | undefined {
+    const around = this.#options.domains.filter((one) => name === one || name.endsWith(`.${one}`));
+    return around.toSorted((a, b) => b.length - a.length)[0];
+  }
+
+  #membersOf({ members }: ZoneSource): MemberNames {
+    if (members !== this.#members.members) this.#members = new MemberNames(members);
+    return this.#members;
+  }
+}
+
+function isTrue({ service, instances, members }: Kept, source: ZoneSource): boolean {
+  return members === source.members && instances === source.listed(service);
+}
+
+function isWanted(record: DnsRecord, type: number): boolean {
+  return type === recordTypes.ANY || type === recordTypes[record.type] || record.type === 'CNAME';
+}
+
+function hasTag(instance: ServiceInstance, tag: string): boolean {
+  return instance.tags.some((each) => each.toLowerCase() === tag);
+}
+
+/** Whether any instance of any service passes a test. */
+function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean): boolean {
+  return [...source.services()].some((name) => source.listed(name).some(test));
+}
+
+/** The names of who has an address: a member, or else the services with this address. */
+function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
+  const { members, services, listed } = source;
+  const ofMember = members
+    .filter((member) => unmapIp(member.ip) === ip && isWell(member))
+    .map(({ name }) => `${name}.node.${domain}`)
+    .find(isDnsName);
+  if (ofMember !== undefined) return [ofMember];
+  // Only IPv6 addresses can be written in several ways.
+  const isThere = ({ address }: ServiceInstance): boolean =>
+    address === ip || (address.includes(':') && parseIp(address) === ip);
+  return [...services()]
+    .filter((name) => listed(name).some(isThere))
+    .map((name) => `${name}.service.${domain}`)
+    .filter(isDnsName);
+}
+
+/** The tags of a member as TXT records, one for each tag. */
+function tags(named: Named, member: Member): readonly DnsRecord[] {
+  return [...member.tags].map(([key, value]) => ({
+    ...named,
+    type: 'TXT',
+    texts: [`${key}=${value}`],
+  }));
+}

@@ -1,0 +1,89 @@
+/** The registry of an observer: the reading parts of a member's registry, on a copy of its catalogue. */
+
+import type { CoordinateView } from '../../coordinates/proximity.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { CheckOutput } from '../../model/service.ts';
+import type { Registry } from '../../registry/api.ts';
+import { systemClock } from '../../registry/clock.ts';
+import { Registrations } from '../../registry/registrations.ts';
+import { RoundRobin } from '../../registry/round-robin.ts';
+import { ServiceRegistry } from '../../registry/service-registry.ts';
+import { parseServiceName } from '../../registry/service-values.ts';
+import type { ServiceView } from '../../registry/service-view.ts';
+import { TypedInstances } from '../../registry/typed-instances.ts';
+import type { ObserverLink } from './observer-link.ts';
+import type { ResolvedObserverOptions } from './observer-options.ts';
+
+/** What can be read of a registry. All clients take it. */
+export type ObservedRegistry = Pick<
+  Registry,
+  | 'isReady'
+  | 'ready'
+  | 'resolve'
+  | 'pick'
+  | 'watch'
+  | 'waitFor'
+  | 'follow'
+  | 'outputs'
+  | 'services'
+  | 'services$'
+  | 'freeze'
+  | 'freeze$'
+>;
+
+/** An observer measures no round trips: `near` is as good as random. */
+const nowhere: CoordinateView = new Map();
+
+export function observedRegistry(
+  view: ServiceView,
+  link: ObserverLink,
+  { registry: options, log }: ResolvedObserverOptions,
+): ObservedRegistry {
+  const { zone } = options;
+  return new ServiceRegistry({
+    options,
+    host: { log },
+    clock: systemClock,
+    view,
+    source: {
+      parseName: parseServiceName,
+      outputs: (node, id) =>
+        link.ask('folkmoot-outputs', { node, id }) as Promise<readonly CheckOutput[]>,
+      stats: refuse,
+      ended: (service) =>
+        new FolkmootError(
+          'ERR_STATE',
+          `There will be no more changes of ${service}: the observer is closed.`,
+          { state: 'closed' },
+        ),
+    },
+    typed: new TypedInstances(log),
+    tools: {
+      node: '',
+      zone,
+      random: Math.random,
+      roundRobin: new RoundRobin(),
+      coordinates: () => nowhere,
+    },
+    resolveService: refuse,
+    resolveDefined: refuse,
+    resolveNodeRecord: refuse,
+    registrations: new Registrations({
+      ask: refuse,
+      log,
+      servicesMax: 0,
+      nodeAddress: '',
+      instance: refuse,
+      ownIds: refuse,
+      pause: refuse,
+    }),
+    close: refuse,
+  });
+}
+
+/** JavaScript programs can call the methods that the type leaves out. */
+function refuse(): never {
+  const message =
+    "An observer's registry only finds services. For all else, create a node and its registry.";
+  throw new FolkmootError('ERR_STATE', message, { state: 'observing' });
+}

@@ -1,0 +1,136 @@
+/** An observer's connection: follows one member, and the next one when that is lost. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { BehaviorSubject } from 'rxjs';
+
+import { reasonOf } from '../../model/check-result.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { RpcClient } from '../rpc/client/rpc-client.ts';
+import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
+import { rpcLimits } from '../rpc/limits.ts';
+import { isNotReady } from '../../model/not-ready.ts';
+import { decodeObservation } from '../rpc/observation.ts';
+import type { Observation, ObserverCursor } from '../rpc/observation.ts';
+import { rpcErrors } from '../rpc/protocol.ts';
+import type { ExtensionName } from '../rpc/server/extensions.ts';
+import { processNow } from '../../system/process-now.ts';
+import type { ResolvedObserverOptions } from './observer-options.ts';
+
+/** How long a new observer waits for a member that is starting. */
+const openMsMax = 60_000;
+
+export class ObserverLink {
+  /** The name of the member that is followed; `undefined` while none answers. */
+  readonly source = new BehaviorSubject<string | undefined>(undefined);
+  readonly #options: ResolvedObserverOptions;
+  readonly #apply: (observation: Observation) => void;
+  readonly #closing = new AbortController();
+  #portIndex = 0;
+  #client: RpcClient | undefined;
+  #cursor: ObserverCursor | null = null;
+
+  constructor(options: ResolvedObserverOptions, apply: (observation: Observation) => void) {
+    this.#options = options;
+    this.#apply = apply;
+  }
+
+  /**
+   * Resolves when everything was read once. Rejects with the error of the last address if none answers, and if the
+   * members that do are not ready within {@link openMsMax}.
+   */
+  async open(): Promise<void> {
+    const { length } = this.#options.ports;
+    const deadline = processNow() + openMsMax;
+    for (let failures = 0; this.source.value === undefined;) {
+      try {
+        await this.#poll();
+      } catch (error) {
+        await this.#turnToNext();
+        // A member that is not ready has waited before it says so.
+        failures = isNotReady(error) ? 0 : failures + 1;
+        const isOver = failures === 0 ? processNow() >= deadline : failures === length;
+        if (isOver) throw explained(error);
+      }
+    }
+    void this.#follow(); // Never rejects.
+  }
+
+  /** Asks on a connection of its own, because the first one is busy waiting for changes. */
+  async ask(command: ExtensionName, body: unknown): Promise<unknown> {
+    const client = new RpcClient(this.#port);
+    try {
+      return await client.ask(command, body);
+    } finally {
+      await client.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.source.complete();
+    await this.#client?.close();
+  }
+
+  get #port(): ResolvedRpcOptions {
+    return this.#options.ports[this.#portIndex] as ResolvedRpcOptions; // There is at least one.
+  }
+
+  async #follow(): Promise<void> {
+    const { signal } = this.#closing;
+    const { reconnectDelayMsMin, reconnectDelayMsMax } = rpcLimits;
+    for (let delayMs: number = reconnectDelayMsMin; !signal.aborted;) {
+      try {
+        await this.#poll();
+        delayMs = reconnectDelayMsMin;
+      } catch (error) {
+        if (signal.aborted) return;
+        this.#lost(error);
+        await this.#turnToNext();
+        // The random part keeps the observers of one member from all arriving at the next one together.
+        await pause(delayMs * Math.random(), undefined, { signal }).catch(() => undefined);
+        delayMs = Math.min(2 * delayMs, reconnectDelayMsMax);
+      }
+    }
+  }
+
+  async #poll(): Promise<void> {
+    this.#client ??= new RpcClient(this.#port);
+    const observation = decodeObservation(await this.#client.ask('folkmoot-observe', this.#cursor));
+    const { cursor, member, hasRegistry } = observation;
+    this.#cursor = cursor;
+    this.#apply(observation);
+    if (this.source.value === member) return;
+    if (!hasRegistry) {
+      this.#options.log.warn(
+        { member },
+        'the observed member has no registry, so no service is known: start it with -registry, or createRegistry',
+      );
+    }
+    this.source.next(member);
+  }
+
+  #lost(error: unknown): void {
+    const member = this.source.value;
+    if (member === undefined) return;
+    this.#options.log.warn(
+      { member, reason: reasonOf(error) },
+      'the observed member is lost; what was last known is kept until one answers',
+    );
+    this.source.next(undefined);
+  }
+
+  async #turnToNext(): Promise<void> {
+    await this.#client?.close();
+    this.#client = undefined;
+    this.#cursor = null;
+    this.#portIndex = (this.#portIndex + 1) % this.#options.ports.length;
+  }
+}
+
+function explained(error: unknown): unknown {
+  if (!FolkmootError.is(error) || error.details['error'] !== rpcErrors.unsupportedCommand)
+    return error;
+  const message =
+    "This agent serves no observers: it is Serf's, or an earlier Folkmoot. Give the address of another member.";
+  return new FolkmootError('ERR_RPC', message, error.details, { cause: error });
+}

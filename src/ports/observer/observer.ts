@@ -1,0 +1,89 @@
+/** Sees what a member sees, without being one: folds that member's facts into the views that a node has. */
+
+import { NEVER, Subject } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import type { OwnerDelta } from '../../model/catalogue-message.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { CatalogueStore } from '../../registry/catalogue-store.ts';
+import { systemClock } from '../../registry/clock.ts';
+import { ServiceView } from '../../registry/service-view.ts';
+import { MemberView } from '../../streams/member-view.ts';
+import { processNow } from '../../system/process-now.ts';
+import { decodeServiceRecord } from '../../wire/service-record.ts';
+import { observedRegistry } from './observed-registry.ts';
+import type { ObservedRegistry } from './observed-registry.ts';
+import { ObserverLink } from './observer-link.ts';
+import { resolveObserverOptions } from './observer-options.ts';
+import type { ObserverOptions } from './observer-options.ts';
+
+export interface ClusterObserver
+  extends
+    Pick<FolkmootNode, 'members' | 'members$' | 'member$' | 'status$' | 'suspicion$'>,
+    AsyncDisposable {
+  readonly registry: ObservedRegistry;
+  /** The name of the member that is followed, now and after each change. `undefined`: none answers, so the view is stale. */
+  readonly source$: Observable<string | undefined>;
+  /** Completes the streams. The last known state can still be read. */
+  close(): Promise<void>;
+}
+
+/**
+ * Connects to the RPC port of a member, and resolves when all members and services are known.
+ *
+ * @throws FolkmootError `ERR_OPTION`; `ERR_RPC_CONNECTION` if no member can be reached; `ERR_RPC` if it refuses.
+ */
+export async function createObserver(options: ObserverOptions = {}): Promise<ClusterObserver> {
+  const resolved = resolveObserverOptions(options);
+  const view = new MemberView();
+  const store = new CatalogueStore(decodeServiceRecord);
+  const owners$ = new Subject<ReadonlySet<string>>();
+  const link = new ObserverLink(resolved, ({ checkpoint, facts, owners }) => {
+    if (checkpoint === undefined) view.apply(facts);
+    else view.reset({ members: checkpoint }, processNow());
+    const states = checkpoint === undefined ? owners : withRemovals(owners, store);
+    owners$.next(store.apply(states.filter((state) => !isBehind(state, store))));
+  });
+  await link.open();
+  const { members, members$, member$, status$, suspicion$, changed$ } = view;
+  // It is made after the first answer, so that members that had failed before do not freeze it.
+  const services = new ServiceView({
+    ...resolved.registry,
+    self: '',
+    clock: systemClock,
+    store,
+    members,
+    members$: changed$,
+    cause: view.cause,
+    owners$,
+    paused$: NEVER,
+  });
+  const close = async (): Promise<void> => {
+    await link.close();
+    view.close();
+  };
+  return {
+    members,
+    members$,
+    member$,
+    status$,
+    suspicion$,
+    registry: observedRegistry(services, link, resolved),
+    source$: link.source.asObservable(),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+/** Completes the states of all owners by the removal of each other owner that the store has. */
+function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
+  const present = new Set(states.map(({ owner }) => owner));
+  const gone = [...store.owners].filter((owner) => !present.has(owner));
+  return [...states, ...gone.map((owner) => ({ owner, epoch: 0, from: 0, to: 0, entries: [] }))];
+}
+
+/** The member that is followed now may know less than the one before it, and a replica never goes back. */
+function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
+  const part = store.part(owner);
+  return part?.epoch === epoch && to < part.version;
+}

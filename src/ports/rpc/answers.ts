@@ -1,0 +1,75 @@
+/**
+ * What commands answer, by our names and by Serf's: the server converts one way, the client the
+ * other.
+ */
+
+import type { Coordinate } from '../../coordinates/coordinate.ts';
+import type { KeyOperationResponse, ResponseOf } from './protocol.ts';
+
+/** The results of a key operation on all members. */
+export interface RpcKeyReport {
+  readonly messages: ReadonlyMap<string, string>;
+  /** For `list`: the number of members that have each key. Keys are in base64. */
+  readonly keys: ReadonlyMap<string, number>;
+  readonly nodes: number;
+  readonly errors: number;
+  readonly responses: number;
+}
+
+/** The results as a backend has them. `keys` is `null` unless the keys were to be listed, as in Serf. */
+export interface BackendKeyReport extends Omit<RpcKeyReport, 'keys'> {
+  /** Empty if all members succeeded. */
+  readonly error: string;
+  readonly keys: RpcKeyReport['keys'] | null;
+}
+
+/** `undefined`: the operation was refused. */
+export function keyResponse(given: BackendKeyReport | undefined): KeyOperationResponse {
+  const report = given ?? none;
+  return {
+    Messages: report.messages,
+    Keys: report.keys,
+    NumNodes: report.nodes,
+    NumErr: report.errors,
+    NumResp: report.responses,
+  };
+}
+
+const none: Omit<BackendKeyReport, 'error'> = {
+  messages: new Map(),
+  keys: null,
+  nodes: 0,
+  errors: 0,
+  responses: 0,
+};
+
+export function keyReport(response: KeyOperationResponse): RpcKeyReport {
+  return {
+    messages: response.Messages ?? new Map(),
+    keys: response.Keys ?? new Map(),
+    nodes: response.NumNodes,
+    errors: response.NumErr,
+    responses: response.NumResp,
+  };
+}
+
+type CoordinateResponse = ResponseOf<'get-coordinate'>;
+
+/** `undefined`: the coordinate of the node is not known. */
+export function coordinateResponse(coordinate: Coordinate | undefined): CoordinateResponse {
+  return {
+    Coord: {
+      Vec: coordinate?.vec ?? null,
+      Error: coordinate?.error ?? 0,
+      Adjustment: coordinate?.adjustment ?? 0,
+      Height: coordinate?.height ?? 0,
+    },
+    Ok: coordinate !== undefined,
+  };
+}
+
+export function coordinateOf({ Coord, Ok }: CoordinateResponse): Coordinate | undefined {
+  if (!Ok) return undefined;
+  const { Vec, Error: error, Adjustment: adjustment, Height: height } = Coord;
+  return { vec: Vec ?? [], error, adjustment, height };
+}

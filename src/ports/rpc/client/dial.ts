@@ -1,0 +1,62 @@
+/** Opens a socket to an agent's RPC port. An error explains what is wrong. */
+
+import { connect } from 'node:net';
+import type { Socket } from 'node:net';
+import { getSystemErrorMap } from 'node:util';
+
+import { FolkmootError } from '../../../model/error.ts';
+import { rpcLimits } from '../limits.ts';
+
+/** The address of an agent's RPC port. `host` may be a name, which is resolved for each connection. */
+export interface RpcAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Connects. The socket already has an `error` listener, so the caller needs none. */
+export function dial(address: RpcAddress, signal: AbortSignal): Promise<Socket> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({
+      ...address,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: rpcLimits.keepAliveMs,
+    });
+    const onAbort = (): void => {
+      socket.destroy();
+      reject(signal.reason);
+    };
+    signal.addEventListener('abort', onAbort, { once: true });
+    socket.on('error', (cause) => {
+      signal.removeEventListener('abort', onAbort);
+      reject(connectionError(address, reasonOf(cause), cause));
+    });
+    socket.once('connect', () => {
+      signal.removeEventListener('abort', onAbort);
+      resolve(socket);
+    });
+    if (signal.aborted) onAbort();
+  });
+}
+
+export function connectionError(
+  { host, port }: RpcAddress,
+  reason: string,
+  cause?: unknown,
+): FolkmootError {
+  const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+  const text = `The RPC port of the agent at ${address}: ${reason}. Check that an agent runs there, and that this is its RPC port (7373 by default).`;
+  return new FolkmootError('ERR_RPC_CONNECTION', text, { address, reason }, { cause });
+}
+
+/**
+ * The reason with the system's own words, because scripts look for them in Serf's errors. A host
+ * with several addresses fails with an error for each, of which the first one is sufficient.
+ */
+function reasonOf(error: Error & { readonly errno?: number }): string {
+  if (error instanceof AggregateError && error.errors[0] instanceof Error) {
+    return reasonOf(error.errors[0]);
+  }
+  const [, words] = getSystemErrorMap().get(error.errno ?? 0) ?? [];
+  return words === undefined ? error.message : `${error.message} (${words})`;
+}

@@ -1,0 +1,119 @@
+/** A stream that a client follows. After a lost connection it is started again. */
+
+import { FolkmootError } from '../../../model/error.ts';
+import { rpcLimits } from '../limits.ts';
+import type { ValueShape } from '../shape.ts';
+import type { Link } from './link.ts';
+import { callOf } from './rpc-connection.ts';
+import type { Call, RpcConnection } from './rpc-connection.ts';
+
+export interface FollowOptions<T> {
+  /** Creates the call that starts the stream. */
+  call(this: void): Call<unknown>;
+  readonly shape: ValueShape<T>;
+  /** Called once, when the agent has accepted the first call and before any record. */
+  readonly agreed?: (() => void) | undefined;
+  record(this: void, value: T): void;
+  /** Called when the stream has failed for good. */
+  ended(this: void, error: unknown): void;
+  /** Called when the client is closed. */
+  closed(this: void): void;
+  /**
+   * Whether the agent can stop the stream on request. Only such a stream is started again after a
+   * reconnection.
+   */
+  readonly isStoppable: boolean;
+}
+
+export class Following<T> {
+  readonly #link: Link;
+  readonly #options: FollowOptions<T>;
+  #stream: { readonly connection: RpcConnection; readonly seq: number } | undefined;
+  #retry: NodeJS.Timeout | undefined;
+  #delayMs: number = rpcLimits.reconnectDelayMsMin;
+  #hasBegun = false;
+  #hasEnded = false;
+  #isAgreed = false;
+
+  constructor(link: Link, options: FollowOptions<T>) {
+    this.#link = link;
+    this.#options = options;
+    link.follow(this.#onClosing);
+    void this.#begin(); // Never rejects.
+  }
+
+  /** Ends the stream. No callback is called after this. */
+  stop(): void {
+    this.#hasEnded = true;
+    clearTimeout(this.#retry);
+    this.#link.unfollow(this.#onClosing);
+    this.#leave();
+  }
+
+  readonly #onClosing = (): void => {
+    this.stop();
+    this.#options.closed();
+  };
+
+  async #begin(): Promise<void> {
+    const { call, shape, isStoppable } = this.#options;
+    try {
+      const connection = await this.#link.connected();
+      if (this.#hasEnded) return;
+      const lost = (error: FolkmootError): void => this.#lost(error);
+      // Records may arrive in the same segment as the agent's response. They are then processed
+      // before the code after `await` runs.
+      const listener = { shape, record: (value: T) => this.#record(value), lost };
+      const seq = await connection.open(call(), listener);
+      this.#agree();
+      this.#stream = { connection, seq };
+      this.#hasBegun = isStoppable;
+      this.#delayMs = rpcLimits.reconnectDelayMsMin;
+      // The stream may have been stopped before the agent accepted it.
+      if (this.#hasEnded) this.#leave();
+    } catch (error) {
+      this.#lost(error);
+    }
+  }
+
+  #record(value: T): void {
+    this.#agree();
+    this.#options.record(value);
+  }
+
+  #agree(): void {
+    if (this.#isAgreed) return;
+    this.#isAgreed = true;
+    if (!this.#hasEnded) this.#options.agreed?.();
+  }
+
+  #lost(error: unknown): void {
+    this.#stream = undefined;
+    if (this.#hasEnded) return;
+    if (!this.#hasBegun || !this.#link.reconnects || !isPassing(error)) {
+      this.stop();
+      this.#options.ended(error);
+      return;
+    }
+    // `#begin` never rejects.
+    this.#retry = setTimeout(() => void this.#begin(), this.#delayMs);
+    this.#delayMs = Math.min(2 * this.#delayMs, rpcLimits.reconnectDelayMsMax);
+  }
+
+  #leave(): void {
+    const stream = this.#stream;
+    this.#stream = undefined;
+    if (stream === undefined) return;
+    const { connection, seq } = stream;
+    connection.forget(seq);
+    if (!this.#options.isStoppable || !connection.isOpen) return;
+    // If the agent is gone, there is nothing left to stop.
+    connection.request(callOf('stop', { Stop: seq })).catch(() => undefined);
+  }
+}
+
+/** Whether another attempt may succeed. It cannot if the agent has refused the call. */
+function isPassing(error: unknown): boolean {
+  if (!FolkmootError.is(error)) return false;
+  return error.code === 'ERR_RPC_CONNECTION' || error.code === 'ERR_TIMEOUT';
+}

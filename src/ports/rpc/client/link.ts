@@ -1,0 +1,65 @@
+/** Holds the current connection of a client, and replaces it after it was lost. */
+
+import { FolkmootError } from '../../../model/error.ts';
+import { RpcConnection } from './rpc-connection.ts';
+import type { ResolvedRpcOptions } from './rpc-options.ts';
+
+export class Link {
+  readonly #options: ResolvedRpcOptions;
+  readonly #closing = new AbortController();
+  /** Callbacks of the streams, for when the client is closed. */
+  readonly #followers = new Set<() => void>();
+  #connection: Promise<RpcConnection> | undefined;
+
+  constructor(options: ResolvedRpcOptions) {
+    this.#options = options;
+  }
+
+  /** Calls `follower` when the client is closed, unless `unfollow` is called before. */
+  follow(follower: () => void): void {
+    this.#followers.add(follower);
+  }
+
+  unfollow(follower: () => void): void {
+    this.#followers.delete(follower);
+  }
+
+  get reconnects(): boolean {
+    return this.#options.reconnect;
+  }
+
+  /**
+   * Resolves to the connection. It is a new one if there is none yet, or if the last one was lost
+   * and `reconnect` is set.
+   */
+  async connected(signal?: AbortSignal): Promise<RpcConnection> {
+    const { signal: closing } = this.#closing;
+    closing.throwIfAborted();
+    const last = this.#connection;
+    const present = await last?.catch(() => undefined);
+    closing.throwIfAborted();
+    if (present?.loss === undefined && present !== undefined) return present;
+    if (present?.loss !== undefined && !this.#options.reconnect) throw present.loss;
+    // Several callers may have waited for the connection that failed: they share the next one.
+    if (this.#connection === last || this.#connection === undefined) {
+      this.#connection = this.#dial(signal);
+    }
+    return this.#connection;
+  }
+
+  async close(): Promise<void> {
+    if (!this.#closing.signal.aborted) {
+      const text = 'This RPC client is closed: make another one.';
+      this.#closing.abort(new FolkmootError('ERR_STATE', text, { state: 'closed' }));
+      for (const follower of this.#followers) follower();
+    }
+    const connection = await this.#connection?.catch(() => undefined);
+    connection?.close();
+  }
+
+  #dial(signal: AbortSignal | undefined): Promise<RpcConnection> {
+    const { signal: closing } = this.#closing;
+    const either = signal === undefined ? closing : AbortSignal.any([closing, signal]);
+    return RpcConnection.dial(this.#options, either);
+  }
+}

@@ -1,0 +1,302 @@
+/**
+ * A client for the RPC port of an agent, Serf's or ours. Requests return promises, streams return
+ * observables.
+ */
+
+import { Observable } from 'rxjs';
+import type { Subscriber } from 'rxjs';
+
+import type { Coordinate } from '../../../coordinates/coordinate.ts';
+import { FolkmootError } from '../../../model/error.ts';
+import { admitSignal } from '../../../node/abort.ts';
+import { shownRecord } from '../../../streams/json.ts';
+import { coordinateOf, keyReport } from '../answers.ts';
+import type { RpcKeyReport } from '../answers.ts';
+import type { LogLevel } from '../log-level.ts';
+import { encodeValues, valueOf } from '../messages.ts';
+import {
+  extensionBody,
+  extensionRecord,
+  logRecord,
+  queryRecord,
+  streamRecord,
+} from '../protocol.ts';
+import type { CommandName, RequestOf, ResponseOf, StreamRecord } from '../protocol.ts';
+import type { ExtensionName } from '../server/extensions.ts';
+import { agentMember } from './agent-member.ts';
+import type { AgentMember } from './agent-member.ts';
+import { Following } from './following.ts';
+import type { FollowOptions } from './following.ts';
+import { Link } from './link.ts';
+import { parseRpcOptions } from './rpc-options.ts';
+import type { ResolvedRpcOptions, RpcClientOptions } from './rpc-options.ts';
+import { callOf } from './rpc-connection.ts';
+import type { Call } from './rpc-connection.ts';
+import { streamEvent } from './stream-event.ts';
+import type { StreamEvent } from './stream-event.ts';
+
+/** Selects members by regular expressions (RE2), which must match completely. */
+export interface MemberFilter {
+  readonly name?: string;
+  readonly status?: string;
+  readonly tags?: Readonly<Record<string, string>>;
+}
+
+export interface RpcQueryOptions {
+  readonly nodes?: readonly string[];
+  /** A regular expression for each tag. */
+  readonly tags?: Readonly<Record<string, string>>;
+  readonly requestAck?: boolean;
+  readonly relayFactor?: number;
+  /** Default: that of the agent. */
+  readonly timeoutMs?: number;
+  /** Called once, when the agent has accepted the query and before any answer is emitted. */
+  readonly dispatched?: (() => void) | undefined;
+}
+
+/** An answer to a query. */
+export type RpcAnswer =
+  | { readonly kind: 'ack'; readonly from: string }
+  | { readonly kind: 'response'; readonly from: string; readonly payload: Uint8Array };
+
+const noBytes = new Uint8Array(0);
+
+/**
+ * Connects to an agent.
+ *
+ * @throws FolkmootError `ERR_RPC_CONNECTION` if it cannot be reached; `ERR_RPC` if it refuses the auth
+ *   key; `ERR_OPTION`.
+ */
+export async function connectRpc(options: RpcClientOptions = {}): Promise<RpcClient> {
+  const client = new RpcClient(parseRpcOptions(options));
+  await client.connect(options.signal);
+  return client;
+}
+
+/**
+ * All methods reject with a FolkmootError: `ERR_RPC` with the agent's own text;
+ * `ERR_RPC_CONNECTION`; `ERR_TIMEOUT`; `ERR_OVERLOAD` if too many requests are waiting; `ERR_STATE`
+ * after the client was closed. Observables fail with the same errors.
+ */
+export class RpcClient implements AsyncDisposable {
+  readonly #link: Link;
+
+  /** @internal Made by {@link connectRpc}. */
+  constructor(options: ResolvedRpcOptions) {
+    this.#link = new Link(options);
+  }
+
+  /** Connects, unless there is a connection. With `reconnect`, every request does this itself. */
+  async connect(signal?: AbortSignal): Promise<void> {
+    admitSignal(signal);
+    await this.#link.connected(signal ?? undefined);
+  }
+
+  /** Sends a command of Serf's protocol. Request and response have the protocol's own fields. */
+  async request<C extends CommandName>(command: C, body: RequestOf<C>): Promise<ResponseOf<C>> {
+    const call = callOf(command, body);
+    const connection = await this.#link.connected();
+    return connection.request(call);
+  }
+
+  /**
+   * Sends a command that Serf's protocol does not have. Go agents answer `Unsupported command`, and
+   * close the connection.
+   */
+  async ask(command: ExtensionName, body: unknown): Promise<unknown> {
+    const connection = await this.#link.connected();
+    const { Json } = await connection.request({
+      ...extensionCall(command, body),
+      response: extensionBody,
+    });
+    return parseJson(Json);
+  }
+
+  /**
+   * Follows a command that Serf's protocol does not have. It is sent at each subscription, and
+   * again after a reconnection.
+   */
+  follow(command: ExtensionName, body: unknown): Observable<unknown> {
+    return this.#following((subscriber) => ({
+      call: () => ({ ...extensionCall(command, body), response: extensionBody }),
+      shape: extensionRecord,
+      record({ Type, Json }) {
+        if (Type === 'more') subscriber.next(parseJson(Json));
+        else if (Type === 'done') subscriber.complete();
+        else {
+          const error = String(parseJson(Json));
+          subscriber.error(new FolkmootError('ERR_RPC', error, { command, error }));
+        }
+      },
+      ended: (error) => subscriber.error(error),
+      closed: () => subscriber.complete(),
+      isStoppable: true,
+    }));
+  }
+
+  async members(filter?: MemberFilter): Promise<readonly AgentMember[]> {
+    const { Members } =
+      filter === undefined
+        ? await this.request('members', undefined)
+        : await this.request('members-filtered', {
+            Name: filter.name ?? '',
+            Status: filter.status ?? '',
+            Tags: new Map(Object.entries(filter.tags ?? {})),
+          });
+    return (Members ?? []).map(agentMember);
+  }
+
+  /** Resolves to the number of addresses that were reached. */
+  async join(addresses: readonly string[], { replay = false } = {}): Promise<number> {
+    const { Num } = await this.request('join', { Existing: addresses, Replay: replay });
+    return Num;
+  }
+
+  /** Makes the agent leave its cluster, and stop. */
+  async leave(): Promise<void> {
+    await this.request('leave', undefined);
+  }
+
+  async forceLeave(name: string, { prune = false } = {}): Promise<void> {
+    await this.request('force-leave', { Node: name, Prune: prune });
+  }
+
+  async emit(name: string, payload?: Uint8Array, { coalesce = true } = {}): Promise<void> {
+    await this.request('event', { Name: name, Payload: payload ?? null, Coalesce: coalesce });
+  }
+
+  /** Deletes tags, then sets tags. Other tags stay. */
+  async updateTags(
+    set: Readonly<Record<string, string>>,
+    remove: readonly string[] = [],
+  ): Promise<void> {
+    await this.request('tags', { Tags: new Map(Object.entries(set)), DeleteTags: remove });
+  }
+
+  /** Sends the query at each subscription. Completes when the query is over. */
+  query(name: string, payload?: Uint8Array, options: RpcQueryOptions = {}): Observable<RpcAnswer> {
+    const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
+    const { dispatched } = options;
+    const body = {
+      // Go agents distinguish absent values from empty ones: they refuse `_serf_ping` with a
+      // payload, even an empty one.
+      FilterNodes: nodes ?? null,
+      FilterTags: tags === undefined ? null : new Map(Object.entries(tags)),
+      RequestAck: requestAck,
+      RelayFactor: relayFactor,
+      Timeout: Math.round(timeoutMs * 1e6),
+      Name: name,
+      Payload: payload ?? null,
+    };
+    return this.#following((subscriber) => ({
+      call: () => callOf('query', body),
+      shape: queryRecord,
+      agreed: dispatched,
+      record: ({ Type, From, Payload }) => {
+        if (Type === 'done') return subscriber.complete();
+        // At the deadline, Go agents may send hundreds of acks and responses without a sender.
+        if (From === '') return undefined;
+        if (Type === 'ack') return subscriber.next({ kind: 'ack', from: From });
+        return subscriber.next(
+          shownRecord({ kind: 'response', from: From, payload: Payload ?? noBytes }),
+        );
+      },
+      ended: (error) => subscriber.error(error),
+      closed: () => subscriber.complete(),
+      isStoppable: false,
+    }));
+  }
+
+  /**
+   * Emits the events of the cluster. Filters have Serf's format (`member-join,user:deploy`); by
+   * default all events are emitted. With `reconnect` the stream continues after a reconnection, but
+   * events in between are lost.
+   */
+  stream(filter = '*'): Observable<StreamEvent> {
+    return this.#following<StreamEvent, StreamRecord>((subscriber) => ({
+      call: () => callOf('stream', { Type: filter }),
+      shape: streamRecord,
+      record: (record) => {
+        const event = streamEvent(record, (id, payload) => this.respond(id, payload));
+        if (event !== undefined) subscriber.next(event);
+      },
+      ended: (error) => subscriber.error(error),
+      closed: () => subscriber.complete(),
+      isStoppable: true,
+    }));
+  }
+
+  /** Emits the agent's log, beginning with its latest lines. Each connection can have one monitor. */
+  monitor(level: LogLevel = 'INFO'): Observable<string> {
+    return this.#following((subscriber) => ({
+      call: () => callOf('monitor', { LogLevel: level }),
+      shape: logRecord,
+      record: ({ Log }) => subscriber.next(Log),
+      ended: (error) => subscriber.error(error),
+      closed: () => subscriber.complete(),
+      isStoppable: true,
+    }));
+  }
+
+  /** Responds to a query that came by {@link stream}. The method `respond` of its event does the same. */
+  async respond(id: number, payload: Uint8Array): Promise<void> {
+    await this.request('respond', { ID: id, Payload: payload });
+  }
+
+  async installKey(key: string): Promise<RpcKeyReport> {
+    return keyReport(await this.request('install-key', { Key: key }));
+  }
+
+  async useKey(key: string): Promise<RpcKeyReport> {
+    return keyReport(await this.request('use-key', { Key: key }));
+  }
+
+  async removeKey(key: string): Promise<RpcKeyReport> {
+    return keyReport(await this.request('remove-key', { Key: key }));
+  }
+
+  async listKeys(): Promise<RpcKeyReport> {
+    return keyReport(await this.request('list-keys', undefined));
+  }
+
+  /** Sections (`agent`, `runtime`, `serf`, `tags`, `event_handlers`) of values by name. */
+  async stats(): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>> {
+    const sections = (await this.request('stats', undefined)) ?? new Map();
+    return new Map(Array.from(sections, ([name, values]) => [name, values ?? new Map()]));
+  }
+
+  /** `undefined`: the agent does not know the coordinate of that node. */
+  async coordinate(node: string): Promise<Coordinate | undefined> {
+    return coordinateOf(await this.request('get-coordinate', { Node: node }));
+  }
+
+  /** Closes the connection. Requests in progress reject, and streams complete. Idempotent. */
+  close(): Promise<void> {
+    return this.#link.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #following<Value, T>(
+    options: (subscriber: Subscriber<Value>) => FollowOptions<T>,
+  ): Observable<Value> {
+    return new Observable((subscriber) => {
+      const following = new Following(this.#link, options(subscriber));
+      return () => following.stop();
+    });
+  }
+}
+
+function extensionCall(
+  command: ExtensionName,
+  body: unknown,
+): Pick<Call<unknown>, 'command' | 'request'> {
+  const Json = JSON.stringify(body ?? null);
+  return { command, request: encodeValues(valueOf(extensionBody, { Json })) };
+}
+
+function parseJson(text: string): unknown {
+  return text === '' ? null : JSON.parse(text);
+}

@@ -1,0 +1,305 @@
+/** One connection to an agent's RPC port: requests and their responses, streams and their records. */
+
+import type { Socket } from 'node:net';
+
+import { errorMessage } from '../../../model/error-message.ts';
+import { FolkmootError } from '../../../model/error.ts';
+import { rpcLimits } from '../limits.ts';
+import { decodeValue, encodeValues, valueOf } from '../messages.ts';
+import {
+  commands,
+  protocolVersion,
+  requestHeader,
+  responseHeader,
+  rpcErrors,
+} from '../protocol.ts';
+import type { CommandName, RequestOf, ResponseOf } from '../protocol.ts';
+import type { ValueShape } from '../shape.ts';
+import { ValueReader } from '../value-reader.ts';
+import { connectionError, dial } from './dial.ts';
+import type { RpcAddress } from './dial.ts';
+
+export interface RpcConnectionOptions {
+  readonly address: RpcAddress;
+  readonly authKey: string;
+  /** Time limit for connecting, handshake and authentication together. */
+  readonly timeoutMs: number;
+  /** Time limit for each response. */
+  readonly responseTimeoutMs: number;
+}
+
+/** A command that is ready to be sent. */
+export interface Call<Body> {
+  readonly command: string;
+  /** The encoded body; empty if the command has none. */
+  readonly request: Uint8Array;
+  /** Decodes the body of the response; `undefined`: it has none. */
+  readonly response: ValueShape<Body> | undefined;
+}
+
+/** Receives the records of a stream. */
+export interface StreamListener<T> {
+  readonly shape: ValueShape<T>;
+  record(this: void, value: T): void;
+  /** Called when the connection is lost, which ends the stream. */
+  lost(this: void, error: FolkmootError): void;
+}
+
+/**
+ * A request that waits for its response. It is kept after a timeout, because the response may still
+ * come.
+ */
+interface Waiting {
+  readonly call: Call<unknown>;
+  readonly timer: NodeJS.Timeout;
+  resolve(this: void, body: unknown): void;
+  reject(this: void, error: FolkmootError): void;
+}
+
+/** Errors whose responses lack the body that the command normally has. */
+const bareErrors: ReadonlySet<string> = new Set([
+  rpcErrors.authRequired,
+  rpcErrors.handshakeRequired,
+  rpcErrors.unsupportedCommand,
+]);
+
+const { responseItemsMax } = rpcLimits;
+
+const noBody = new Uint8Array(0);
+
+/** Prepares a command of Serf's protocol. */
+export function callOf<C extends CommandName>(command: C, body: RequestOf<C>): Call<ResponseOf<C>> {
+  const { request, response } = commands[command];
+  return {
+    command,
+    // Both shapes belong to this command, but the compiler cannot infer that from the table.
+    request: request === undefined ? noBody : encodeBody(command, request as never, body),
+    response: response as ValueShape<ResponseOf<C>> | undefined,
+  };
+}
+
+/**
+ * @throws FolkmootError `ERR_OPTION` for a value that the protocol cannot represent, such as half a
+ * millisecond.
+ */
+function encodeBody<T>(command: string, shape: ValueShape<T>, body: T): Uint8Array {
+  try {
+    return encodeValues(valueOf(shape, body));
+  } catch (cause) {
+    const reason = errorMessage(cause);
+    const text = `The request ${command} cannot be sent: ${reason}. Check its numbers and texts.`;
+    throw new FolkmootError('ERR_OPTION', text, { option: command, value: body }, { cause });
+  }
+}
+
+export class RpcConnection {
+  readonly #options: RpcConnectionOptions;
+  readonly #values = new ValueReader();
+  readonly #waiting = new Map<number, Waiting>();
+  readonly #running = new Map<number, StreamListener<unknown>>();
+  readonly #socket: Socket;
+  #lastSeq = 0;
+  /** Handles the next value, which is either a header or the body that belongs to the last header. */
+  #take: (value: Uint8Array) => void = (value) => this.#takeHeader(value);
+  /** Why the connection ended. */
+  #loss: FolkmootError | undefined;
+
+  private constructor(options: RpcConnectionOptions, socket: Socket) {
+    this.#options = options;
+    this.#socket = socket;
+    socket.on('close', () => this.#end(this.#lose('the agent closed the connection')));
+    socket.on('error', (cause) => this.#lose(cause.message, cause));
+    socket.on('data', (chunk: Buffer) => this.#read(chunk));
+  }
+
+  /**
+   * Connects, performs the handshake and authenticates.
+   *
+   * @throws FolkmootError `ERR_RPC_CONNECTION`; `ERR_RPC` for an auth key that the agent refuses;
+   * the signal's reason.
+   */
+  static async dial(options: RpcConnectionOptions, signal: AbortSignal): Promise<RpcConnection> {
+    const { address, timeoutMs, authKey } = options;
+    const controller = new AbortController();
+    const onAbort = (): void => controller.abort(signal.reason);
+    signal.addEventListener('abort', onAbort, { once: true });
+    if (signal.aborted) onAbort();
+    const timer = setTimeout(() => {
+      controller.abort(connectionError(address, `no answer within ${timeoutMs} ms`));
+    }, timeoutMs);
+    let connection: RpcConnection | undefined;
+    try {
+      connection = new RpcConnection(options, await dial(address, controller.signal));
+      const introduced = connection.#introduce(authKey);
+      await unlessAborted(introduced, controller.signal);
+      return connection;
+    } catch (error) {
+      connection?.close();
+      throw error;
+    } finally {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', onAbort);
+    }
+  }
+
+  get isOpen(): boolean {
+    return this.#loss === undefined;
+  }
+
+  /** Why the connection ended; `undefined` while it is open. */
+  get loss(): FolkmootError | undefined {
+    return this.#loss;
+  }
+
+  /** Sends a command and resolves to the body of its response. Rejects with `ERR_RPC` and the agent's text. */
+  request<Body>(call: Call<Body>): Promise<Body> {
+    return this.#send(++this.#lastSeq, call);
+  }
+
+  /**
+   * Starts a stream, and resolves when the agent has accepted it. Returns the sequence number,
+   * which `stop` needs.
+   */
+  async open<T>(call: Call<unknown>, listener: StreamListener<T>): Promise<number> {
+    const seq = ++this.#lastSeq;
+    // Registered before the response arrives, because records may come in the same segment.
+    this.#running.set(seq, listener);
+    try {
+      await this.#send(seq, call);
+    } catch (error) {
+      this.#running.delete(seq);
+      throw error;
+    }
+    return seq;
+  }
+
+  /** Ignores further records of a stream. */
+  forget(seq: number): void {
+    this.#running.delete(seq);
+  }
+
+  close(): void {
+    this.#lose('it was closed from here');
+    this.#socket.destroy();
+  }
+
+  async #introduce(authKey: string): Promise<void> {
+    await this.request(callOf('handshake', { Version: protocolVersion }));
+    if (authKey !== '') await this.request(callOf('auth', { AuthKey: authKey }));
+  }
+
+  #send<Body>(seq: number, call: Call<Body>): Promise<Body> {
+    if (this.#loss !== undefined) return Promise.reject(this.#loss);
+    const { requestsWaitingMax } = rpcLimits;
+    if (this.#waiting.size >= requestsWaitingMax) {
+      const text = `${requestsWaitingMax} RPC requests wait for their answers: wait for some of them.`;
+      return Promise.reject(new FolkmootError('ERR_OVERLOAD', text, { requestsWaitingMax }));
+    }
+    return new Promise((resolve, reject) => {
+      const { responseTimeoutMs: timeoutMs } = this.#options;
+      const timer = setTimeout(() => {
+        // The request stays in `#waiting`: its response may still come, and then the body must be
+        // skipped.
+        const text = `The agent did not answer ${call.command} within ${timeoutMs} ms. It may still carry it out. Raise responseTimeoutMs to wait longer.`;
+        reject(new FolkmootError('ERR_TIMEOUT', text, { timeoutMs, command: call.command }));
+      }, timeoutMs);
+      this.#waiting.set(seq, { call, timer, resolve, reject });
+      const header = encodeValues(valueOf(requestHeader, { Command: call.command, Seq: seq }));
+      this.#socket.cork();
+      this.#socket.write(header);
+      if (call.request.length > 0) this.#socket.write(call.request);
+      this.#socket.uncork();
+    });
+  }
+
+  #read(chunk: Uint8Array): void {
+    if (this.#loss !== undefined) return;
+    try {
+      this.#values.push(chunk);
+      const { responseBytesMax } = rpcLimits;
+      for (
+        let value = this.#values.next(responseBytesMax);
+        value !== undefined && this.isOpen;
+        value = this.#values.next(responseBytesMax)
+      ) {
+        this.#take(value);
+      }
+    } catch (cause) {
+      const reason = errorMessage(cause);
+      this.#lose(`what it sent cannot be read (${reason})`, cause);
+      this.#socket.destroy();
+    }
+  }
+
+  #takeHeader(bytes: Uint8Array): void {
+    const { Seq, Error: error } = decodeValue(responseHeader, bytes);
+    const seq = Number(Seq);
+    const waiting = this.#waiting.get(seq);
+    if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
+    // Without an error this is a record. It may belong to a stream that was stopped in the
+    // meantime.
+    if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
+    return undefined;
+  }
+
+  #takeResponse(seq: number, { call }: Waiting, error: string): void {
+    const { response } = call;
+    if (response === undefined || bareErrors.has(error)) this.#settle(seq, error, undefined);
+    else
+      this.#expect((value) =>
+        this.#settle(seq, error, decodeValue(response, value, responseItemsMax)),
+      );
+  }
+
+  #takeRecord(seq: number, value: Uint8Array): void {
+    const running = this.#running.get(seq);
+    running?.record(decodeValue(running.shape, value, responseItemsMax));
+  }
+
+  #settle(seq: number, error: string, body: unknown): void {
+    const waiting = this.#waiting.get(seq);
+    if (waiting === undefined) return;
+    const { call, timer, resolve, reject } = waiting;
+    this.#waiting.delete(seq);
+    clearTimeout(timer);
+    if (error === '') resolve(body);
+    else reject(new FolkmootError('ERR_RPC', error, { command: call.command, error, body }));
+  }
+
+  /** Passes the next value to `take`. The value after that is a header again. */
+  #expect(take: (value: Uint8Array) => void): void {
+    this.#take = (value) => {
+      this.#take = (next) => this.#takeHeader(next);
+      take(value);
+    };
+  }
+
+  /** Records why the connection ended. The first reason is kept. */
+  #lose(reason: string, cause?: unknown): FolkmootError {
+    this.#loss ??= connectionError(this.#options.address, reason, cause);
+    return this.#loss;
+  }
+
+  #end(error: FolkmootError): void {
+    // Streams that the agent has not accepted yet are notified by their request, which rejects.
+    const begun = [...this.#running].filter(([seq]) => !this.#waiting.has(seq));
+    this.#running.clear();
+    for (const { timer, reject } of this.#waiting.values()) {
+      clearTimeout(timer);
+      reject(error);
+    }
+    this.#waiting.clear();
+    this.#values.clear();
+    for (const [, { lost }] of begun) lost(error);
+  }
+}
+
+/** Settles like `promise`, or rejects with the signal's reason if that is aborted first. */
+function unlessAborted(promise: Promise<void>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(signal.reason);
+    signal.addEventListener('abort', onAbort, { once: true });
+    if (signal.aborted) onAbort();
+    promise.then(resolve, reject);
+  });
+}

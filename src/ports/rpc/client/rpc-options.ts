@@ -1,0 +1,85 @@
+/** The options of an RPC client. */
+
+import { rpcPort, portMax } from '../../../model/default-ports.ts';
+import { FolkmootError } from '../../../model/error.ts';
+import { refuseMistyped } from '../../../model/known-options.ts';
+import { timerMsMax } from '../../../model/timer.ts';
+import { isPartOfAddress } from '../../../node/host-port.ts';
+import { optionError, parseBoolean } from '../../../node/option-values.ts';
+import type { RpcAddress } from './dial.ts';
+
+export interface RpcClientOptions {
+  /** `host:port` or `[v6]:port`; without a port, 7373. Default `127.0.0.1:7373`, as in Serf. */
+  readonly address?: string;
+  readonly authKey?: string;
+  /** Time limit for connecting, handshake and authentication together. Default 10,000. */
+  readonly timeoutMs?: number;
+  /**
+   * Time limit for each response. Joins and leaves are answered only when they are complete.
+   * Default 60,000.
+   */
+  readonly responseTimeoutMs?: number;
+  /**
+   * Whether to connect again at the next request, and to continue streams, after a connection was
+   * lost. Default false.
+   */
+  readonly reconnect?: boolean;
+  /** Aborts the first attempt to connect. */
+  readonly signal?: AbortSignal;
+}
+
+export interface ResolvedRpcOptions {
+  readonly address: RpcAddress;
+  readonly authKey: string;
+  readonly timeoutMs: number;
+  readonly responseTimeoutMs: number;
+  readonly reconnect: boolean;
+}
+
+/** @throws FolkmootError `ERR_OPTION`. */
+export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
+  // The first release ignored unknown options, and programs may pass their whole configuration.
+  refuseMistyped(options, optionNames);
+  const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
+  const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;
+  return {
+    address: parseAddress(address),
+    authKey: parseAuthKey(authKey),
+    timeoutMs: parseTimeout('timeoutMs', timeoutMs),
+    responseTimeoutMs: parseTimeout('responseTimeoutMs', responseTimeoutMs),
+    reconnect: parseBoolean('reconnect', reconnect),
+  };
+}
+
+const optionNames = [
+  'address',
+  'authKey',
+  'timeoutMs',
+  'responseTimeoutMs',
+  'reconnect',
+  'signal',
+] as const satisfies readonly (keyof RpcClientOptions)[];
+
+/** Validates an auth key, for clients and servers. */
+export function parseAuthKey(authKey: unknown): string {
+  if (typeof authKey === 'string') return authKey;
+  throw optionError('authKey', '(hidden)', "Give a text; '' for none.");
+}
+
+function parseAddress(address: unknown): RpcAddress {
+  const text = typeof address === 'string' ? address : '';
+  const match = /^(?:\[(?<v6>[^\]]+)\]|(?<host>[^:]+))(?::(?<port>\d{1,5}))?$/.exec(text);
+  const port = Number(match?.groups?.['port'] ?? rpcPort);
+  const host = match?.groups?.['v6'] ?? match?.groups?.['host'];
+  if (host === undefined || isPartOfAddress(host) || port < 1 || port > portMax) {
+    const message = `'${String(address)}' is no RPC address: give host:port, such as 127.0.0.1:7373 or [::1]:7373.`;
+    throw new FolkmootError('ERR_OPTION', message, { option: 'address', value: address });
+  }
+  return { host, port };
+}
+
+function parseTimeout(option: string, value: number): number {
+  if (Number.isInteger(value) && value > 0 && value <= timerMsMax) return value;
+  const text = `Option ${option} is not valid: ${value}. Give whole milliseconds, from 1 to ${timerMsMax}.`;
+  throw new FolkmootError('ERR_OPTION', text, { option, value });
+}

@@ -1,0 +1,61 @@
+/** The events that an agent's stream emits. */
+
+import { shownRecord } from '../../../streams/json.ts';
+import type { MemberEventKind } from '../event-filter.ts';
+import type { StreamRecord } from '../protocol.ts';
+import { agentMember } from './agent-member.ts';
+import type { AgentMember } from './agent-member.ts';
+
+export type StreamEvent =
+  | { readonly kind: MemberEventKind; readonly members: readonly AgentMember[] }
+  | {
+      readonly kind: 'user';
+      readonly name: string;
+      readonly payload: Uint8Array;
+      readonly time: number | bigint;
+      readonly coalesce: boolean;
+    }
+  | {
+      readonly kind: 'query';
+      /** The number that the agent has given the query on this connection. */
+      readonly id: number;
+      readonly name: string;
+      readonly payload: Uint8Array;
+      readonly time: number | bigint;
+      /** Responds to the query, which is possible once and before its deadline. */
+      respond(payload: Uint8Array): Promise<void>;
+    };
+
+const noBytes = new Uint8Array(0);
+
+/** Converts a record into an event; `undefined` for an unknown kind, which no agent sends today. */
+export function streamEvent(
+  record: StreamRecord,
+  respond: (id: number, payload: Uint8Array) => Promise<void>,
+): StreamEvent | undefined {
+  const { Event: kind, Name: name, LTime: time } = record;
+  const payload = record.Payload ?? noBytes;
+  switch (kind) {
+    case 'member-join':
+    case 'member-leave':
+    case 'member-failed':
+    case 'member-update':
+    case 'member-reap':
+      return { kind, members: (record.Members ?? []).map(agentMember) };
+    case 'user':
+      return shownRecord({ kind, name, payload, time, coalesce: record.Coalesce });
+    case 'query': {
+      const id = Number(record.ID);
+      return shownRecord({
+        kind,
+        id,
+        name,
+        payload,
+        time,
+        respond: (answer) => respond(id, answer),
+      });
+    }
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * The RPC commands that Serf does not have: for the registry, the doctor, the reasons for a
+ * member's status, and refused messages.
+ */
+
+import { internalsOf } from '../../../node/internals.ts';
+import type { ServiceRegistry } from '../../../registry/service-registry.ts';
+import type { ExtensionName, RpcExtension, RpcExtensions } from '../server/extensions.ts';
+import { doctorCommand } from './doctor-command.ts';
+import { observeCommand } from './observe-command.ts';
+import { readyCommand } from './readiness.ts';
+import { refusalsCommand } from './refusals-command.ts';
+import type { RefusalCounters } from './refusals-command.ts';
+import { registryCommands } from './registry-commands.ts';
+import type { Register } from './registry-commands.ts';
+import { topCommand } from './top-command.ts';
+import { whyCommand } from './why-command.ts';
+
+/** What those commands work with. */
+export interface ExtensionContext extends RefusalCounters {
+  /** The error message of registry commands for a node without a registry. It says how to get one. */
+  readonly withoutRegistry: string;
+  /** Whether the process runs nothing but the node, so that all of its memory and CPU time are the node's. */
+  readonly isAgent?: boolean;
+  /** Registers the service of a client, in place of the registry's own method. */
+  readonly register?: Register | undefined;
+  /** Rewords a text that may name options of the node. */
+  readonly reword?: (text: string) => string;
+}
+
+export function nodeExtensions(context: ExtensionContext): RpcExtensions {
+  const { node, withoutRegistry } = context;
+  const internals = internalsOf(node);
+  // Read at each call, because a program may open its registry later, and close it.
+  const registry = () => internals.openRegistry as ServiceRegistry | undefined; // The registry sets it.
+  // A node has one doctor, even with several RPC ports: it also answers the doctors of other
+  // members, and ends with the node.
+  internals.doctor ??= doctorCommand(node, registry, context.isAgent);
+  return new Map<ExtensionName, RpcExtension>([
+    ...registryCommands(registry, withoutRegistry, context.register),
+    ['folkmoot-ready', readyCommand(node, registry)],
+    ['folkmoot-why', whyCommand(node, context.reword)],
+    ['folkmoot-observe', observeCommand(node, registry)],
+    ['folkmoot-top', topCommand(node, registry)],
+    ['folkmoot-doctor', internals.doctor as RpcExtension], // Set above.
+    ['folkmoot-refusals', refusalsCommand(context)],
+  ]);
+}

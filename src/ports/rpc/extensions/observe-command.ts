@@ -1,0 +1,126 @@
+/**
+ * `folkmoot-observe`: the changes of members and services after a cursor, as soon as there are any. Observers ask
+ * again and again, so the member keeps nothing for each of them, and a slow one costs it no memory.
+ */
+
+import { auditTime, firstValueFrom, merge, race, share, timer } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import { replay } from '../../../diagnostics/journal/journal.ts';
+import type { OwnerDelta } from '../../../model/catalogue-message.ts';
+import type { FolkmootNode } from '../../../node/api.ts';
+import { internalsOf } from '../../../node/internals.ts';
+import type { CatalogueStore } from '../../../registry/catalogue-store.ts';
+import type { NodeCatalogue } from '../../../registry/node-catalogue.ts';
+import { encodeServiceRecord } from '../../../wire/service-record.ts';
+import { encodeObservation, observeWaitMs } from '../observation.ts';
+import type { Observation, ObserverCursor } from '../observation.ts';
+import type { RpcExtension } from '../server/extensions.ts';
+import { demandReady } from './readiness.ts';
+import type { Readiness } from './readiness.ts';
+import { bodyError, fieldsOf } from './request-body.ts';
+
+/** Changes of owners that are remembered; an observer that is further behind gets everything. */
+const changesMax = 20_000;
+
+/** Changes within this time are sent together. */
+const gatherMs = 10;
+
+export function observeCommand(
+  node: FolkmootNode,
+  registry: () => Readiness | undefined,
+): RpcExtension {
+  let feed: ObserverFeed | undefined;
+  return {
+    ask: async (body) => {
+      const cursor = cursorOf(body);
+      // Observers of every release keep what they have after a refusal, and try the next member.
+      await demandReady(registry() ?? node);
+      return (feed ??= new ObserverFeed(node)).next(cursor);
+    },
+  };
+}
+
+class ObserverFeed {
+  readonly #node: FolkmootNode;
+  readonly #change$: Observable<unknown>;
+  /** The owners of the latest changes, oldest first. */
+  readonly #changed: string[] = [];
+  #forgotten = 0;
+  /** All observers that wait at one cursor get the same text. */
+  #last: { readonly key: string; readonly text: string } | undefined;
+
+  constructor(node: FolkmootNode) {
+    const { members$, catalogue$ } = internalsOf(node).feed;
+    this.#node = node;
+    this.#change$ = merge(members$, catalogue$).pipe(auditTime(gatherMs), share());
+    catalogue$.subscribe((deltas) => {
+      for (const { owner } of deltas) this.#changed.push(owner);
+      if (this.#changed.length > changesMax)
+        this.#forgotten += this.#changed.splice(0, changesMax / 2).length;
+    });
+  }
+
+  async next(from: ObserverCursor | undefined): Promise<string> {
+    const { facts, owners } = this.#cursor;
+    if (from?.facts === facts && from.owners === owners) {
+      const woken = await firstValueFrom(race(this.#change$, timer(observeWaitMs)), {
+        defaultValue: null,
+      });
+      if (woken === null) throw new Error('The node is shut down.');
+    }
+    const key = JSON.stringify([from, this.#cursor, this.#store !== undefined]);
+    if (this.#last?.key !== key) this.#last = { key, text: encodeObservation(this.#since(from)) };
+    return this.#last.text;
+  }
+
+  get #cursor(): ObserverCursor {
+    return { facts: this.#node.journal.lastIndex, owners: this.#forgotten + this.#changed.length };
+  }
+
+  get #store(): CatalogueStore | undefined {
+    return (internalsOf(this.#node).registry as NodeCatalogue | undefined)?.store; // The registry sets it.
+  }
+
+  #since(from: ObserverCursor | undefined): Observation {
+    const { journal, name } = this.#node;
+    const store = this.#store;
+    const entries = from === undefined ? [] : journal.since(from.facts);
+    const isGapless =
+      from !== undefined &&
+      from.facts + entries.length === journal.lastIndex &&
+      from.owners >= this.#forgotten;
+    const owners = isGapless
+      ? new Set(this.#changed.slice(from.owners - this.#forgotten))
+      : store?.owners;
+    return {
+      member: name,
+      hasRegistry: store !== undefined,
+      cursor: this.#cursor,
+      checkpoint: isGapless
+        ? undefined
+        : [...replay(journal.entries, journal.base.values()).values()],
+      facts: isGapless ? entries.map(({ fact }) => fact) : [],
+      owners: Array.from(owners ?? [], (owner) => stateOf(owner, store)),
+    };
+  }
+}
+
+function stateOf(owner: string, store: CatalogueStore | undefined): OwnerDelta {
+  const part = store?.part(owner);
+  const entries = Array.from(part?.services.values() ?? [], ({ id, version, time, record }) => ({
+    id,
+    version,
+    time,
+    body: encodeServiceRecord(record),
+  }));
+  return { owner, epoch: part?.epoch ?? 0, from: 0, to: part?.version ?? 0, entries };
+}
+
+function cursorOf(body: unknown): ObserverCursor | undefined {
+  if (body === null) return undefined;
+  const { facts, owners } = fieldsOf(body);
+  if (Number.isSafeInteger(facts) && Number.isSafeInteger(owners))
+    return { facts: Number(facts), owners: Number(owners) };
+  throw bodyError('Give the cursor of the last answer, or null.', body);
+}

@@ -1,0 +1,42 @@
+/** `folkmoot-refusals`: counts what this agent has received and refused since its start, by reason. */
+
+import type { FolkmootNode } from '../../../node/api.ts';
+import type { RpcExtension } from '../server/extensions.ts';
+import type { RpcServerStats } from '../server/rpc-server.ts';
+
+/**
+ * Counters in groups. Those that are 0 are included, except in `unreadable` and `disbelieved`,
+ * whose counters are named after reasons.
+ */
+export type RefusalsAnswer = Readonly<Record<string, Readonly<Record<string, number>>>>;
+
+/** The sources of the counters. */
+export interface RefusalCounters {
+  readonly node: FolkmootNode;
+  /** The statistics of the RPC server, available once it is open. */
+  readonly rpcStats: () => RpcServerStats;
+  /** Counts mDNS messages that had no effect; `undefined`: this node does not use mDNS. */
+  readonly discovery?:
+    { readonly stats: { readonly unreadable: number; readonly unanswered: number } } | undefined;
+}
+
+export function refusalsCommand(context: RefusalCounters): RpcExtension {
+  return {
+    ask: async (): Promise<RefusalsAnswer> => {
+      const { wireDrops, drops, acceptErrors, sendErrors, coordinatesRejected, catalogue } =
+        await context.node.stats();
+      const { overflowed, refused, wrongKeys, commandsRefused, recordsDropped, acceptsFailed } =
+        context.rpcStats();
+      return {
+        unreadable: wireDrops,
+        disbelieved: drops,
+        node: { acceptErrors, sendErrors, coordinatesRejected },
+        ...(catalogue !== undefined && {
+          catalogue: { refused: catalogue.refused, gaps: catalogue.gaps },
+        }),
+        rpc: { overflowed, refused, wrongKeys, commandsRefused, recordsDropped, acceptsFailed },
+        ...(context.discovery !== undefined && { mdns: { ...context.discovery.stats } }),
+      };
+    },
+  };
+}

@@ -1,0 +1,191 @@
+/**
+ * The RPC commands for the service registry: finding and watching services, and registering those
+ * of this agent.
+ */
+
+import { auditTime, map, merge, startWith } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import type {
+  Registration,
+  Registry,
+  ServiceInput,
+  ServiceInstance,
+} from '../../../registry/api.ts';
+import type { ServiceRegistry } from '../../../registry/service-registry.ts';
+import { checkStatusOf } from '../../../model/check-result.ts';
+import { FolkmootError } from '../../../model/error.ts';
+import { writtenChecks } from '../../../model/service-node-check.ts';
+import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
+import { demandReady, onceReady } from './readiness.ts';
+import { bodyError, fieldsOf, isFields, textOf } from './request-body.ts';
+import type { BodyFields } from './request-body.ts';
+
+/** All instances that match now. Each record is complete, so a client that misses one has lost nothing. */
+export interface WatchRecord {
+  readonly service: string;
+  readonly revision: number;
+  readonly instances: readonly ServiceInstance[];
+}
+
+/** All instances of several services in any state, for who compares or copies them. */
+export interface InstancesAnswer {
+  readonly instances: readonly ServiceInstance[];
+  /** Why some of them may be out of date; empty if the registry is not frozen. */
+  readonly outdated: string;
+  /** When the process of the agent started, in milliseconds since the Unix epoch: a new one has to learn all. */
+  readonly startedAt: number;
+}
+
+/** Changes within this time are announced together by `folkmoot-changes`. */
+const gatherMs = 100;
+
+/** The service that a command has registered, deregistered or reported on. */
+export interface RegisteredAnswer {
+  readonly service: string;
+  readonly id: string;
+}
+
+/**
+ * The kinds of checks that a client may register. Scripts are excluded: everyone who can connect to
+ * the RPC port, which on loopback is every user of the machine, could run commands as the agent's
+ * user.
+ */
+const checkKinds = ['http', 'tcp', 'grpc', 'ttlMs', 'alias'] as const;
+
+export type Register = (input: ServiceInput) => Promise<Registration>;
+
+export function registryCommands(
+  registry: () => ServiceRegistry | undefined,
+  withoutRegistry: string,
+  registerService?: Register,
+): readonly (readonly [ExtensionName, RpcExtension])[] {
+  const open = (): ServiceRegistry => {
+    const opened = registry();
+    if (opened !== undefined) return opened;
+    throw new FolkmootError('ERR_STATE', withoutRegistry, { state: 'off' });
+  };
+  const offer = registerService ?? ((input) => open().register(input));
+  const ready = (): Promise<ServiceRegistry> => demandReady(open());
+  return [
+    ['folkmoot-services', { ask: async () => Array.from((await ready()).services.values()) }],
+    ['folkmoot-resolve', { ask: async (body) => resolve(await ready(), fieldsOf(body)) }],
+    ['folkmoot-watch', { follow: (body) => watch(open(), fieldsOf(body)), isState: true }],
+    ['folkmoot-instances', { ask: async (body) => listInstances(await ready(), fieldsOf(body)) }],
+    ['folkmoot-outputs', { ask: async (body) => outputs(open(), fieldsOf(body)) }],
+    ['folkmoot-changes', { follow: () => changes(open()), isState: true }],
+    ['folkmoot-register', { ask: (body) => register(offer, body) }],
+    ['folkmoot-update', { ask: (body) => update(open, body) }],
+    ['folkmoot-deregister', { ask: (body) => deregister(open, body) }],
+    ['folkmoot-report', { ask: (body) => report(open, body) }],
+  ];
+}
+
+function resolve(registry: Registry, body: BodyFields): readonly ServiceInstance[] {
+  const { service: _service, ...options } = body;
+  // The registry validates the options.
+  return registry.resolve(textOf(body, 'service'), options);
+}
+
+function outputs(registry: Registry, body: BodyFields): ReturnType<Registry['outputs']> {
+  return registry.outputs({ node: textOf(body, 'node'), id: textOf(body, 'id') });
+}
+
+function watch(registry: Registry, body: BodyFields): Observable<WatchRecord> {
+  const { service: _service, ...options } = body;
+  const changes$ = registry.watch(textOf(body, 'service'), options);
+  return onceReady(registry, changes$).pipe(
+    map(({ service, revision, instances }): WatchRecord => ({ service, revision, instances })),
+  );
+}
+
+function listInstances(registry: ServiceRegistry, { services }: BodyFields): InstancesAnswer {
+  const names = services ?? [...registry.services.keys()];
+  if (!Array.isArray(names)) throw bodyError('services: give a list of names.', services);
+  const { freeze } = registry;
+  const listed = names.flatMap((name) => registry.listed(String(name)));
+  return {
+    // Mirrors before 0.3.0 take the health of a copy from the checks alone.
+    instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
+    outdated: freeze.isFrozen ? freeze.text : '',
+    startedAt: Math.round(performance.timeOrigin),
+  };
+}
+
+/** Emits a number at first and after changes. The client then asks for the instances that it needs. */
+function changes(registry: ServiceRegistry): Observable<number> {
+  const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
+  return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));
+}
+
+async function register(offer: Register, body: unknown): Promise<RegisteredAnswer> {
+  const input = fieldsOf(body);
+  demandChecks(input);
+  // The registry validates everything else.
+  const { service, id } = await offer(input as unknown as ServiceInput);
+  return { service, id };
+}
+
+function demandChecks({ checks = [] }: BodyFields): void {
+  if (!Array.isArray(checks)) throw bodyError('checks: give a list of checks.', checks);
+  for (const check of checks) demandCheck(check);
+}
+
+function demandCheck(check: unknown): void {
+  const isAllowed = isFields(check) && checkKinds.some((kind) => kind in check);
+  if (isAllowed && !('script' in check) && !('run' in check)) return;
+  const text = `Over RPC a check is one of ${checkKinds.join(', ')}. Scripts are declared in the configuration of the agent ("services"): who reaches its RPC port is not to run commands.`;
+  throw bodyError(text, check);
+}
+
+interface Registered {
+  readonly registration: Registration;
+  readonly fields: BodyFields;
+}
+
+/** Changes the given fields of a service, and keeps the others. */
+async function update(open: () => Registry, body: unknown): Promise<RegisteredAnswer> {
+  const { registration, fields } = registrationOf(open(), body);
+  demandChecks(fields);
+  const { id: _id, ...change } = fields;
+  await registration.update(change); // It validates everything else.
+  const { service, id } = registration;
+  return { service, id };
+}
+
+async function deregister(open: () => Registry, body: unknown): Promise<RegisteredAnswer> {
+  const { registration } = registrationOf(open(), body);
+  const { service, id } = registration;
+  await registration.deregister();
+  return { service, id };
+}
+
+async function report(open: () => Registry, body: unknown): Promise<RegisteredAnswer> {
+  const { registration, fields } = registrationOf(open(), body);
+  const { service, id } = registration;
+  const { output = '' } = fields;
+  const said = textOf(fields, 'status');
+  const status = checkStatusOf(said);
+  if (status === undefined) {
+    throw bodyError(`status: ${said} is none of passing, warning and critical.`, said);
+  }
+  if (typeof output !== 'string') throw bodyError('output: give a text.', output);
+  await registration.report(textOf(fields, 'check'), status, output);
+  return { service, id };
+}
+
+function registrationOf(registry: Registry, body: unknown): Registered {
+  const fields = fieldsOf(body);
+  const id = textOf(fields, 'id');
+  const registration = registry.registrations.get(id);
+  if (registration !== undefined) return { registration, fields };
+  const ids = Array.from(registry.registrations.keys()).toSorted();
+  const shown = ids.slice(0, idsShown).join(', ');
+  const more = ids.length > idsShown ? ', …' : '';
+  const known = ids.length === 0 ? 'It has none.' : `There are: ${shown}${more}.`;
+  const text = `This agent has registered no service with the id '${id}'. ${known}`;
+  throw new FolkmootError('ERR_OPTION', text, { option: 'id', value: id });
+}
+
+/** Maximum number of ids in an error message. */
+const idsShown = 20;

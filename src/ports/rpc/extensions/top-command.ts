@@ -1,0 +1,142 @@
+/** `folkmoot-top`: the cluster at a glance, again after each change. */
+
+import {
+  auditTime,
+  combineLatest,
+  interval,
+  map,
+  merge,
+  of,
+  startWith,
+  takeUntil,
+  tap,
+} from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import { Timeline } from '../../../diagnostics/journal/timeline.ts';
+import type { TimelineStep } from '../../../diagnostics/journal/timeline.ts';
+import type { MemberStatus } from '../../../model/member.ts';
+import { nameKey } from '../../../model/service.ts';
+import { byCondition, conditionOf } from '../../../model/service-summary.ts';
+import type { ServiceCondition, ServiceLevel } from '../../../model/service-summary.ts';
+import type { FolkmootNode } from '../../../node/api.ts';
+import { internalsOf } from '../../../node/internals.ts';
+import type { ServiceChanges } from '../../../registry/service-index.ts';
+import type { ServiceSummary } from '../../../registry/api.ts';
+import type { ServiceRegistry } from '../../../registry/service-registry.ts';
+import type { RpcExtension } from '../server/extensions.ts';
+
+/** Complete, so that a client that misses one has lost nothing. All times are milliseconds since the Unix epoch. */
+export interface TopRecord extends TopMembers, TopServices {
+  /** The node whose view this is. */
+  readonly observer: string;
+  readonly now: number;
+}
+
+interface TopMembers {
+  /** How many members have each status. */
+  readonly members: Readonly<Record<MemberStatus, number>>;
+  /** Suspected and failed members, the latest first. */
+  readonly ill: readonly {
+    readonly name: string;
+    readonly status: MemberStatus;
+    readonly since: number;
+  }[];
+  /** What happened, the latest first. */
+  readonly steps: readonly TimelineStep[];
+}
+
+interface TopServices {
+  /** How many services are on each level; missing if this agent has no registry. */
+  readonly services?: Readonly<Record<ServiceLevel, number>>;
+  /** The services, the worst first. */
+  readonly worst: readonly ServiceCondition[];
+  /** Why the registry keeps the services of failed members; empty if it does not. */
+  readonly freeze: string;
+}
+
+/** Maximum length of each list: more than a terminal has lines. */
+const shownMax = 100;
+/** Changes within this time are sent together. */
+const gatherMs = 200;
+/** The longest time between two records. A clock that stands still shows that the agent does, too. */
+const beatMs = 1_000;
+
+export function topCommand(
+  node: FolkmootNode,
+  registry: () => ServiceRegistry | undefined,
+): RpcExtension {
+  return { follow: () => records$(node, registry()), isState: true };
+}
+
+function records$(
+  node: FolkmootNode,
+  registry: ServiceRegistry | undefined,
+): Observable<TopRecord> {
+  const timeline = new Timeline(node.journal, node.name);
+  let steps: readonly TimelineStep[] = [];
+  const members$ = atOnceAndAfter(internalsOf(node).feed.members$).pipe(
+    map((): TopMembers => {
+      steps = [...timeline.read().toReversed(), ...steps].slice(0, shownMax);
+      return { ...membersOf(node), steps };
+    }),
+  );
+  const services$ =
+    registry === undefined ? of<TopServices>({ worst: [], freeze: '' }) : topServices$(registry);
+  const beat$ = interval(beatMs).pipe(startWith(0));
+  return combineLatest([members$, services$, beat$]).pipe(
+    map(([members, services]) => ({
+      observer: node.name,
+      now: Date.now(),
+      ...members,
+      ...services,
+    })),
+    takeUntil(node.closed),
+  );
+}
+
+function atOnceAndAfter(change$: Observable<unknown>): Observable<unknown> {
+  return change$.pipe(auditTime(gatherMs), startWith(undefined));
+}
+
+function membersOf({ members }: FolkmootNode): Pick<TopMembers, 'members' | 'ill'> {
+  const counts = { alive: 0, suspect: 0, leaving: 0, left: 0, failed: 0 };
+  for (const { status } of members.values()) counts[status] += 1;
+  const ill = [...members.values()]
+    .filter(({ status }) => status === 'failed' || status === 'suspect')
+    .map(({ name, status, goneSince, nodeStateSince }) => ({
+      name,
+      status,
+      since: goneSince ?? nodeStateSince,
+    }))
+    .toSorted((a, b) => b.since - a.since);
+  return { members: counts, ill: ill.slice(0, shownMax) };
+}
+
+function topServices$(registry: ServiceRegistry): Observable<TopServices> {
+  /** Those that have not changed are not looked at again. */
+  const known = new Map<string, ServiceCondition>();
+  const forget = (services: ServiceChanges): void => {
+    for (const name of services.keys()) known.delete(name);
+  };
+  const conditionFor = ({ service, healthy }: ServiceSummary): ServiceCondition => {
+    const condition =
+      known.get(nameKey(service)) ??
+      conditionOf(service, registry.resolve(service, { healthy: false }), healthy);
+    known.set(nameKey(service), condition);
+    return condition;
+  };
+  const change$ = merge(registry.changed$.pipe(tap(forget)), registry.freeze$);
+  return atOnceAndAfter(change$).pipe(
+    map(() => {
+      const conditions = Array.from(registry.services.values(), conditionFor);
+      const counts = { down: 0, degraded: 0, warning: 0, passing: 0 };
+      for (const { level } of conditions) counts[level] += 1;
+      return {
+        services: counts,
+        worst: conditions.toSorted(byCondition).slice(0, shownMax),
+        freeze: registry.freeze.isFrozen ? registry.freeze.text : '',
+      };
+    }),
+  );
+}

@@ -1,0 +1,56 @@
+/** `folkmoot-why`: explains the status that a member has for this agent. */
+
+import type { FolkmootNode } from '../../../node/api.ts';
+import type { RpcExtension } from '../server/extensions.ts';
+import { fieldsOf, textOf } from './request-body.ts';
+
+export interface WhyAnswer {
+  readonly name: string;
+  /** The node whose view this is. */
+  readonly observer: string;
+  readonly status: string;
+  /** Milliseconds since the Unix epoch, as all times here. */
+  readonly since?: number;
+  readonly refutedBefore: number;
+  readonly gaps: readonly string[];
+  readonly journalSince?: number;
+  readonly chain: readonly WhyStep[];
+  /** The whole explanation as text for people, as of now. */
+  readonly text: string;
+}
+
+export interface WhyStep {
+  readonly at: number;
+  readonly text: string;
+  /** The facts of this step, each with its cause. */
+  readonly facts: readonly { readonly kind: string; readonly cause: string }[];
+}
+
+export function whyCommand(
+  node: Pick<FolkmootNode, 'why'>,
+  reword = (text: string): string => text,
+): RpcExtension {
+  return {
+    ask: async (body): Promise<WhyAnswer> => {
+      const reasons = node.why(textOf(fieldsOf(body), 'name'));
+      const { name, observer, status, since, refutedBefore, gaps, journalSince } = reasons;
+      const chain = reasons.chain.map(({ at, text, entries }) => ({
+        at,
+        text,
+        facts: entries.map(({ fact }) => ({ kind: fact.kind, cause: fact.cause.kind })),
+      }));
+      return {
+        name,
+        observer,
+        status,
+        ...(since !== undefined && { since }),
+        refutedBefore,
+        gaps,
+        ...(journalSince !== undefined && { journalSince }),
+        chain,
+        // A client cannot call the node's `history`.
+        text: reword(reasons.explain().replace(`; history({ name: '${name}' }) has them`, '')),
+      };
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** The public names of `folkmoot/rpc`: a client and a server for Serf's RPC protocol. */
+
+import type { FolkmootNode } from '../../node/api.ts';
+import { nodeExtensions } from './extensions/node-extensions.ts';
+import { NodeBackend } from './node-backend.ts';
+import type { NodeBackendOptions } from './node-backend.ts';
+import { resolveServeOptions } from './serve-options.ts';
+import type { ServeRpcOptions } from './serve-options.ts';
+import { RpcServer } from './server/rpc-server.ts';
+import type { RpcServerLog, RpcServerOptions, RpcServerStats } from './server/rpc-server.ts';
+
+/**
+ * Makes a node accessible to Serf's RPC clients: the `serf` command line, libraries, and our
+ * client. Folkmoot's own commands, such as `folkmoot services`, work too; those about services need
+ * an open registry (`createRegistry`). The server closes with the node.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an address that other machines reach, without `authKey`;
+ * `ERR_BIND`.
+ */
+export async function serveRpc(
+  node: FolkmootNode,
+  options: ServeRpcOptions = {},
+  log?: RpcServerLog,
+): Promise<RpcServer> {
+  const resolved = resolveServeOptions(options);
+  const rpcStats = (): RpcServerStats => server.stats;
+  const own = nodeExtensions({ node, rpcStats, withoutRegistry });
+  const extensions = new Map([...own, ...(resolved.extensions ?? [])]);
+  const server: RpcServer = new RpcServer(
+    new NodeBackend(node, resolved),
+    { ...resolved, extensions },
+    log,
+  );
+  await server.open();
+  // Without its node, the server could not answer anything. Neither promise rejects.
+  void node.closed.then(() => server.close());
+  return server;
+}
+
+const withoutRegistry =
+  'The program of this node has no open registry. Services are known there once it calls createRegistry(node) of folkmoot/registry.';
+
+export { connectRpc, RpcClient } from './client/rpc-client.ts';
+export type { MemberFilter, RpcAnswer, RpcQueryOptions } from './client/rpc-client.ts';
+export type { AgentMember } from './client/agent-member.ts';
+export type { RpcClientOptions } from './client/rpc-options.ts';
+export type { StreamEvent } from './client/stream-event.ts';
+export { NodeBackend, RpcServer };
+export type { NodeBackendOptions, RpcServerLog, RpcServerOptions, RpcServerStats, ServeRpcOptions };
+export type { AgentEvent, BackendAnswer, BackendQuery, RpcBackend } from './backend.ts';
+export type { ExtensionName, RpcExtension, RpcExtensions } from './server/extensions.ts';
+export type { LogLevel } from './log-level.ts';
+export { rpcLimits } from './limits.ts';
+export type { BackendKeyReport, RpcKeyReport } from './answers.ts';

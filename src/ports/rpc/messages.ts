@@ -1,0 +1,37 @@
+/** Encodes and decodes messages of the RPC protocol: a header, and a body if there is one. */
+
+import type { Uint64 } from '../../model/message.ts';
+import { MsgpackReader } from '../../wire/msgpack-reader.ts';
+import { MsgpackWriter } from '../../wire/msgpack-writer.ts';
+import { responseHeader } from './protocol.ts';
+import type { ValueShape } from './shape.ts';
+
+// One writer for all calls, which is safe because it is empty between them.
+const writer = new MsgpackWriter('rpc');
+
+/** Encodes values one after another. Throws a RangeError for a value that cannot be sent. */
+export function encodeValues(...values: readonly EncodedValue[]): Uint8Array {
+  writer.reset();
+  for (const value of values) value(writer);
+  return writer.finish();
+}
+
+type EncodedValue = (writer: MsgpackWriter) => void;
+
+/** Combines a value with its shape, for {@link encodeValues}. */
+export function valueOf<T>(shape: ValueShape<T>, value: T): EncodedValue {
+  return (to) => shape.write(to, value);
+}
+
+/** Encodes the header of a response or record. */
+export function encodeHeader(seq: Uint64, error: string): Uint8Array {
+  return encodeValues(valueOf(responseHeader, { Seq: seq, Error: error }));
+}
+
+/**
+ * Decodes one value, with at most `itemsMax` items in its lists and maps. Throws a `WireError` if
+ * the bytes do not have this shape.
+ */
+export function decodeValue<T>(shape: ValueShape<T>, bytes: Uint8Array, itemsMax?: number): T {
+  return shape.read(new MsgpackReader(bytes, 0, bytes.length, itemsMax));
+}

@@ -1,0 +1,242 @@
+/** Implements Serf's RPC commands with the public interface of a node. */
+
+import { defer, merge, from, map, share, startWith, EMPTY } from 'rxjs';
+import type { Observable } from 'rxjs';
+import { arch, availableParallelism, platform } from 'node:os';
+
+import { processNow } from '../../system/process-now.ts';
+import type { Coordinate } from '../../coordinates/coordinate.ts';
+import type { Member } from '../../model/member.ts';
+import { joinable } from '../../node/address-resolver.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { coalesceEvents, coalesceMembers } from '../../streams/coalesce.ts';
+import type { MemberEvent } from '../../streams/member-events.ts';
+import type { BackendKeyReport } from './answers.ts';
+import type { AgentEvent, BackendAnswer, BackendQuery, RpcBackend } from './backend.ts';
+import type { LogLevel } from './log-level.ts';
+import { demandBase64, eventWords, inSerfsWords, sizeWords } from './serf-words.ts';
+
+/** What an agent adds to its node. */
+export interface NodeBackendOptions {
+  /** Called with the new tags before they take effect. If it throws, the change is refused. */
+  beforeTags?(tags: ReadonlyMap<string, string>): Promise<void> | void;
+  /** Emits the latest lines of the log, then new ones. Default: there is no log. */
+  monitor?(level: LogLevel): Observable<string>;
+  /** Ends the process after a client has made the node leave. Default: shuts the node down. */
+  shutdown?(this: void): void;
+  /** For `stats`: the event handlers, by event. */
+  eventHandlers?(): ReadonlyMap<string, string>;
+  /**
+   * Whether the first subscriber receives the members that exist already, as if they had just
+   * joined. Default false.
+   */
+  readonly presentFirst?: boolean;
+}
+
+const reservedPrefix = '_serf_';
+
+export class NodeBackend implements RpcBackend {
+  readonly #node: FolkmootNode;
+  readonly #options: NodeBackendOptions;
+  readonly event$: Observable<AgentEvent>;
+  /** The change of tags in progress. The next change starts from its result. */
+  #tagged: Promise<unknown> = Promise.resolve();
+
+  constructor(node: FolkmootNode, options: NodeBackendOptions = {}) {
+    this.#node = node;
+    this.#options = options;
+    this.event$ = agentEvents(node, options.presentFirst === true);
+  }
+
+  get revision(): number {
+    return this.#node.journal.lastIndex;
+  }
+
+  members(): Iterable<Member> {
+    return this.#node.members.values();
+  }
+
+  async join(addresses: readonly string[], replay: boolean): Promise<number> {
+    const { joined } = await this.#node.join(joinable(addresses), { ignoreOld: !replay });
+    return joined.length;
+  }
+
+  async leave(): Promise<void> {
+    await this.#node.leave();
+  }
+
+  shutdown(): void {
+    const { shutdown } = this.#options;
+    if (shutdown !== undefined) shutdown();
+    // Never rejects.
+    else void this.#node.shutdown();
+  }
+
+  async forceLeave(name: string, prune: boolean): Promise<void> {
+    await this.#node.forceLeave(name, { prune });
+  }
+
+  updateTags(set: ReadonlyMap<string, string>, remove: readonly string[]): Promise<void> {
+    const change = async (): Promise<void> => {
+      const tags = new Map(this.#node.local.tags);
+      for (const name of remove) tags.delete(name);
+      for (const [name, value] of set) tags.set(name, value);
+      await this.#options.beforeTags?.(tags);
+      await this.#node.setTags(tags);
+    };
+    // Changes run one after another. In parallel, both would start from the same tags, and one
+    // would be lost.
+    const changeInTurn = (): Promise<void> => this.#tagged.then(change, change);
+    const changed = inSerfsWords(changeInTurn, sizeWords);
+    this.#tagged = changed.catch(() => undefined);
+    return changed;
+  }
+
+  async emit(name: string, payload: Uint8Array, coalesce: boolean): Promise<void> {
+    const plainBytes = new TextEncoder().encode(name).length + payload.length;
+    const emit = (): Promise<unknown> => this.#node.emit(name, payload, { coalesce });
+    await inSerfsWords(emit, eventWords(plainBytes));
+  }
+
+  async query(query: BackendQuery): Promise<Observable<BackendAnswer>> {
+    const { name, payload, nodes, tags, ...rest } = query;
+    if (name.startsWith(reservedPrefix) && name !== '_serf_ping') {
+      throw new Error(`Queries cannot contain the '${reservedPrefix}' prefix`);
+    }
+    const running = this.#node.query(name, payload, {
+      ...rest,
+      ...(nodes.length > 0 && { nodes }),
+      ...(tags.size > 0 && { tags }),
+    });
+    await inSerfsWords(() => running.asked, sizeWords);
+    const acks = from(running.acks).pipe(
+      map((member) => ({ kind: 'ack' as const, from: member, payload: null })),
+    );
+    const responses = from(running).pipe(
+      map((answer) => ({ kind: 'response' as const, ...answer })),
+    );
+    return merge(acks, responses);
+  }
+
+  async keys(
+    operation: 'install' | 'use' | 'remove' | 'list',
+    key: string,
+  ): Promise<BackendKeyReport> {
+    const { keys } = this.#node;
+    if (operation !== 'list') demandBase64(key);
+    const partial = { allowPartial: true };
+    const report =
+      operation === 'list' ? await keys.list(partial) : await keys[operation](key, partial);
+    return {
+      error: keyError(report),
+      messages: report.messages,
+      keys: operation === 'list' ? report.keys : null,
+      nodes: report.nodes,
+      errors: report.errors,
+      responses: report.responses,
+    };
+  }
+
+  async stats(): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>> {
+    const { name, local } = this.#node;
+    const stats = await this.#node.stats();
+    const serf = {
+      coordinate_resets: stats.coordinateResets,
+      encrypted: stats.encrypted,
+      event_queue: stats.eventQueue,
+      event_time: stats.eventTime,
+      failed: stats.failed,
+      health_score: stats.healthScore,
+      intent_queue: stats.intentQueue,
+      left: stats.left,
+      member_time: stats.memberTime,
+      members: stats.members,
+      query_queue: stats.queryQueue,
+      query_time: stats.queryTime,
+    };
+    return new Map<string, ReadonlyMap<string, string>>([
+      ['agent', new Map([['name', name]])],
+      ['event_handlers', this.#options.eventHandlers?.() ?? new Map()],
+      ['runtime', runtimeStats()],
+      ['serf', new Map(Object.entries(serf).map(([key, value]) => [key, String(value)]))],
+      ['tags', local.tags],
+    ]);
+  }
+
+  coordinate(name: string): Promise<Coordinate | undefined> {
+    return this.#node.coordinate(name);
+  }
+
+  monitor(level: LogLevel): Observable<string> {
+    return this.#options.monitor?.(level) ?? EMPTY;
+  }
+}
+
+/**
+ * The members that are known already, as an event. A node knows itself, and members that it
+ * rejoined, before there can be subscribers. Serf's agent reports such members too.
+ */
+function arrival({ members }: FolkmootNode): MemberEvent {
+  const alive = [...members.values()].filter(({ status }) => status === 'alive');
+  const cause = { kind: 'command', command: 'create' } as const;
+  return { kind: 'member-join', at: processNow(), members: alive, cause };
+}
+
+/** Coalesces events as Serf's agent does: member events, and user events that allow it. */
+function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<AgentEvent> {
+  const member$ = defer(() =>
+    presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,
+  ).pipe(
+    coalesceMembers(),
+    map(({ kind, members }) => ({ kind, members })),
+  );
+  const user$ = node.event$.pipe(
+    coalesceEvents(),
+    map(({ name, payload, time, coalesce }) => ({
+      kind: 'user' as const,
+      name,
+      payload,
+      time,
+      coalesce,
+    })),
+  );
+  const query$ = node.query$.pipe(
+    map((query) => ({
+      kind: 'query' as const,
+      name: query.name,
+      payload: query.payload,
+      time: query.time,
+      deadlineAt: query.deadlineAt,
+      respond: (payload: Uint8Array) => inSerfsWords(() => query.respond(payload), sizeWords),
+    })),
+  );
+  // All subscribers share the coalesced events, as Serf's agent has a single event channel.
+  return merge<AgentEvent[]>(member$, user$, query$).pipe(share());
+}
+
+/** The error of a key operation in Serf's words; empty if all members succeeded. */
+function keyError(report: {
+  readonly nodes: number;
+  readonly responses: number;
+  readonly errors: number;
+}): string {
+  const { nodes, responses, errors } = report;
+  if (errors > 0) return `${errors}/${nodes} nodes reported failure`;
+  return responses === nodes ? '' : `${responses}/${nodes} nodes reported success`;
+}
+
+/** Information about the process under Go's names, as far as it exists in Node.js. */
+function runtimeStats(): ReadonlyMap<string, string> {
+  const cpus = String(availableParallelism());
+  return new Map([
+    ['arch', goArchitectures[arch()] ?? arch()],
+    ['cpu_count', cpus],
+    // Programs read this value. The number of active resources is the closest equivalent.
+    ['goroutines', String(process.getActiveResourcesInfo().length)],
+    ['max_procs', cpus],
+    ['os', platform()],
+    ['version', process.version],
+  ]);
+}
+
+const goArchitectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };

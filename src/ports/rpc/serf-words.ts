@@ -1,0 +1,59 @@
+/**
+ * Makes errors of a node begin like those of a Go agent, because scripts look for these words. The
+ * node's own message follows.
+ */
+
+import { FolkmootError } from '../../model/error.ts';
+import { base64Fault } from './base64-fault.ts';
+
+/**
+ * Runs an action of a node. If the node refuses it, the error begins with the result of `words`,
+ * unless that is `undefined`.
+ */
+export async function inSerfsWords<T>(
+  action: () => Promise<T>,
+  words: (refusal: FolkmootError) => string | undefined,
+): Promise<T> {
+  try {
+    return await action();
+  } catch (error) {
+    if (!FolkmootError.is(error)) throw error;
+    const text = words(error);
+    if (text === undefined) throw error;
+    const { code, message, details } = error;
+    throw new FolkmootError(code, `${text}: ${message}`, details, { cause: error });
+  }
+}
+
+/** Serf's words for a user event that is too large. `plainBytes` is the size of its name and payload. */
+export function eventWords(plainBytes: number): (refusal: FolkmootError) => string | undefined {
+  return ({ code, details }) => {
+    const { bytesMax } = details;
+    if (code !== 'ERR_EVENT_SIZE' || typeof bytesMax !== 'number') return undefined;
+    return plainBytes > bytesMax
+      ? `user event exceeds configured limit of ${bytesMax} bytes before encoding`
+      : `encoded user event exceeds configured limit of ${bytesMax} bytes after encoding`;
+  };
+}
+
+/** Serf's words for other things that are too large, by error code. */
+const tooLarge: Partial<Readonly<Record<FolkmootError['code'], string>>> = {
+  ERR_TAGS_SIZE: 'Encoded length of tags exceeds limit of',
+  ERR_QUERY_SIZE: 'query exceeds limit of',
+  // Serf says `key query` for every query.
+  ERR_RESPONSE_SIZE: 'failed to respond to key query: response exceeds limit of',
+};
+
+/** Serf's words for tags, queries and responses that are too large. */
+export function sizeWords({ code, details }: FolkmootError): string | undefined {
+  const words = tooLarge[code];
+  return words === undefined ? undefined : `${words} ${String(details['bytesMax'])} bytes`;
+}
+
+/** Refuses a key that is not base64. @throws FolkmootError `ERR_OPTION` */
+export function demandBase64(key: string): void {
+  const fault = base64Fault(key);
+  if (fault === undefined) return;
+  const text = `illegal base64 data at input byte ${fault}: give the base64 text of 16, 24 or 32 bytes`;
+  throw new FolkmootError('ERR_OPTION', text, { option: 'key' });
+}

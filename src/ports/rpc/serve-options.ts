@@ -1,0 +1,72 @@
+/** Validates the options of `serveRpc` before the port opens. */
+
+import type { Address } from '../../model/address.ts';
+import { rpcPort } from '../../model/default-ports.ts';
+import { refuseMistyped } from '../../model/known-options.ts';
+import {
+  parseBoolean,
+  parseInteger,
+  parseSocketAddress,
+  refuseUnknown,
+} from '../../node/option-values.ts';
+import { parseAuthKey } from './client/rpc-options.ts';
+import type { NodeBackendOptions } from './node-backend.ts';
+import type { RpcServerOptions } from './server/rpc-server.ts';
+
+export interface ServeRpcOptions extends Omit<RpcServerOptions, 'listen'>, NodeBackendOptions {
+  /**
+   * The address to listen on, as a text or as an object. Default `'127.0.0.1:7373'`, as in Serf.
+   * Port 0: any free port.
+   */
+  readonly listen?: Address | string;
+}
+
+const names = [
+  'listen',
+  'authKey',
+  'allowUnauthenticated',
+  'connectionsMax',
+  'heldBytesMax',
+  'extensions',
+  'reword',
+  'beforeTags',
+  'monitor',
+  'shutdown',
+  'eventHandlers',
+  'presentFirst',
+] as const satisfies readonly (keyof ServeRpcOptions)[];
+
+const anywhere = { ip: '127.0.0.1', port: rpcPort };
+const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
+
+/**
+ * @throws FolkmootError `ERR_OPTION`, also for a misspelt option, and for an unknown one that looks
+ * like a secret in place of `authKey`: the port would be open.
+ */
+export function resolveServeOptions(
+  options: ServeRpcOptions,
+): RpcServerOptions & NodeBackendOptions {
+  // The first release ignored unknown options, and programs may pass their whole configuration.
+  refuseMistyped(options, names);
+  if (!options.authKey) {
+    const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));
+    refuseUnknown('', Object.fromEntries(secrets.map((name) => [name, undefined])), names);
+  }
+  const {
+    listen = anywhere,
+    authKey,
+    allowUnauthenticated,
+    connectionsMax,
+    heldBytesMax,
+  } = options;
+  if (authKey !== undefined) parseAuthKey(authKey);
+  if (allowUnauthenticated !== undefined)
+    parseBoolean('allowUnauthenticated', allowUnauthenticated);
+  if (connectionsMax !== undefined) parseInteger('connectionsMax', connectionsMax, countRule);
+  if (heldBytesMax !== undefined) parseInteger('heldBytesMax', heldBytesMax, countRule);
+  const isAddress = typeof listen === 'object' && listen !== null && 'ip' in listen;
+  return {
+    ...options,
+    listen: isAddress ? listen : parseSocketAddress('listen', listen, anywhere),
+  };
+}

@@ -1,0 +1,210 @@
+/**
+ * The socket of one client. It splits the input into values, processes them one after another, and
+ * limits the output that is buffered.
+ */
+
+import type { Socket } from 'node:net';
+
+import { BehaviorSubject, first } from 'rxjs';
+
+import { errorMessage } from '../../../model/error-message.ts';
+import { rpcLimits } from '../limits.ts';
+import { ValueReader } from '../value-reader.ts';
+import { ClientOutput } from './client-output.ts';
+import type { OutputKind } from './client-output.ts';
+import type { HeldBytes, Holder } from './held-bytes.ts';
+import { Session } from './session.ts';
+import type { SessionOptions } from './session.ts';
+
+export interface ConnectionOptions extends Omit<
+  SessionOptions,
+  'send' | 'sendRecord' | 'caughtUp$'
+> {
+  readonly socket: Socket;
+  readonly held: HeldBytes;
+  /** Called when a record was dropped, because the client does not read. */
+  dropped(): void;
+  /** Called when the client was disconnected, because its data is invalid, too late or too large. */
+  refused(reason: string): void;
+}
+
+export class ClientConnection implements Holder {
+  readonly #socket: Socket;
+  readonly #options: ConnectionOptions;
+  readonly #session: Session;
+  readonly #output: ClientOutput;
+  /** Emits at once, and whenever the kernel has taken some of the output. */
+  readonly #sent = new BehaviorSubject<void>(undefined);
+  readonly #values = new ValueReader();
+  readonly #handshake: NodeJS.Timeout;
+  #grace: NodeJS.Timeout | undefined;
+  #heldBytes = 0;
+  #isWorking = false;
+  /** Whether the client has ended its side of the connection. */
+  #isFinished = false;
+  /** Whether this side has ended the connection. After that, nothing is read or written. */
+  #isOver = false;
+
+  constructor(options: ConnectionOptions) {
+    const { socket } = options;
+    this.#options = options;
+    this.#socket = socket;
+    this.#output = new ClientOutput(socket, () => {
+      this.#account();
+      this.#sent.next();
+    });
+    this.#session = new Session({
+      ...options,
+      send: (parts) => this.#write('answers', parts),
+      sendRecord: (parts, isRequired) => this.#sendRecord(parts, isRequired),
+      caughtUp$: this.#sent.pipe(first(() => !this.#isBehind)),
+    });
+    this.#handshake = setTimeout(() => {
+      if (!this.#session.isAdmitted) this.#refuse('did not shake hands and authenticate in time');
+    }, rpcLimits.handshakeTimeoutMs);
+    this.#handshake.unref();
+    this.#account();
+    socket.on('data', (chunk: Buffer) => this.#take(chunk));
+    socket.on('end', () => {
+      this.#isFinished = true;
+      if (!this.#isWorking) this.end(rpcLimits.writeTimeoutMs);
+    });
+    // Without a listener, an error would be an uncaught exception. The `close` event follows.
+    socket.on('error', () => undefined);
+    socket.on('close', () => this.#closed());
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes;
+  }
+
+  giveWay(): void {
+    this.#refuse('uses the most memory of all clients, and the limit is reached');
+  }
+
+  /** Ends the connection once all output was sent, or after `graceMs`. */
+  end(graceMs: number = rpcLimits.closeGraceMs): void {
+    if (!this.#isOver) {
+      this.#isOver = true;
+      this.#session.close();
+      this.#output.flush();
+      this.#socket.end();
+      // Further input is discarded. If it remained unread, the client would not notice the end.
+      this.#socket.resume();
+    }
+    clearTimeout(this.#grace);
+    this.#grace = setTimeout(() => this.#socket.destroy(), graceMs);
+    this.#grace.unref();
+  }
+
+  #take(chunk: Buffer): void {
+    if (this.#isOver) return;
+    this.#values.push(chunk);
+    this.#account();
+    // Reading stops until the earlier requests are done, so that a fast client fills its own buffers and
+    // not ours.
+    if (this.#isWorking) this.#socket.pause();
+    else void this.#work(); // Never rejects.
+  }
+
+  /** Clears `#isWorking` right after the loop. An `await` in between could leave a new chunk unprocessed. */
+  async #work(): Promise<void> {
+    this.#isWorking = true;
+    try {
+      for (let value = this.#next(); value !== undefined; value = this.#next()) {
+        const taken = this.#session.take(value);
+        // An `await` costs more than an answer from a cache.
+        const verdict = typeof taken === 'string' ? taken : await taken;
+        if (this.#isOver) break;
+        if (verdict === 'close') this.end();
+        else if (this.#isBehind) await this.#drained();
+      }
+    } catch (error) {
+      this.#refuse(errorMessage(error));
+    }
+    this.#isWorking = false;
+    if (this.#isOver) return;
+    this.#account();
+    if (this.#isFinished) this.end(rpcLimits.writeTimeoutMs);
+    else if (this.#socket.isPaused()) this.#socket.resume();
+  }
+
+  #next(): Uint8Array | undefined {
+    if (this.#isOver) return undefined;
+    const { requestBytesMax, strangerBytesMax } = rpcLimits;
+    return this.#values.next(this.#session.isAdmitted ? requestBytesMax : strangerBytesMax);
+  }
+
+  get #isBehind(): boolean {
+    return this.#output.unsentBytes > rpcLimits.unsentBytesMax;
+  }
+
+  /** Resolves when the client has read enough. A client that does not is disconnected. */
+  #drained(): Promise<void> {
+    const socket = this.#socket;
+    this.#output.flush();
+    // If the kernel has taken everything at once, there will be no `drain`.
+    if (!socket.writableNeedDrain) return Promise.resolve();
+    return new Promise((resolve) => {
+      const done = (): void => {
+        clearTimeout(timer);
+        socket.off('drain', done);
+        socket.off('close', done);
+        resolve();
+      };
+      const timer = setTimeout(() => {
+        this.#refuse('does not read its responses');
+        done();
+      }, rpcLimits.writeTimeoutMs);
+      socket.on('drain', done);
+      socket.on('close', done);
+    });
+  }
+
+  #sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void {
+    if (!isRequired && this.#isBehind) this.#options.dropped();
+    else this.#write('records', parts);
+  }
+
+  #write(kind: OutputKind, parts: readonly Uint8Array[]): void {
+    if (this.#isOver) return;
+    this.#output.write(kind, parts);
+    this.#account();
+  }
+
+  /**
+   * Updates the number of bytes held: incomplete requests, and output that the kernel has not taken
+   * yet.
+   */
+  #account(): void {
+    // When the socket was closed, all bytes were released at once.
+    if (this.#socket.destroyed) return;
+    const heldBytes = this.#values.capacity + this.#output.unsentBytes;
+    const more = heldBytes - this.#heldBytes;
+    if (more === 0) return;
+    this.#heldBytes = heldBytes;
+    this.#options.held.add(more);
+  }
+
+  #letGo(): void {
+    this.#options.held.add(-this.#heldBytes);
+    this.#heldBytes = 0;
+    this.#values.clear();
+  }
+
+  #refuse(reason: string): void {
+    if (this.#socket.destroyed) return;
+    this.#isOver = true;
+    this.#options.refused(reason);
+    this.#socket.destroy();
+    this.#letGo();
+  }
+
+  #closed(): void {
+    clearTimeout(this.#handshake);
+    clearTimeout(this.#grace);
+    this.#isOver = true;
+    this.#session.close();
+    this.#letGo();
+  }
+}

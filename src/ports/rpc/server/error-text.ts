@@ -1,0 +1,9 @@
+/** The message of anything that a backend throws. */
+
+import { errorMessage } from '../../../model/error-message.ts';
+
+export function errorText(error: unknown): string {
+  const text = errorMessage(error);
+  // An empty text would mean success.
+  return text === '' ? 'failed, and it is not known why' : text;
+}

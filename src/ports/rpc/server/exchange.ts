@@ -1,0 +1,23 @@
+/** A request while its handler runs. */
+
+import type { Uint64 } from '../../../model/message.ts';
+import type { RpcBackend } from '../backend.ts';
+import type { MembersCache } from './members-cache.ts';
+import type { StatsCache } from './stats-cache.ts';
+import type { ClientStreams } from './streams.ts';
+
+/** What happens to the connection after a request. */
+export type AfterRequest = 'go-on' | 'close';
+
+/** The result of a handler; a promise only if it has to wait. */
+export type Handled = AfterRequest | Promise<AfterRequest>;
+
+export interface Exchange<Body = unknown> {
+  readonly seq: Uint64;
+  readonly backend: RpcBackend;
+  readonly cache: MembersCache;
+  readonly statsCache: StatsCache;
+  readonly streams: ClientStreams;
+  /** Sends the response. An empty `error` means success. The body is a value, or the encoding of one. */
+  answer(this: void, error: string, body?: Body | Uint8Array): AfterRequest;
+}

@@ -1,0 +1,69 @@
+/** Selects members by the regular expressions of `members-filtered`. */
+
+import type { Member } from '../../../model/member.ts';
+import { expressionSize } from '../../../wire/expression-size.ts';
+import { compileRe2 } from '../../../wire/re2.ts';
+import { rpcLimits } from '../limits.ts';
+import type { RequestOf } from '../protocol.ts';
+import { rpcStatus } from './members-cache.ts';
+
+type Matches = (text: string) => boolean;
+
+/**
+ * Compiles the regular expressions, with the same anchors as Serf; `undefined` if one is invalid or
+ * too large.
+ */
+export function memberFilter({
+  Name,
+  Status,
+  Tags,
+}: RequestOf<'members-filtered'>): ((member: Member) => boolean) | undefined {
+  if ((Tags?.size ?? 0) > rpcLimits.filterTagsMax) return undefined;
+  try {
+    const name = anchored(Name);
+    const status = remembered(anchored(Status));
+    const tags = Array.from(Tags ?? [], ([tag, text]) => {
+      return { tag, matches: remembered(anchored(text)) };
+    });
+    return (member) =>
+      name(member.name) &&
+      status(rpcStatus(member)) &&
+      tags.every(({ tag, matches }) => matches(member.tags.get(tag) ?? ''));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Expressions without special characters. */
+const literal = /^[\w-]+$/;
+
+/**
+ * Compiles an expression. An empty one matches everything, as in Serf. The anchors do not enclose
+ * the expression in a group, so that `a|b` matches what begins with `a` or ends with `b`. This is
+ * Serf's behaviour, and operators' scripts must find the same members.
+ */
+function anchored(expression: string): Matches {
+  if (expression === '') return () => true;
+  if (literal.test(expression)) return (text) => text === expression;
+  // The size is limited, because compiling the expression and matching all members blocks the
+  // process.
+  if (expressionSize(expression) > rpcLimits.filterProgramMax) throw new RangeError('too large');
+  const pattern = compileRe2(`^${expression}$`);
+  return (text) => pattern.matcher(text).find();
+}
+
+/**
+ * Caches the results. Members share most of their values, and a look-up is a hundred times cheaper
+ * than a match.
+ */
+function remembered(matches: Matches): Matches {
+  const verdicts = new Map<string, boolean>();
+  return (text) => {
+    let verdict = verdicts.get(text);
+    if (verdict === undefined) {
+      verdict = matches(text);
+      verdicts.set(text, verdict);
+    }
+    return verdict;
+  };
+}

@@ -1,0 +1,79 @@
+/** Encodes members for the responses to `members` and `members-filtered`, each member once. */
+
+import { ipToBytes } from '../../../model/address.ts';
+import type { Member } from '../../../model/member.ts';
+import type { RpcBackend } from '../backend.ts';
+import { encodeValues, valueOf } from '../messages.ts';
+import { memberShape } from '../protocol.ts';
+import type { RpcMember } from '../protocol.ts';
+
+export class MembersCache {
+  readonly #backend: RpcBackend;
+  /**
+   * A member that changes becomes a new object, so an encoding is valid for as long as its member
+   * exists.
+   */
+  readonly #encoded = new WeakMap<Member, Uint8Array>();
+  #revision: number | undefined;
+  #body: Uint8Array = new Uint8Array(0);
+
+  constructor(backend: RpcBackend) {
+    this.#backend = backend;
+  }
+
+  /** The response body with all members. */
+  body(): Uint8Array {
+    const { revision } = this.#backend;
+    if (this.#revision !== revision) {
+      this.#body = this.#encode(Array.from(this.#backend.members()));
+      this.#revision = revision;
+    }
+    return this.#body;
+  }
+
+  /** The response body with the selected members. */
+  bodyOf(isMeant: (member: Member) => boolean): Uint8Array {
+    return this.#encode(Array.from(this.#backend.members()).filter(isMeant));
+  }
+
+  #encode(members: readonly Member[]): Uint8Array {
+    const head = encodeValues((writer) => {
+      writer.map(1);
+      writer.text('Members');
+      writer.list(members.length);
+    });
+    return Buffer.concat([head, ...members.map((member) => this.#member(member))]);
+  }
+
+  #member(member: Member): Uint8Array {
+    let bytes = this.#encoded.get(member);
+    if (bytes === undefined) {
+      bytes = encodeValues(valueOf(memberShape, rpcMember(member)));
+      this.#encoded.set(member, bytes);
+    }
+    return bytes;
+  }
+}
+
+/** Converts a member for RPC clients, which do not know the status `suspect`. */
+export function rpcMember(member: Member): RpcMember {
+  const { versions } = member;
+  return {
+    Name: member.name,
+    Addr: ipToBytes(member.ip),
+    Port: member.port,
+    Tags: member.tags,
+    Status: rpcStatus(member),
+    ProtocolMin: versions.protocolMin,
+    ProtocolMax: versions.protocolMax,
+    ProtocolCur: versions.protocolCurrent,
+    DelegateMin: versions.delegateMin,
+    DelegateMax: versions.delegateMax,
+    DelegateCur: versions.delegateCurrent,
+  };
+}
+
+/** One of Serf's five statuses. A suspected member counts as alive. */
+export function rpcStatus({ memberState }: Pick<Member, 'memberState'>): string {
+  return memberState;
+}

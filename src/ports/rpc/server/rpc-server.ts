@@ -1,0 +1,211 @@
+/** The server of Serf's RPC port: accepts clients, limits their number, and counts what happens. */
+
+import { createServer, isIP } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
+
+import { isAmongLast } from '../../../system/descriptors.ts';
+import { formatAddress, isLoopback } from '../../../model/address.ts';
+import type { Address } from '../../../model/address.ts';
+import { FolkmootError } from '../../../model/error.ts';
+import type { RpcBackend } from '../backend.ts';
+import { rpcLimits } from '../limits.ts';
+import { ClientConnection } from './connection.ts';
+import { EventCache } from './event-cache.ts';
+import type { RpcExtensions } from './extensions.ts';
+import { HeldBytes } from './held-bytes.ts';
+import { listenOn } from './listening.ts';
+import { MembersCache } from './members-cache.ts';
+import { StatsCache } from './stats-cache.ts';
+
+export interface RpcServerOptions {
+  /** The address to listen on. Port 0: any free port. Serf's default is 127.0.0.1:7373. */
+  readonly listen: Address;
+  /** The key that clients have to present; empty: none. */
+  readonly authKey?: string;
+  /**
+   * Whether to listen without `authKey` even if other machines can reach the address. Default
+   * false, because whoever connects can make the node leave, and read the fingerprints of its keys.
+   */
+  readonly allowUnauthenticated?: boolean;
+  /** Default `rpcLimits.connectionsMax`. */
+  readonly connectionsMax?: number;
+  /** Bytes that all connections together may hold, unread and unsent. Default `rpcLimits.heldBytesMax`. */
+  readonly heldBytesMax?: number;
+  /** Commands that Serf does not have, by name. */
+  readonly extensions?: RpcExtensions;
+  /** Rewords the error of a command before it is sent. An agent names its keys by this. */
+  readonly reword?: (error: string) => string;
+}
+
+/** Counters. They never decrease, except `connections` and `heldBytes`. */
+export interface RpcServerStats {
+  readonly connections: number;
+  readonly accepted: number;
+  /**
+   * Connections that were closed at once, because there were `connectionsMax` already, or hardly
+   * any file descriptors left.
+   */
+  readonly overflowed: number;
+  /**
+   * Clients that were disconnected: for invalid data, without a handshake in time, for not reading,
+   * or for holding the most bytes at `heldBytesMax`.
+   */
+  readonly refused: number;
+  /** Wrong auth keys that were received. */
+  readonly wrongKeys: number;
+  /** Commands that do not exist, or that came before the handshake or the auth key. */
+  readonly commandsRefused: number;
+  /** Records of streams that were dropped for slow clients. */
+  readonly recordsDropped: number;
+  /** Bytes that all connections together hold now, unread and unsent. */
+  readonly heldBytes: number;
+  /** Connections that the system could not accept, mostly for lack of file descriptors. */
+  readonly acceptsFailed: number;
+}
+
+/** Callbacks for what happens at the port, for logs and metrics. */
+export interface RpcServerLog {
+  accepted?(from: string): void;
+  refused?(from: string, reason: string): void;
+  /** Called for the handshake and every request after it, including those that are then refused. */
+  requested?(from: string, command: string): void;
+  /** Called for a wrong auth key. */
+  wrongKey?(from: string): void;
+  /** Called when the first record for a client was dropped. */
+  dropped?(from: string): void;
+  /** Called when a connection could not be accepted. */
+  failed?(error: Error): void;
+}
+
+export class RpcServer implements AsyncDisposable {
+  readonly #options: RpcServerOptions;
+  readonly #backend: RpcBackend;
+  readonly #log: RpcServerLog;
+  readonly #cache: MembersCache;
+  readonly #statsCache: StatsCache;
+  readonly #server: Server;
+  readonly #connections = new Set<ClientConnection>();
+  readonly #events = new EventCache();
+  readonly #held: HeldBytes;
+  readonly #stats = {
+    accepted: 0,
+    overflowed: 0,
+    refused: 0,
+    wrongKeys: 0,
+    commandsRefused: 0,
+    recordsDropped: 0,
+    acceptsFailed: 0,
+  };
+  #address: Address;
+
+  constructor(backend: RpcBackend, options: RpcServerOptions, log: RpcServerLog = {}) {
+    this.#backend = backend;
+    this.#options = options;
+    this.#log = log;
+    this.#cache = new MembersCache(backend);
+    this.#statsCache = new StatsCache(backend);
+    this.#address = options.listen;
+    this.#held = new HeldBytes(options.heldBytesMax ?? rpcLimits.heldBytesMax, this.#connections);
+    const socketOptions = {
+      // A client may end its side of the connection and still expect responses.
+      allowHalfOpen: true,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: rpcLimits.keepAliveMs,
+    };
+    this.#server = createServer(socketOptions, (socket) => this.#accept(socket));
+  }
+
+  /** The address that the server listens on, with the actual port. */
+  get address(): Address {
+    return this.#address;
+  }
+
+  get stats(): RpcServerStats {
+    return {
+      ...this.#stats,
+      connections: this.#connections.size,
+      heldBytes: this.#held.bytes,
+    };
+  }
+
+  /**
+   * @throws FolkmootError `ERR_OPTION` for an address that other machines reach, without `authKey`;
+   * `ERR_BIND`.
+   */
+  async open(): Promise<void> {
+    const { listen, authKey = '', allowUnauthenticated = false } = this.#options;
+    if (isIP(listen.ip) === 0) {
+      const text = `The RPC address ${listen.ip} is no IP address: give one of this machine, such as 127.0.0.1.`;
+      throw new FolkmootError('ERR_OPTION', text, { option: 'rpcAddress', value: listen.ip });
+    }
+    if (authKey === '' && !allowUnauthenticated && !isLoopback(listen.ip)) {
+      const address = formatAddress(listen);
+      const text = `The RPC address ${address} can be reached from other machines, and no auth key is set: whoever connects controls this node. Set an auth key, listen on 127.0.0.1, or allow it explicitly (allowUnauthenticated).`;
+      throw new FolkmootError('ERR_OPTION', text, { option: 'rpcAddress', value: address });
+    }
+    await listenOn(this.#server, listen);
+    this.#server.on('error', (error) => {
+      this.#stats.acceptsFailed += 1;
+      this.#log.failed?.(error);
+    });
+    const { port } = this.#server.address() as AddressInfo;
+    this.#address = { ip: listen.ip, port };
+  }
+
+  /** Accepts no more clients, and closes each connection once its output was sent. */
+  async close(): Promise<void> {
+    const closed = new Promise<void>((resolve) => {
+      this.#server.close(() => resolve());
+    });
+    for (const connection of this.#connections) connection.end();
+    await closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #accept(socket: Socket): void {
+    const { connectionsMax = rpcLimits.connectionsMax, authKey = '' } = this.#options;
+    const from = `${socket.remoteAddress}:${socket.remotePort}`;
+    if (this.#connections.size >= connectionsMax || isAmongLast(socket)) {
+      this.#stats.overflowed += 1;
+      socket.destroy();
+      return;
+    }
+    this.#stats.accepted += 1;
+    this.#log.accepted?.(from);
+    let dropped = 0;
+    const connection = new ClientConnection({
+      socket,
+      backend: this.#backend,
+      authKey,
+      cache: this.#cache,
+      statsCache: this.#statsCache,
+      events: this.#events,
+      extensions: this.#options.extensions ?? new Map(),
+      reword: this.#options.reword,
+      held: this.#held,
+      dropped: () => {
+        this.#stats.recordsDropped += 1;
+        dropped += 1;
+        if (dropped === 1) this.#log.dropped?.(from);
+      },
+      requested: (command) => this.#log.requested?.(from, command),
+      wrongKey: () => {
+        this.#stats.wrongKeys += 1;
+        this.#log.wrongKey?.(from);
+      },
+      commandRefused: () => {
+        this.#stats.commandsRefused += 1;
+      },
+      refused: (reason) => {
+        this.#stats.refused += 1;
+        this.#log.refused?.(from, reason);
+      },
+    });
+    this.#connections.add(connection);
+    socket.once('close', () => this.#connections.delete(connection));
+  }
+}

@@ -1,0 +1,229 @@
+/**
+ * The protocol state of one client, without its socket: handshake, authentication, and the dispatch
+ * of requests. Requests are processed one after another, as by Go agents; records of streams come
+ * in between.
+ */
+
+import { createHash, timingSafeEqual } from 'node:crypto';
+
+import type { Observable } from 'rxjs';
+
+import { processNow } from '../../../system/process-now.ts';
+import type { Uint64 } from '../../../model/message.ts';
+import type { RpcBackend } from '../backend.ts';
+import { rpcLimits } from '../limits.ts';
+import { decodeValue, encodeHeader, encodeValues, valueOf } from '../messages.ts';
+import {
+  commands,
+  extensionBody,
+  isCommandName,
+  protocolVersion,
+  requestHeader,
+  rpcErrors,
+} from '../protocol.ts';
+import type { CommandName, RequestOf } from '../protocol.ts';
+import type { ValueShape } from '../shape.ts';
+import type { EventCache } from './event-cache.ts';
+import type { AfterRequest, Exchange, Handled } from './exchange.ts';
+import { runExtension } from './extend.ts';
+import { isExtensionName } from './extensions.ts';
+import type { RpcExtension, RpcExtensions } from './extensions.ts';
+import { handlers } from './handlers.ts';
+import type { MembersCache } from './members-cache.ts';
+import type { StatsCache } from './stats-cache.ts';
+import { ClientStreams } from './streams.ts';
+
+export interface SessionOptions {
+  readonly backend: RpcBackend;
+  /** The key that clients have to present; empty: none. */
+  readonly authKey: string;
+  readonly cache: MembersCache;
+  readonly statsCache: StatsCache;
+  readonly events: EventCache;
+  readonly extensions: RpcExtensions;
+  /** Default `rpcLimits.queryQuietMs`. */
+  readonly queryQuietMs?: number;
+  /** Rewords the error of a command before it is sent. */
+  readonly reword?: ((error: string) => string) | undefined;
+  /** Called for the handshake and every request after it, whatever the outcome. */
+  requested?(this: void, command: string): void;
+  /** Called for each wrong auth key. */
+  wrongKey?(this: void): void;
+  /** Called for each other request that is refused without being processed. */
+  commandRefused?(this: void): void;
+  /** Sends one message to the client, in several parts. */
+  send(this: void, parts: readonly Uint8Array[]): void;
+  /**
+   * Sends a record to the client. If the client is too slow, the record is dropped and counted,
+   * unless it is required.
+   */
+  sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void;
+  /** Emits once, as soon as the client has read enough for further records. */
+  readonly caughtUp$: Observable<unknown>;
+}
+
+/** A command whose body has not arrived yet. */
+interface Pending {
+  readonly command: CommandName | RpcExtension;
+  readonly seq: Uint64;
+  /** Why the command is refused. The error is sent once its body was skipped. */
+  readonly refusal: string | undefined;
+}
+
+export class Session {
+  readonly #options: SessionOptions;
+  readonly #streams: ClientStreams;
+  #pending: Pending | undefined;
+  #hasShakenHands = false;
+  #isAuthenticated: boolean;
+  #wrongKeys = 0;
+  #lastSeq: Uint64 = 0;
+  #lastCommand = '';
+
+  constructor(options: SessionOptions) {
+    this.#options = options;
+    this.#isAuthenticated = options.authKey === '';
+    const { backend, events } = options;
+    this.#streams = new ClientStreams({
+      event$: backend.event$,
+      events,
+      queryQuietMs: options.queryQuietMs ?? rpcLimits.queryQuietMs,
+      now: processNow,
+      caughtUp$: options.caughtUp$,
+      send: (seq, record, isRequired) =>
+        options.sendRecord([encodeHeader(seq, ''), record], isRequired),
+    });
+  }
+
+  /** Whether the client has completed the handshake, and has authenticated if it has to. */
+  get isAdmitted(): boolean {
+    return this.#hasShakenHands && this.#isAuthenticated;
+  }
+
+  /** Processes the next value of the connection. Throws a `WireError` if the value cannot be decoded. */
+  take(value: Uint8Array): Handled {
+    const pending = this.#pending;
+    if (pending === undefined) return this.#takeHeader(value);
+    this.#pending = undefined;
+    const { command, seq, refusal } = pending;
+    if (refusal !== undefined) return this.#refuse(seq, refusal);
+    if (typeof command !== 'string') {
+      const { Json } = decodeValue(extensionBody, value);
+      return runExtension(this.#exchange(extensionBody, seq), command, Json);
+    }
+    // The compiler cannot tell which shape this is; the handler expects the right one.
+    const shape = commands[command].request as ValueShape<unknown> | undefined;
+    return this.#run(command, seq, shape === undefined ? undefined : decodeValue(shape, value));
+  }
+
+  /** Ends streams, monitors and queries. */
+  close(): void {
+    this.#streams.close();
+  }
+
+  #takeHeader(value: Uint8Array): Handled {
+    const header = decodeValue(requestHeader, value);
+    const { Command: name = this.#lastCommand, Seq: seq = this.#lastSeq } = header;
+    this.#lastCommand = name;
+    this.#lastSeq = seq;
+    if (!this.#hasShakenHands && name !== 'handshake') {
+      this.#refuse(seq, rpcErrors.handshakeRequired);
+      return 'close';
+    }
+    this.#options.requested?.(name);
+    const isFree = name === 'handshake' || name === 'auth' || this.#isAuthenticated;
+    const refusal = isFree ? undefined : rpcErrors.authRequired;
+    const command = this.#commandOf(name);
+    if (command === undefined) {
+      // It is unknown whether a body follows, so the next value could not be interpreted.
+      this.#refuse(seq, refusal ?? rpcErrors.unsupportedCommand);
+      return 'close';
+    }
+    if (typeof command !== 'string' || commands[command].request !== undefined) {
+      // The body of a refused command is awaited too, or else it would be taken for the next
+      // header.
+      this.#pending = { command, seq, refusal };
+      return 'go-on';
+    }
+    return refusal === undefined ? this.#run(command, seq, undefined) : this.#refuse(seq, refusal);
+  }
+
+  #commandOf(name: string): CommandName | RpcExtension | undefined {
+    if (isCommandName(name)) return name;
+    return isExtensionName(name) ? this.#options.extensions.get(name) : undefined;
+  }
+
+  #run(command: CommandName, seq: Uint64, body: unknown): Handled {
+    // The body was decoded with the shape of this command.
+    if (command === 'handshake') return this.#shakeHands(seq, body as RequestOf<'handshake'>);
+    if (command === 'auth') return this.#authenticate(seq, body as RequestOf<'auth'>);
+    const shape: ValueShape<unknown> | undefined = commands[command].response;
+    const exchange = this.#exchange(shape, seq);
+    const handled = (handlers[command] as Handler)(exchange, body);
+    if (typeof handled === 'string') return this.#finish(command, handled);
+    return handled.then((verdict) => this.#finish(command, verdict));
+  }
+
+  #finish(command: CommandName, verdict: AfterRequest): AfterRequest {
+    if (command !== 'stats') this.#options.statsCache.clear();
+    if (verdict === 'close') this.#options.commandRefused?.();
+    return verdict;
+  }
+
+  #exchange<T>(shape: ValueShape<T> | undefined, seq: Uint64): Exchange<T> {
+    const { backend, cache, statsCache, send, reword } = this.#options;
+    return {
+      seq,
+      backend,
+      cache,
+      statsCache,
+      streams: this.#streams,
+      answer: (error, body) => {
+        const header = encodeHeader(seq, error === '' ? error : (reword?.(error) ?? error));
+        if (shape === undefined || body === undefined) send([header]);
+        else if (body instanceof Uint8Array) send([header, body]);
+        else send([header, encodeValues(valueOf(shape, body))]);
+        return 'go-on';
+      },
+    };
+  }
+
+  #shakeHands(seq: Uint64, { Version }: RequestOf<'handshake'>): AfterRequest {
+    if (Version !== protocolVersion) return this.#refuse(seq, rpcErrors.unsupportedVersion);
+    if (this.#hasShakenHands) return this.#refuse(seq, rpcErrors.duplicateHandshake);
+    this.#hasShakenHands = true;
+    return this.#reply(seq, '');
+  }
+
+  #authenticate(seq: Uint64, { AuthKey }: RequestOf<'auth'>): AfterRequest {
+    if (!isSameSecret(AuthKey, this.#options.authKey)) {
+      this.#wrongKeys += 1;
+      this.#options.wrongKey?.();
+      this.#reply(seq, rpcErrors.invalidAuthToken);
+      // A client has a single key, and gives up if it is wrong. One that continues is guessing
+      // keys.
+      return this.#wrongKeys < rpcLimits.wrongKeysMax ? 'go-on' : 'close';
+    }
+    this.#isAuthenticated = true;
+    return this.#reply(seq, '');
+  }
+
+  #refuse(seq: Uint64, error: string): AfterRequest {
+    this.#options.commandRefused?.();
+    return this.#reply(seq, error);
+  }
+
+  /** Responds with a header only. An empty `error` means success. */
+  #reply(seq: Uint64, error: string): AfterRequest {
+    this.#options.send([encodeHeader(seq, error)]);
+    return 'go-on';
+  }
+}
+
+type Handler = (exchange: Exchange, body: unknown) => Handled;
+
+/** Compares in a time that reveals neither where the texts differ, nor the length of the secret. */
+function isSameSecret(given: string, secret: string): boolean {
+  const digest = (text: string): Uint8Array => createHash('sha256').update(text).digest();
+  return timingSafeEqual(digest(given), digest(secret));
+}

@@ -1,0 +1,216 @@
+/**
+ * The event streams, monitor and queries of one client, by the sequence number of the request that
+ * started them.
+ */
+
+import { concatMap, Subscription, throttle, timer } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import type { Uint64 } from '../../../model/message.ts';
+import type { AgentEvent } from '../backend.ts';
+import { matchesEvent } from '../event-filter.ts';
+import type { EventFilter } from '../event-filter.ts';
+import { rpcLimits } from '../limits.ts';
+import { encodeValues, valueOf } from '../messages.ts';
+import { extensionRecord, logRecord, queryEventRecord, queryRecord } from '../protocol.ts';
+import type { QueryRecord } from '../protocol.ts';
+import { errorText } from './error-text.ts';
+import { payloadOf } from './event-cache.ts';
+import type { EventCache } from './event-cache.ts';
+
+type QueryEvent = Extract<AgentEvent, { kind: 'query' }>;
+
+export interface StreamsOptions {
+  readonly event$: Observable<AgentEvent>;
+  readonly events: EventCache;
+  /** The clock on which `deadlineAt` is measured. */
+  now(this: void): number;
+  /** Delay between the last answer to a query and the record that the query is over. */
+  readonly queryQuietMs: number;
+  /** Emits once, as soon as the client has read enough for further records. */
+  readonly caughtUp$: Observable<unknown>;
+  /** Sends a record. A required one is sent even to a client that is behind. */
+  send(this: void, seq: Uint64, record: Uint8Array, isRequired: boolean): void;
+}
+
+/** A query that runs for a client. */
+export interface StreamedQuery {
+  /** Aborted when the client disconnects. */
+  readonly signal: AbortSignal;
+  send(this: void, record: QueryRecord): void;
+  /** Notifies the client that the query is over, but not immediately after an answer. */
+  end(this: void): void;
+  /** Removes a query that could not be started. */
+  cancel(this: void): void;
+}
+
+export const tooManyStreams =
+  'Too many streams on one connection: stop some, or open another connection';
+
+/** The key for a sequence number, which is the same for 1 and 1n. */
+const keyOf = (seq: Uint64): string => String(seq);
+
+export class ClientStreams {
+  readonly #options: StreamsOptions;
+  readonly #streams = new Map<string, Subscription>();
+  readonly #queries = new Set<AbortController>();
+  readonly #pending = new Map<number, QueryEvent>();
+  #monitor: { readonly key: string; readonly subscription: Subscription } | undefined;
+  #lastEvent = 0;
+
+  constructor(options: StreamsOptions) {
+    this.#options = options;
+  }
+
+  /** Whether no further stream or query may start. */
+  get isFull(): boolean {
+    const { streamsPerConnectionMax } = rpcLimits;
+    return this.#streams.size + this.#queries.size >= streamsPerConnectionMax;
+  }
+
+  has(seq: Uint64): boolean {
+    return this.#streams.has(keyOf(seq));
+  }
+
+  get hasMonitor(): boolean {
+    return this.#monitor !== undefined;
+  }
+
+  startEvents(seq: Uint64, filters: readonly EventFilter[]): void {
+    const subscription = this.#options.event$.subscribe({
+      next: (event) => {
+        if (matchesEvent(filters, event)) this.#send(seq, this.#eventRecord(event));
+      },
+      // The node has ended, and the connection ends with it.
+      error: () => undefined,
+    });
+    this.#streams.set(keyOf(seq), subscription);
+  }
+
+  startMonitor(seq: Uint64, line$: Observable<string>): void {
+    const subscription = line$.subscribe({
+      next: (Log) => this.#send(seq, encodeValues(valueOf(logRecord, { Log }))),
+      error: () => undefined,
+    });
+    this.#monitor = { key: keyOf(seq), subscription };
+  }
+
+  /** Sends the values of a command that Serf's protocol does not have, as JSON. */
+  startValues(seq: Uint64, value$: Observable<unknown>, isState: boolean): void {
+    const key = keyOf(seq);
+    let lastBytes = 0;
+    const send = (Type: string, value: unknown, isLast: boolean): void => {
+      const Json = JSON.stringify(value ?? null);
+      const record = encodeValues(valueOf(extensionRecord, { Type, Json }));
+      lastBytes = record.length;
+      this.#send(seq, record, isLast || isState);
+      if (isLast) this.#streams.delete(key);
+    };
+    const sent$ = isState
+      ? value$.pipe(throttle(() => this.#readyAfter(lastBytes), { leading: true, trailing: true }))
+      : value$;
+    const subscription = new Subscription();
+    this.#streams.set(key, subscription);
+    subscription.add(
+      sent$.subscribe({
+        next: (value) => send('more', value, false),
+        error: (error: unknown) => send('error', errorText(error), true),
+        complete: () => send('done', null, true),
+      }),
+    );
+  }
+
+  /** Ends the stream and the monitor with this sequence number, if there are any. */
+  stop(seq: Uint64): void {
+    const key = keyOf(seq);
+    this.#streams.get(key)?.unsubscribe();
+    this.#streams.delete(key);
+    if (this.#monitor?.key !== key) return;
+    this.#monitor.subscription.unsubscribe();
+    this.#monitor = undefined;
+  }
+
+  /** Registers a query. It counts towards the limit until it is over, or the connection ends. */
+  startQuery(seq: Uint64): StreamedQuery {
+    const { now, queryQuietMs } = this.#options;
+    const controller = new AbortController();
+    const { signal } = controller;
+    let quietAt = -Infinity;
+    const send = (record: QueryRecord): void => {
+      quietAt = now() + queryQuietMs;
+      this.#send(seq, encodeValues(valueOf(queryRecord, record)), record.Type === 'done');
+    };
+    const cancel = (): void => void this.#queries.delete(controller);
+    const finish = (): void => {
+      cancel();
+      send({ Type: 'done', From: '', Payload: null });
+    };
+    const end = (): void => {
+      const restMs = quietAt - now();
+      if (restMs <= 0) return finish();
+      const quiet = setTimeout(finish, restMs);
+      signal.addEventListener('abort', () => clearTimeout(quiet), { once: true });
+      return undefined;
+    };
+    this.#queries.add(controller);
+    return { signal, send, end, cancel };
+  }
+
+  /** The query that was sent to this client under an id. It is available until its deadline. */
+  pendingQuery(id: Uint64): QueryEvent | undefined {
+    this.#forgetExpired();
+    return this.#pending.get(Number(id));
+  }
+
+  close(): void {
+    for (const subscription of this.#streams.values()) subscription.unsubscribe();
+    this.#monitor?.subscription.unsubscribe();
+    for (const controller of this.#queries) controller.abort();
+    this.#streams.clear();
+    this.#queries.clear();
+    this.#pending.clear();
+    this.#monitor = undefined;
+  }
+
+  #send(seq: Uint64, record: Uint8Array, isRequired = false): void {
+    this.#options.send(seq, record, isRequired);
+  }
+
+  /** Emits when a stream of states may go on after a record of this size. */
+  #readyAfter(bytes: number): Observable<unknown> {
+    const { caughtUp$ } = this.#options;
+    if (bytes <= rpcLimits.promptStateBytesMax) return caughtUp$;
+    const pauseMs = (1_000 * bytes) / rpcLimits.stateBytesPerSecondMax;
+    return timer(pauseMs).pipe(concatMap(() => caughtUp$));
+  }
+
+  #eventRecord(event: AgentEvent): Uint8Array {
+    if (event.kind !== 'query') return this.#options.events.record(event);
+    const { time: LTime, name: Name } = event;
+    const Payload = payloadOf(event);
+    const ID = this.#remember(event);
+    return encodeValues(valueOf(queryEventRecord, { Event: 'query', ID, LTime, Name, Payload }));
+  }
+
+  /**
+   * Gives a query an id for this client. At the limit the oldest query is removed, because it has
+   * probably expired.
+   */
+  #remember(query: QueryEvent): number {
+    this.#forgetExpired();
+    const id = ++this.#lastEvent;
+    if (this.#pending.size >= rpcLimits.pendingQueriesMax) {
+      const [oldest] = this.#pending.keys();
+      if (oldest !== undefined) this.#pending.delete(oldest);
+    }
+    this.#pending.set(id, query);
+    return id;
+  }
+
+  #forgetExpired(): void {
+    const now = this.#options.now();
+    for (const [id, { deadlineAt }] of this.#pending) {
+      if (deadlineAt <= now) this.#pending.delete(id);
+    }
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Encodes and decodes the values of the RPC protocol. Structs are maps with sorted keys, as Go
+ * writes them. Fields that are missing or nil are decoded as zero values, as in Go.
+ */
+
+import type { Bytes, Uint64 } from '../../model/message.ts';
+import { shownMap } from '../../streams/json.ts';
+import { StructFields } from '../../wire/fields.ts';
+import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
+import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
+
+export interface ValueShape<T> {
+  /** The value that Go has if nothing was sent. Objects that could be modified are created anew. */
+  zero(): T;
+  write(writer: MsgpackWriter, value: T): void;
+  /** Throws a `WireError` for a value of another shape. */
+  read(reader: MsgpackReader): T;
+}
+
+/** The type of a shape's values. */
+export type ValueOf<S> = S extends ValueShape<infer T> ? T : never;
+
+export const text: ValueShape<string> = {
+  zero: () => '',
+  write: (writer, value) => writer.text(value),
+  read: (reader) => reader.text(),
+};
+
+/** A byte string; nil is `null`. */
+export const bytes: ValueShape<Bytes | null> = {
+  zero: () => null,
+  write: (writer, value) => writer.bytes(value),
+  read: (reader) => reader.bytesOrNull(),
+};
+
+export const bool: ValueShape<boolean> = {
+  zero: () => false,
+  write: (writer, value) => writer.bool(value),
+  read: (reader) => reader.bool(),
+};
+
+export const uint64: ValueShape<Uint64> = {
+  zero: () => 0,
+  write: (writer, value) => writer.uint64(value),
+  read: (reader) => reader.uint64(),
+};
+
+export const int64: ValueShape<Uint64> = {
+  zero: () => 0,
+  write: (writer, value) => writer.int64(value),
+  read: (reader) => reader.int64(),
+};
+
+/** A signed integer that should be small, such as a count or a port. */
+export const int: ValueShape<number> = {
+  zero: () => 0,
+  write: (writer, value) => writer.int64(value),
+  read: (reader) => reader.int(),
+};
+
+export const float: ValueShape<number> = {
+  zero: () => 0,
+  write: (writer, value) => writer.float(value),
+  read: (reader) => reader.float(),
+};
+
+/** A field for which it matters whether it was sent: `undefined` if not. */
+export function optional<T>(shape: ValueShape<T>): ValueShape<T | undefined> {
+  return {
+    zero: () => undefined,
+    write: (writer, value) => (value === undefined ? writer.nil() : shape.write(writer, value)),
+    read: (reader) => (reader.isNil() ? undefined : shape.read(reader)),
+  };
+}
+
+/** A list; nil is `null`. */
+export function list<T>(item: ValueShape<T>): ValueShape<readonly T[] | null> {
+  return {
+    zero: () => null,
+    write(writer, value) {
+      if (value === null) return writer.nil();
+      writer.list(value.length);
+      for (const each of value) item.write(writer, each);
+      return undefined;
+    },
+    read(reader) {
+      const length = reader.list();
+      if (length < 0) return null;
+      const items: T[] = [];
+      for (let index = 0; index < length; index += 1) items.push(item.read(reader));
+      return items;
+    },
+  };
+}
+
+/** A map whose keys are texts from an untrusted sender; nil is `null`. */
+export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | null> {
+  return {
+    zero: () => null,
+    write(writer, value) {
+      if (value === null) return writer.nil();
+      writer.map(value.size);
+      for (const [key, each] of value) {
+        writer.text(key);
+        item.write(writer, each);
+      }
+      return undefined;
+    },
+    read(reader) {
+      const entries = reader.map();
+      if (entries < 0) return null;
+      const map = new Map<string, T>();
+      for (let index = 0; index < entries; index += 1) {
+        const key = reader.text();
+        map.set(key, item.read(reader));
+      }
+      return shownMap(map);
+    },
+  };
+}
+
+/** A struct. Its fields are in the order of their declaration in Go. */
+export function struct<T extends object>(shapes: {
+  readonly [Name in keyof T]: ValueShape<T[Name]>;
+}): ValueShape<Readonly<T>> {
+  const fields = new StructFields(...Object.keys(shapes));
+  // The names come from `shapes`, so each value has the type of its shape.
+  const shapeOf = new Map<string, ValueShape<unknown>>(Object.entries(shapes));
+  const get = (name: string): ValueShape<unknown> => shapeOf.get(name) as ValueShape<unknown>;
+  const declared = fields.declared.map((name) => ({ name, shape: get(name) }));
+  const sorted = fields.sorted.map((name, index) => ({
+    name,
+    key: fields.keys[index] as Uint8Array,
+    shape: get(name),
+  }));
+  const zero = (): Record<string, unknown> => {
+    const value: Record<string, unknown> = {};
+    for (const { name, shape } of declared) value[name] = shape.zero();
+    return value;
+  };
+  return {
+    zero: () => zero() as T,
+    write(writer, value) {
+      writer.map(sorted.length);
+      for (const { name, key, shape } of sorted) {
+        writer.plain(key);
+        shape.write(writer, (value as Record<string, unknown>)[name]);
+      }
+    },
+    read(reader) {
+      const value = zero();
+      const shape = reader.struct();
+      const count = shape < 0 ? -1 - shape : shape;
+      for (let index = 0; index < count; index += 1) {
+        const name = reader.field(fields, shape, index);
+        if (name === undefined) reader.skip();
+        else value[name] = get(name).read(reader);
+      }
+      return value as T;
+    },
+  };
+}

@@ -1,0 +1,71 @@
+/**
+ * Splits a stream of bytes into MessagePack values, which follow each other without lengths or
+ * separators.
+ */
+
+import { MsgpackScanner } from '../../wire/msgpack-scanner.ts';
+import { wireErrors } from '../../wire/wire-error.ts';
+
+const initialBytes = 1024;
+
+/** A buffer larger than this is released once all of its data was read. */
+const keptBytesMax = 64 * 1024;
+
+export class ValueReader {
+  #bytes = new Uint8Array(initialBytes);
+  #start = 0;
+  #end = 0;
+  #scanner: MsgpackScanner | undefined;
+
+  /** The size of the buffer, in bytes. */
+  get capacity(): number {
+    return this.#bytes.length;
+  }
+
+  push(chunk: Uint8Array): void {
+    this.#reserve(chunk.length);
+    this.#bytes.set(chunk, this.#end);
+    this.#end += chunk.length;
+  }
+
+  /**
+   * The next complete value, whose bytes are never overwritten; `undefined` if it has not fully
+   * arrived. Throws a `WireError` if the value is invalid, or if its actual or announced size
+   * exceeds `valueBytesMax`.
+   */
+  next(valueBytesMax: number): Uint8Array | undefined {
+    if (this.#start === this.#end) {
+      if (this.#bytes.length > keptBytesMax) this.clear();
+      return undefined;
+    }
+    this.#scanner ??= new MsgpackScanner(this.#start);
+    const isWhole = this.#scanner.scan(this.#bytes, this.#end);
+    if (this.#scanner.position - this.#start > valueBytesMax) throw wireErrors.tooLarge;
+    if (!isWhole) return undefined;
+    const value = this.#bytes.subarray(this.#start, this.#scanner.position);
+    this.#start = this.#scanner.position;
+    this.#scanner = undefined;
+    return value;
+  }
+
+  /** Drops all data that was not read yet. */
+  clear(): void {
+    this.#bytes = new Uint8Array(initialBytes);
+    this.#start = 0;
+    this.#end = 0;
+    this.#scanner = undefined;
+  }
+
+  #reserve(length: number): void {
+    if (this.#end + length <= this.#bytes.length) return;
+    const size = this.#end - this.#start;
+    const bytes = new Uint8Array(Math.max(initialBytes, 2 * (size + length)));
+    bytes.set(this.#bytes.subarray(this.#start, this.#end));
+    this.#bytes = bytes;
+    this.#start = 0;
+    this.#end = size;
+    // The value has moved to another position, so it is scanned again. This is rare, because the
+    // buffer doubles.
+    this.#scanner = undefined;
+  }
+}

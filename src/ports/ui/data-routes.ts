@@ -1,0 +1,59 @@
+/** The data that the page asks for when it is needed, as opposed to what it is told live. */
+
+import { Timeline } from '../../diagnostics/journal/timeline.ts';
+import type { CheckOutput } from '../../model/service.ts';
+import { Places } from './places.ts';
+import type { ShownReasons, ShownStep, ShownThen } from './protocol.ts';
+import { shownNode } from './shown.ts';
+import type { UiSources } from './ui-sources.ts';
+
+type DataRoute = (query: URLSearchParams) => Promise<unknown>;
+
+/** Maximum number of steps in one answer. */
+const stepsMax = 200;
+
+/** The routes by their paths below `data/`. A route that throws is answered with 400 and its message. */
+export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
+  const places = new Places(sources);
+  return new Map<string, DataRoute>([
+    ['outputs', (query) => outputsOf(query, sources)],
+    ['why', async (query) => reasonsFor(query.get('node') ?? '', sources)],
+    ['steps', async (query) => stepsBefore(query, sources)],
+    ['at', async (query) => membersAt(Number(query.get('time')), sources)],
+    ['places', () => places.read()],
+  ]);
+}
+
+/** What the checks of an instance said last, from the node that offers it. */
+function outputsOf(
+  query: URLSearchParams,
+  { registry }: UiSources,
+): Promise<readonly CheckOutput[]> {
+  return registry.outputs({ node: query.get('node') ?? '', id: query.get('id') ?? '' });
+}
+
+function reasonsFor(name: string, { node }: UiSources): ShownReasons {
+  const { chain, gaps, refutedBefore } = node.why(name);
+  const remarks = [
+    ...(refutedBefore > 0 ? [`It refuted ${refutedBefore} earlier suspicions.`] : []),
+    ...(gaps.includes('dropped') ? ['What was before is not known any more.'] : []),
+  ];
+  return { steps: chain.map(({ at, text }) => ({ at, text })), remark: remarks.join(' ') };
+}
+
+/** The latest steps before the one with the index `before`, oldest first; with `node` those about that one. */
+function stepsBefore(query: URLSearchParams, { node }: UiSources): readonly ShownStep[] {
+  const before = Number(query.get('before') ?? Infinity);
+  const name = query.get('node');
+  const steps = new Timeline(node.journal, node.name).read();
+  return steps
+    .filter((step) => step.index < before && (name === null || step.name === name))
+    .slice(-stepsMax);
+}
+
+function membersAt(time: number, { node }: UiSources): readonly ShownThen[] {
+  return [...node.at(time).values()].map((member) => {
+    const { name, address, status, since } = shownNode(member);
+    return { name, address, status, since };
+  });
+}

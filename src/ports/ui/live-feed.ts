@@ -1,0 +1,76 @@
+/** Tells all open pages what changes. While none is open, nothing is followed. */
+
+import type { ServerResponse } from 'node:http';
+
+import { auditTime, interval, merge, Subscription, tap } from 'rxjs';
+
+import { internalsOf } from '../../node/internals.ts';
+import { LivePage } from './live-page.ts';
+import { Picture } from './picture.ts';
+import type { PictureSources } from './picture.ts';
+import { beatMs } from './protocol.ts';
+import type { LiveMessage } from './protocol.ts';
+import type { UiSources } from './ui-sources.ts';
+
+/** Changes within this time are told together. */
+const gatherMs = 50;
+
+export class LiveFeed {
+  readonly #sources: UiSources & PictureSources;
+  readonly #pages = new Set<LivePage>();
+  #picture: Picture | undefined;
+  #subscription = new Subscription();
+
+  constructor(sources: UiSources) {
+    this.#sources = { ...sources, now: Date.now };
+    // Never rejects.
+    void sources.node.closed.then(() => this.close());
+  }
+
+  get size(): number {
+    return this.#pages.size;
+  }
+
+  /** Answers a request with the stream, until the page is closed or the node ends. */
+  open(response: ServerResponse, isCompressed: boolean): void {
+    const picture = (this.#picture ??= this.#follow());
+    const page = new LivePage(response, isCompressed, () => line(picture.all()));
+    this.#pages.add(page);
+    response.once('close', () => {
+      this.#pages.delete(page);
+      if (this.#pages.size === 0) this.#rest();
+    });
+  }
+
+  close(): void {
+    this.#rest();
+    for (const page of this.#pages) page.end();
+  }
+
+  #follow(): Picture {
+    const { node, registry } = this.#sources;
+    const picture = new Picture(this.#sources);
+    const changed$ = merge(
+      internalsOf(node).feed.members$.pipe(tap((name) => picture.touchNode(name))),
+      registry.changed$.pipe(tap((services) => picture.touchServices(services.keys()))),
+      registry.freeze$,
+    );
+    const due$ = merge(changed$.pipe(auditTime(gatherMs)), interval(beatMs));
+    this.#subscription = due$.subscribe(() => this.#tell(picture.changes()));
+    return picture;
+  }
+
+  #tell(message: LiveMessage): void {
+    const text = line(message);
+    for (const page of this.#pages) page.send(text);
+  }
+
+  #rest(): void {
+    this.#subscription.unsubscribe();
+    this.#picture = undefined;
+  }
+}
+
+function line(message: LiveMessage): string {
+  return `${JSON.stringify(message)}\n`;
+}

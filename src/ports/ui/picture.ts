@@ -1,0 +1,128 @@
+/** What the page shows of the cluster: all of it, and what has changed since it was last asked. */
+
+import { Timeline } from '../../diagnostics/journal/timeline.ts';
+import { nameKey, nodeRecordService } from '../../model/service.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import type {
+  AllMessage,
+  ChangesMessage,
+  InstanceKey,
+  ShownInstance,
+  ShownStep,
+} from './protocol.ts';
+import { keyOf, shownInstance, shownNode } from './shown.ts';
+
+export interface PictureSources {
+  readonly node: Pick<FolkmootNode, 'name' | 'members' | 'journal'>;
+  readonly registry: Pick<ServiceRegistry, 'listed' | 'services' | 'freeze'>;
+  readonly datacenter: string;
+  /** Milliseconds since the Unix epoch. */
+  readonly now: () => number;
+}
+
+/** Maximum number of steps of the time line that a page gets at first. It asks for older ones. */
+const latestMax = 200;
+
+export class Picture {
+  readonly #sources: PictureSources;
+  readonly #touchedNodes = new Set<string>();
+  readonly #touchedServices = new Set<string>();
+  /** The instances of each service as they were last told. Instances are immutable, so that they can be compared. */
+  readonly #told = new Map<string, ReadonlySet<ServiceInstance>>();
+
+  readonly #timeline: Timeline;
+  #latest: readonly ShownStep[];
+
+  constructor(sources: PictureSources) {
+    this.#sources = sources;
+    this.#timeline = new Timeline(sources.node.journal, sources.node.name);
+    this.#latest = this.#timeline.read().slice(-latestMax);
+    for (const service of this.#services) {
+      this.#told.set(service, new Set(this.#instancesOf(service)));
+    }
+  }
+
+  /** Notes that a member has changed. */
+  touchNode(name: string): void {
+    this.#touchedNodes.add(name);
+  }
+
+  /** Notes that instances of these services have changed. */
+  touchServices(names: Iterable<string>): void {
+    for (const name of names) this.#touchedServices.add(nameKey(name));
+  }
+
+  all(): AllMessage {
+    const { node, datacenter, now } = this.#sources;
+    const instances = this.#services.flatMap((name) => this.#instancesOf(name));
+    return {
+      kind: 'all',
+      now: now(),
+      observer: node.name,
+      datacenter,
+      nodes: [...node.members.values()].map(shownNode),
+      instances: instances.map(shownInstance),
+      steps: this.#latest,
+      freeze: this.#freeze,
+    };
+  }
+
+  /** The changes since the last call. */
+  changes(): ChangesMessage {
+    const { node, now } = this.#sources;
+    const members = [...this.#touchedNodes].map((name) => [name, node.members.get(name)] as const);
+    this.#touchedNodes.clear();
+    const steps = this.#timeline.read();
+    this.#latest = [...this.#latest, ...steps].slice(-latestMax);
+    return {
+      kind: 'changes',
+      now: now(),
+      nodes: members.flatMap(([, member]) => (member === undefined ? [] : [shownNode(member)])),
+      goneNodes: members.flatMap(([name, member]) => (member === undefined ? [name] : [])),
+      ...this.#instanceChanges(),
+      steps,
+      freeze: this.#freeze,
+    };
+  }
+
+  get #freeze(): string {
+    const { freeze } = this.#sources.registry;
+    return freeze.isFrozen ? freeze.text : '';
+  }
+
+  /** The keys of all services, and that of the nodes' own checks. */
+  get #services(): readonly string[] {
+    return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
+  }
+
+  #instancesOf(service: string): readonly ServiceInstance[] {
+    return this.#sources.registry.listed(service);
+  }
+
+  #instanceChanges(): Pick<ChangesMessage, 'instances' | 'goneInstances'> {
+    const instances: ShownInstance[] = [];
+    const goneInstances: InstanceKey[] = [];
+    for (const service of this.#touchedServices) {
+      const before = this.#told.get(service) ?? new Set<ServiceInstance>();
+      const after = new Set(this.#instancesOf(service));
+      const changed = [...after].filter((instance) => !before.has(instance));
+      instances.push(...changed.map(shownInstance));
+      const kept = new Set(changed.map(placeOf));
+      for (const instance of before) {
+        const isGone = !after.has(instance) && !kept.has(placeOf(instance));
+        if (isGone) goneInstances.push(keyOf(instance));
+      }
+      if (after.size === 0) this.#told.delete(service);
+      else this.#told.set(service, after);
+    }
+    this.#touchedServices.clear();
+    return { instances, goneInstances };
+  }
+}
+
+/** Identifies an instance among those of its service. */
+function placeOf({ node, id }: ServiceInstance): string {
+  return JSON.stringify([node, id]);
+}

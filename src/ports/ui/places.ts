@@ -1,0 +1,35 @@
+/** The network coordinates of all nodes, for all pages together: each question costs the engine's thread some work. */
+
+import { internalsOf } from '../../node/internals.ts';
+import type { ShownPlace } from './protocol.ts';
+import type { UiSources } from './ui-sources.ts';
+
+/** For how long an answer is good. Coordinates change slowly. */
+const ageMsMax = 5_000;
+
+export class Places {
+  readonly #node: UiSources['node'];
+  #answer: Promise<readonly ShownPlace[]> | undefined;
+  #askedAt = 0;
+
+  constructor({ node }: UiSources) {
+    this.#node = node;
+  }
+
+  /** @throws FolkmootError `ERR_OPTION` if coordinates are turned off. */
+  read(): Promise<readonly ShownPlace[]> {
+    const now = performance.now();
+    if (this.#answer === undefined || now - this.#askedAt >= ageMsMax) {
+      this.#askedAt = now;
+      this.#answer = this.#ask();
+    }
+    return this.#answer;
+  }
+
+  async #ask(): Promise<readonly ShownPlace[]> {
+    // Says what to do if coordinates are turned off.
+    await this.#node.coordinate();
+    const view = await internalsOf(this.#node).runtime.coordinates();
+    return [...view].map(([name, coordinate]) => ({ name, ...coordinate }));
+  }
+}

@@ -1,0 +1,49 @@
+/** Members and instances as the page shows them. */
+
+import { capabilityKey } from '../../catalogue/capability.ts';
+import { formatAddress } from '../../model/address.ts';
+import { endpointOf } from '../../model/endpoint.ts';
+import type { Member } from '../../model/member.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { isHealthy } from '../../registry/selection.ts';
+import type { InstanceKey, ShownInstance, ShownNode } from './protocol.ts';
+
+export function shownNode(member: Member): ShownNode {
+  const { name, ip, port, status, nodeStateSince, goneSince, tags } = member;
+  return {
+    name,
+    address: formatAddress({ ip, port }),
+    status,
+    since: goneSince ?? nodeStateSince,
+    // The tag of the registry says nothing to people.
+    tags: [...tags].filter(([key]) => key !== capabilityKey),
+  };
+}
+
+export function shownInstance(instance: ServiceInstance): ShownInstance {
+  const { service, id, node, tags, meta, zone, mode, status } = instance;
+  const { checks, nodeStatus, nodeHealth, maintenanceReason, nodeMaintenanceReason } = instance;
+  const tagged = Object.entries(instance.taggedAddresses ?? {});
+  return {
+    service,
+    id,
+    node,
+    address: endpointOf(instance),
+    taggedAddresses: tagged.map(([name, address]) => [name, endpointOf(address)]),
+    tags,
+    meta: Object.entries(meta),
+    zone,
+    mode,
+    maintenanceReason,
+    nodeMaintenanceReason,
+    nodeHealth,
+    status,
+    checks,
+    nodeStatus,
+    isUsable: isHealthy(instance),
+  };
+}
+
+export function keyOf({ service, node, id }: ServiceInstance): InstanceKey {
+  return [service, node, id];
+}
