@@ -1,7 +1,7 @@
 /**
  * Makes what is published of `src` and the packages that it uses: a few files, for Node takes
  * longer to find and link some hundred small ones than to run them. Why, and what it costs:
- * docs/adr/0012-a-few-files.md.
+ * docs/internals/adr/0012-a-few-files.md.
  *
  * Reconsider if Node loads many modules as fast as one, or if users miss `instanceof Observable`:
  * RxJS as an import costs some 10 MB in a program without other CommonJS packages.

@@ -28,7 +28,7 @@ export const usage = `npm run bench -- [scenario …] [options]
   --from-cache       runs nothing: writes the pages from the last results of these scenarios
 
 Scenarios: ${scenarios.map(({ name }) => name).join(', ')}; all by default.
-Results: a table here, .cache/bench/<scenario>.json, docs/BENCHMARKS.md and docs/benchmarks.`;
+Results: a table here, .cache/bench/<scenario>.json, docs/internals/BENCHMARKS.md and docs/internals/benchmarks.`;
 
 /** `undefined`: it asks for help. Throws an `Error` that says what is wrong. */
 export function parseBenchArguments(args: readonly string[]): BenchArguments | undefined {

@@ -1,4 +1,4 @@
-/** Writes docs/BENCHMARKS.md, with a section for each scenario, and the pictures of docs/benchmarks. */
+/** Writes docs/internals/BENCHMARKS.md, with a section for each scenario, and the pictures of docs/internals/benchmarks. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -18,7 +18,7 @@ import type { Scenario } from './scenario.ts';
 import { tableOf } from './table.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const documents = join(root, 'docs');
+const documents = join(root, 'docs', 'internals');
 const cache = join(root, '.cache', 'bench');
 
 /** Returns the exit code: 1 if something broke off. */

@@ -1,4 +1,4 @@
-# Three servers of examples/replicated-log.mjs and an agent, as one cluster. See docs/KUBERNETES.md#docker-compose.
+# Three servers of examples/replicated-log.mjs and an agent, as one cluster. See docs/guides/KUBERNETES.md#docker-compose.
 name: folkmoot
 
 x-member: &member

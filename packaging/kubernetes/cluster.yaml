@@ -1,5 +1,5 @@
 # The two ways by which the pods with the label folkmoot-cluster=main find each other. One of them is enough.
-# See docs/KUBERNETES.md.
+# See docs/guides/KUBERNETES.md.
 
 # By DNS: the name folkmoot-seeds has the address of each pod.
 apiVersion: v1

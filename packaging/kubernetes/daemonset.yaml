@@ -74,7 +74,7 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/folkmoot }
       volumes:
-        # This outlasts a restart of the container, but not of the pod. See docs/KUBERNETES.md for a hostPath.
+        # This outlasts a restart of the container, but not of the pod. See docs/guides/KUBERNETES.md for a hostPath.
         - name: data
           emptyDir: {}
 ---

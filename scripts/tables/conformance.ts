@@ -13,7 +13,7 @@ export const goTests = JSON.parse(
   readFileSync(join(root, 'test/unit/conformance/go-tests.json'), 'utf8'),
 ) as Readonly<Record<string, readonly string[]>>;
 
-const page = readFileSync(join(root, 'docs/CONFORMANCE.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/internals/CONFORMANCE.md'), 'utf8');
 
 /** Go's tests that have none here: the first column of a section's table. */
 export const notApplicable = (page.split('\n## Not applicable\n')[1] ?? '')

@@ -1,6 +1,6 @@
 /**
  * The messages between Folkmoot nodes about their services, on a side channel that Go agents
- * neither forward nor see (docs/REGISTRY-PROTOCOL.md). Only the owner changes its own services. Its
+ * neither forward nor see (docs/internals/REGISTRY-PROTOCOL.md). Only the owner changes its own services. Its
  * changes are ordered by `(epoch, version)`: the epoch stands for one process of the owner, the
  * version counts its changes. Records are opaque bytes, so that fields added by a newer node pass
  * through an older one unchanged.

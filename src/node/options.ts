@@ -134,15 +134,15 @@ export interface NodeOptions {
   readonly label?: string | undefined;
   /**
    * `{ incoming, outgoing }`: the stages by which a key is turned on in a running cluster. Fields: {@link
-   * VerifyInput}. Default: both `true`. More: docs/UPGRADING.md#turn-on-a-key-or-a-label.
+   * VerifyInput}. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly encryptVerify?: VerifyInput | undefined;
-  /** The same for a label. Default: both `true`. More: docs/UPGRADING.md#turn-on-a-key-or-a-label. */
+  /** The same for a label. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label. */
   readonly labelVerify?: VerifyInput | undefined;
   /**
    * `true` compresses whatever gets smaller, as Serf; `false` nothing. Compressed messages from others are
    * always accepted, and compression does not reduce the number of packets. Default: streams of 64 KiB to 2
-   * MiB. More: docs/adr/0014-packets-are-not-compressed.md.
+   * MiB. More: docs/internals/adr/0014-packets-are-not-compressed.md.
    */
   readonly compression?: boolean | undefined;
   /**
@@ -281,7 +281,7 @@ function resolveConsul({ consul, label }: NodeOptions, name: string): ConsulMemb
 
 /**
  * Minimum size of compressed messages if the option `compression` is not set
- * (docs/adr/0014-packets-are-not-compressed.md).
+ * (docs/internals/adr/0014-packets-are-not-compressed.md).
  */
 export const compressedBytesMinDefault = 64 * 1024;
 

@@ -33,7 +33,7 @@ export function providerSource(text: string): SeedSource {
   if (provider === undefined) {
     throw seedError(
       `There is no seed provider ${JSON.stringify(name)}; Folkmoot has ${[...providers.keys()].join(' and ')}. ` +
-        'For any other, give a command that prints the addresses: exec=COMMAND (see docs/CLOUD-SEEDS.md).',
+        'For any other, give a command that prints the addresses: exec=COMMAND (see docs/guides/CLOUD-SEEDS.md).',
     );
   }
   settings.delete('provider');

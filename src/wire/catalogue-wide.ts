@@ -1,6 +1,6 @@
 /**
  * Splits the entries of a delta into those that every release reads and the wide ones, which are
- * appended to it, and joins them again (docs/REGISTRY-PROTOCOL.md#wide-entries).
+ * appended to it, and joins them again (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';

@@ -1,4 +1,4 @@
-/** Writes catalogue messages: type byte, kind byte, then one array (docs/REGISTRY-PROTOCOL.md). */
+/** Writes catalogue messages: type byte, kind byte, then one array (docs/internals/REGISTRY-PROTOCOL.md). */
 
 import type {
   CatalogueDeltas,

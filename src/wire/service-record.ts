@@ -94,7 +94,7 @@ const check = struct<CheckSummary>({
 });
 
 /**
- * The fields of a record, with what docs/REGISTRY-PROTOCOL.md says of them. Add new ones at the end, by
+ * The fields of a record, with what docs/internals/REGISTRY-PROTOCOL.md says of them. Add new ones at the end, by
  * `optional(…)`.
  */
 const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({

@@ -2,7 +2,7 @@
  * One timer for all deadlines of a node, which prevents false timeouts after a pause of the
  * process. Node.js runs expired timers before it reads sockets, so an answer that arrived in time
  * may still be in the kernel. The alarm therefore first lets the event loop run until a tick reads
- * nothing, and only then checks the deadlines (docs/adr/0004-drain-before-judge.md).
+ * nothing, and only then checks the deadlines (docs/internals/adr/0004-drain-before-judge.md).
  *
  * Reconsider if Node polls before it runs late timers.
  */

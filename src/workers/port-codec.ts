@@ -1,7 +1,7 @@
 /**
  * Encodes the messages from the engine to the main thread as transferable bytes. Uses msgpackr, because
  * decoding with it costs the main thread a fraction of a structured clone
- * (docs/adr/0003-worker-thread-and-port.md).
+ * (docs/internals/adr/0003-worker-thread-and-port.md).
  */
 
 // This entry point of the package loads no native code.

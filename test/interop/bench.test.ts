@@ -1,4 +1,4 @@
-/** The benchmarks run against a real Go agent. What they measure is in docs/BENCHMARKS.md. */
+/** The benchmarks run against a real Go agent. What they measure is in docs/internals/BENCHMARKS.md. */
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

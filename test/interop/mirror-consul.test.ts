@@ -233,7 +233,7 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
 
 /** The subcommands under a heading of the guide, for this Consul. */
 function guideLines(title: string, port: number): readonly string[] {
-  const page = readFileSync(new URL('../../docs/MOVING.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/guides/MOVING.md', import.meta.url), 'utf8');
   const [, section = ''] = page.split(`## ${title}\n`);
   const [text = ''] = section.split('\n## ');
   return [...text.matchAll(/^ *folkmoot (?<line>.*)$/gm)].map(({ groups }) =>

@@ -1,4 +1,4 @@
-/** The steps of docs/UPGRADING.md: one agent after the other is replaced by this version, and back. */
+/** The steps of docs/guides/UPGRADING.md: one agent after the other is replaced by this version, and back. */
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,5 @@
 /**
- * Connects the catalogue to the engine (docs/REGISTRY-PROTOCOL.md). Until it is opened, its
+ * Connects the catalogue to the engine (docs/internals/REGISTRY-PROTOCOL.md). Until it is opened, its
  * messages are dropped like those of an unknown type.
  *
  * Rejected: A digest in a tag: a `member-update` on each Go node with each change. User events: 1.2

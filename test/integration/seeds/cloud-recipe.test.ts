@@ -1,5 +1,5 @@
 /**
- * The recipe of docs/CLOUD-SEEDS.md, run as it stands against a mock of EC2 on loopback. Endpoint, region and made-up
+ * The recipe of docs/guides/CLOUD-SEEDS.md, run as it stands against a mock of EC2 on loopback. Endpoint, region and made-up
  * credentials are all given, so that the SDK and the command look for nothing elsewhere.
  */
 
@@ -21,7 +21,7 @@ import { findProgram } from '../../support/programs.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const page = readFileSync(join(root, 'docs/CLOUD-SEEDS.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/CLOUD-SEEDS.md'), 'utf8');
 const codeOf = (language: string) => page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
 const key = Buffer.alloc(32, 7).toString('base64');
 

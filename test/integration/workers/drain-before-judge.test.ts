@@ -1,7 +1,7 @@
 /**
  * The reason for drain-before-judge, on real sockets: a prober sends a ping, the answer comes in good
  * time, but the prober's own thread is blocked until after the deadline. Who is heard first, the
- * deadline or the answer? (docs/adr/0004-drain-before-judge.md)
+ * deadline or the answer? (docs/internals/adr/0004-drain-before-judge.md)
  */
 
 import { stat } from 'node:fs';
