@@ -3,7 +3,7 @@
 import type { ProtocolTiming } from '../../src/core/options.ts';
 import { timerMsMax } from '../../src/model/timer.ts';
 import { limitRules, timingRules } from '../../src/node/number-rules.ts';
-import type { NumberRule } from '../../src/node/option-values.ts';
+import type { NumberRule } from '../../src/model/parse-option.ts';
 import { defaultLimits, profiles } from '../../src/node/profiles.ts';
 import { registryDefaults, registryLimitRules } from '../../src/registry/registry-options.ts';
 import { commentsOf, describe } from './comments.ts';

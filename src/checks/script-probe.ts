@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { resolve as resolvePath } from 'node:path';
 
+import { errorCode } from '../model/error-message.ts';
 import { scriptFault } from '../system/script-fault.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckProbe } from './check-spec.ts';
@@ -64,7 +65,7 @@ async function whyNotStarted(
   { command: [file = ''], cwd = '' }: ScriptProbe,
 ): Promise<unknown> {
   const [error]: unknown[] = await once(child, 'error');
-  if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) return error;
+  if (errorCode(error) !== 'ENOENT') return error;
   // The error names the command even if the folder or the script's interpreter is missing.
   if (cwd !== '' && !existsSync(cwd)) return new Error(`there is no folder ${cwd} (cwd)`);
   const fault = file.includes('/') ? scriptFault(resolvePath(cwd, file)) : undefined;

@@ -1,4 +1,4 @@
-/** Exponential back-off with jitter. */
+/** Exponential back-off. */
 
 import type { Random } from './random.ts';
 
@@ -10,10 +10,10 @@ export interface BackOff {
 }
 
 /**
- * The delay after `failures` (1 or more) failures in a row. It doubles each time, and is drawn from the upper
- * half of that range, so that processes which failed together do not try again together.
+ * The delay after `failures` (1 or more) failures in a row. It doubles each time. With `random` it is drawn from the
+ * upper half of that range, so that processes which failed together do not try again together.
  */
-export function backOffMs(failures: number, { firstMs, maxMs }: BackOff, random: Random): number {
+export function backOffMs(failures: number, { firstMs, maxMs }: BackOff, random?: Random): number {
   const ms = Math.min(maxMs, firstMs * 2 ** (failures - 1));
-  return ms / 2 + (ms / 2) * random();
+  return random === undefined ? ms : ms / 2 + (ms / 2) * random();
 }

@@ -5,9 +5,9 @@ import { parseIp } from '../model/address.ts';
 import { errorMessage } from '../model/error-message.ts';
 import { isAbsence } from '../seeds/name-resolver.ts';
 import type { NameResolver } from '../seeds/name-resolver.ts';
-import { within } from '../workers/within.ts';
+import { within } from '../system/within.ts';
 import { abortable } from './abort.ts';
-import { parseHostPort } from './host-port.ts';
+import { parseHostPort } from '../model/host-port.ts';
 import { optionError } from './option-values.ts';
 
 /** An address to join, and the text that it came from. */

@@ -9,10 +9,12 @@ import type {
   DelegateRequest,
   Verdict,
 } from '../core/delegate-request.ts';
+import { errorMessage } from '../model/error-message.ts';
 import type { Member } from '../model/member.ts';
 import type { MessageToValidate, NameConflict } from './inbox.ts';
 import type { NodeLogger } from './logger.ts';
-import { optionError, parseChoice, parseInteger, refuseUnknown } from './option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { optionError, parseChoice, refuseUnknown } from './option-values.ts';
 import { defaultLimits } from './profiles.ts';
 
 /**
@@ -153,7 +155,7 @@ export async function judge(
       { delegate: kind, via, err: error },
       'a delegate threw an error, which counts as a refusal',
     );
-    return { accept: false, reason: error instanceof Error ? error.message : String(error) };
+    return { accept: false, reason: errorMessage(error) };
   }
 }
 

@@ -13,7 +13,8 @@ import type { WaitOptions } from './abort.ts';
 import type { Commander } from './pending-commands.ts';
 import type { EventDefinition } from './definitions.ts';
 import type { Inbox, InvalidMessage } from './inbox.ts';
-import { optionError, parseBoolean, refuseUnknown } from './option-values.ts';
+import { parseBoolean } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from './option-values.ts';
 import { encodeFor, payloadBytes } from './payload-codec.ts';
 import type { PayloadInput } from './payload-codec.ts';
 

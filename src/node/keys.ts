@@ -5,7 +5,8 @@ import { FolkmootError } from '../model/error.ts';
 import { abortable } from './abort.ts';
 import type { WaitOptions } from './abort.ts';
 import type { Commander } from './pending-commands.ts';
-import { parseBoolean, parseKey, refuseUnknown } from './option-values.ts';
+import { parseBoolean } from '../model/parse-option.ts';
+import { parseKey, refuseUnknown } from './option-values.ts';
 import type { KeyInput } from './option-values.ts';
 import { parseRelayFactor } from './query-options.ts';
 

@@ -3,7 +3,7 @@
 import type { ProtocolTiming } from '../core/options.ts';
 import { userEventBytesHardMax } from '../model/message-bounds.ts';
 import { timerMsMax } from '../model/timer.ts';
-import type { NumberRule } from './option-values.ts';
+import type { NumberRule } from '../model/parse-option.ts';
 import type { defaultLimits } from './profiles.ts';
 
 /** Maximum of durations that are compared with ages, and not used for timers: ten years. */

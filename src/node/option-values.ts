@@ -10,7 +10,7 @@ import { metaBytesMax } from '../model/message-bounds.ts';
 import { optionError } from '../model/option-error.ts';
 import { limits } from '../wire/limits.ts';
 import { encodeTags } from '../wire/tags.ts';
-import { parseHostPort } from './host-port.ts';
+import { parseHostPort } from '../model/host-port.ts';
 
 export { refuseUnknown } from '../model/known-options.ts';
 export { optionError };
@@ -120,27 +120,6 @@ export function parseCidrs(texts: unknown): readonly Cidr[] {
     if (block !== undefined) return block;
     throw optionError('allowedCidrs', text, "Give blocks such as '10.0.0.0/8' or 'fd00::/8'.");
   });
-}
-
-/** The range of a numeric option. */
-export interface NumberRule {
-  readonly min: number;
-  readonly max: number;
-}
-
-/** A whole number within `rule`. */
-export function parseInteger(option: string, value: unknown, rule: NumberRule): number {
-  const { min, max } = rule;
-  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) {
-    return value;
-  }
-  throw optionError(option, value, `Give a whole number from ${min} to ${max}.`);
-}
-
-/** `true` or `false`. */
-export function parseBoolean(option: string, value: unknown): boolean {
-  if (typeof value === 'boolean') return value;
-  throw optionError(option, value, 'Give true or false.');
 }
 
 /** One of a few texts. */

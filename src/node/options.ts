@@ -20,14 +20,14 @@ import type { Delegates } from './delegates.ts';
 import { resolveLogger } from './logger.ts';
 import type { NodeLogger } from './logger.ts';
 import { limitRules, timingRules } from './number-rules.ts';
-import type { KeyInput, NumberRule, TagsInput } from './option-values.ts';
+import type { NumberRule } from '../model/parse-option.ts';
+import type { KeyInput, TagsInput } from './option-values.ts';
+import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import {
   isWildcard,
   optionError,
-  parseBoolean,
   parseChoice,
   parseCidrs,
-  parseInteger,
   parseKeys,
   parseLabel,
   parseName,

@@ -1,5 +1,6 @@
 /** Encodes and decodes payloads: as JSON by default, as JSON checked by a schema, or by the user's own codec. */
 
+import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 
 /** Encodes and decodes payloads. */
@@ -95,7 +96,7 @@ export function encodeFor<In>(
     codec.decode(payload);
     return payload;
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw unwritable(`The payload of ${what} does not fit its definition: ${reason}`, value, cause);
   }
 }

@@ -4,7 +4,8 @@ import type { ExchangeFailure } from '../core/input.ts';
 import { abortable } from './abort.ts';
 import type { WaitOptions } from './abort.ts';
 import { packetBytesHardMax } from './number-rules.ts';
-import { optionError, parseInteger, refuseUnknown } from './option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from './option-values.ts';
 import type { PendingCommands } from './pending-commands.ts';
 
 export interface PingOptions extends WaitOptions {

@@ -5,13 +5,8 @@ import { relayFactorMax } from '../model/message-bounds.ts';
 import type { QueryFilter } from '../model/serf-message.ts';
 import type { WaitOptions } from './abort.ts';
 import type { TagsInput } from './option-values.ts';
-import {
-  optionError,
-  parseBoolean,
-  parseInteger,
-  parseTagTexts,
-  refuseUnknown,
-} from './option-values.ts';
+import { parseBoolean, parseInteger } from '../model/parse-option.ts';
+import { optionError, parseTagTexts, refuseUnknown } from './option-values.ts';
 
 export interface QueryOptions extends WaitOptions {
   /**

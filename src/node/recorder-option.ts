@@ -2,7 +2,8 @@
 
 import { recorderDefaults } from '../diagnostics/recorder/bounds.ts';
 import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';
-import { optionError, parseInteger, refuseUnknown } from './option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from './option-values.ts';
 
 /** `true` means the defaults: 100,000 inputs or 16 MiB, whichever is reached first. */
 export type RecorderInput = boolean | Partial<RecorderBounds>;

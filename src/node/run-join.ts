@@ -8,7 +8,7 @@ import type { FailedAddress, JoinOptions, JoinResult } from './api.ts';
 import { describeFailure, failedAddress, joinError, portToJoin, unknownAddress } from './join.ts';
 import type { NodeParts } from './node-parts.ts';
 import { checkLeniently } from './lenient-options.ts';
-import { parseBoolean } from './option-values.ts';
+import { parseBoolean } from '../model/parse-option.ts';
 import { ownAddresses } from './own-addresses.ts';
 
 export async function runJoin(

@@ -4,7 +4,8 @@ import { resolve } from 'node:path';
 
 import { flushIntervalMsDefault } from '../snapshot/snapshot-file.ts';
 import type { SnapshotSettings } from '../workers/snapshot-keeper.ts';
-import { optionError, parseBoolean, parseInteger, refuseUnknown } from './option-values.ts';
+import { parseBoolean, parseInteger } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from './option-values.ts';
 
 export interface SnapshotInput {
   /** The path of the file. Each node needs its own; it is created if it does not exist. */

@@ -2,7 +2,7 @@
 
 import { refuseMistyped } from '../model/known-options.ts';
 import { timerMsMax } from '../model/timer.ts';
-import { parseInteger } from './option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
 import { stopTimeoutMsDefault } from './stopping.ts';
 
 /** @throws FolkmootError `ERR_OPTION`. */

@@ -2,7 +2,8 @@
 
 import type { Stage } from '../wire/security.ts';
 import type { RuntimeOptions } from '../workers/runtime.ts';
-import { optionError, parseBoolean, refuseUnknown } from './option-values.ts';
+import { parseBoolean } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from './option-values.ts';
 
 /** As memberlist's `GossipVerifyIncoming` and `GossipVerifyOutgoing`. */
 export interface VerifyInput {

@@ -5,7 +5,8 @@ import type { CheckProbe, CheckSpec, CheckTiming } from '../checks/check-spec.ts
 import type { CheckResult } from '../model/check-result.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
-import { optionError, parseChoice, parseInteger, refuseUnknown } from '../node/option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { optionError, parseChoice, refuseUnknown } from '../node/option-values.ts';
 import { limits } from '../wire/limits.ts';
 import { checkDefaults, eventLoopDefaults, ttlDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';

@@ -1,6 +1,7 @@
 /** Declares a service: its name, and the schema of its metadata. */
 
-import { optionError, parseInteger, refuseUnknown } from '../node/option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from '../node/option-values.ts';
 import { checkedBySchema } from '../node/payload-codec.ts';
 import type { StandardSchema } from '../node/payload-codec.ts';
 import type { ServiceMeta } from './api.ts';

@@ -8,7 +8,8 @@ import { nodeRecordService } from '../model/service.ts';
 import type { CheckStatus, ServiceMode } from '../model/service.ts';
 import { abortable, admitSignal } from '../node/abort.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import { optionError, parseChoice, parseInteger, refuseUnknown } from '../node/option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { optionError, parseChoice, refuseUnknown } from '../node/option-values.ts';
 import type {
   DrainOptions,
   Registration,

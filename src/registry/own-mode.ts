@@ -2,7 +2,8 @@
 
 import type { ModeState } from '../checks/check-spec.ts';
 import type { ServiceMode } from '../model/service.ts';
-import { optionError, parseBoolean } from '../node/option-values.ts';
+import { parseBoolean } from '../model/parse-option.ts';
+import { optionError } from '../node/option-values.ts';
 
 export interface OwnMode {
   readonly isDraining: boolean;

@@ -6,8 +6,9 @@ import { checkTimeMsMax } from '../checks/check-spec.ts';
 import type { CheckProbe } from '../checks/check-spec.ts';
 
 import { shownUrl } from '../checks/shown-url.ts';
-import { parseHostPort } from '../node/host-port.ts';
-import { optionError, parseBoolean, parseInteger, refuseUnknown } from '../node/option-values.ts';
+import { parseHostPort } from '../model/host-port.ts';
+import { parseBoolean, parseInteger } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from '../node/option-values.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
 import { isObject, isText, parseTexts } from './service-values.ts';

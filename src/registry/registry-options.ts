@@ -5,8 +5,9 @@ import { catalogueDefaults } from '../catalogue/settings.ts';
 import type { CatalogueLimits, NarrowLimits } from '../catalogue/settings.ts';
 import { catalogueBounds } from '../model/catalogue-message.ts';
 import type { FreezeOptions } from '../machines/freeze-machine.ts';
-import { optionError, parseInteger, refuseUnknown } from '../node/option-values.ts';
-import type { NumberRule } from '../node/option-values.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from '../node/option-values.ts';
+import type { NumberRule } from '../model/parse-option.ts';
 import { nameKey } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 import {

@@ -1,12 +1,7 @@
 /** Parses the options of `resolve`, and refuses those that cannot be combined. */
 
-import {
-  optionError,
-  parseBoolean,
-  parseChoice,
-  parseInteger,
-  refuseUnknown,
-} from '../node/option-values.ts';
+import { parseBoolean, parseInteger } from '../model/parse-option.ts';
+import { optionError, parseChoice, refuseUnknown } from '../node/option-values.ts';
 import type { ResolveOptions } from './api.ts';
 import { selectionOf } from './selection.ts';
 import type { Selection } from './selection.ts';

@@ -14,14 +14,8 @@ import {
 } from '../model/service.ts';
 import type { ServiceMode, ServiceRecord, TaggedAddress } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
-import {
-  isWildcard,
-  optionError,
-  parseBoolean,
-  parseChoice,
-  parseInteger,
-  refuseUnknown,
-} from '../node/option-values.ts';
+import { parseBoolean, parseInteger } from '../model/parse-option.ts';
+import { isWildcard, optionError, parseChoice, refuseUnknown } from '../node/option-values.ts';
 import { serviceRecordBytes } from '../wire/service-record.ts';
 import type { CheckInput } from './check-input.ts';
 import { resolveChecks } from './check-options.ts';

@@ -1,5 +1,6 @@
 /** Checks services, also against their own definition, before they are registered. */
 
+import { errorMessage } from '../model/error-message.ts';
 import { optionError } from '../node/option-values.ts';
 import type { ServiceInput, ServiceMeta } from './api.ts';
 import type { ServiceParser } from './registry-parts.ts';
@@ -29,7 +30,7 @@ function demandMeta(
   try {
     definition.parseMeta(meta);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw optionError('meta', meta, `The definition of ${definition.name} refuses it: ${reason}.`);
   }
 }

@@ -6,7 +6,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 
 import type { CheckTls } from '../checks/check-spec.ts';
-import { optionError, parseBoolean, refuseUnknown } from '../node/option-values.ts';
+import { parseBoolean } from '../model/parse-option.ts';
+import { optionError, refuseUnknown } from '../node/option-values.ts';
 import { isText } from './service-values.ts';
 
 type Own = Required<Pick<CheckTls, 'cert' | 'key'>>;

@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
 import type { StopOptions } from '../node/api.ts';
-import { parseBoolean } from '../node/option-values.ts';
+import { parseBoolean } from '../model/parse-option.ts';
 import { stopTimeoutOf } from '../node/stop-timeout.ts';
 import { processSignals } from '../system/signals.ts';
 

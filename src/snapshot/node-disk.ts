@@ -4,6 +4,7 @@ import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
+import { errorCode } from '../model/error-message.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 export const nodeDisk: Disk = {
@@ -103,5 +104,5 @@ function identityOf(stats: {
 }
 
 function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  return errorCode(error) === 'ENOENT';
 }

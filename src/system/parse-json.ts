@@ -2,6 +2,7 @@
 
 import stripJsonComments from 'strip-json-comments';
 
+import { errorMessage } from '../model/error-message.ts';
 import { TextFault } from './read-text.ts';
 
 /**
@@ -34,7 +35,7 @@ function parsePlain(text: string, mayHaveMore: boolean): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    const message = cause instanceof Error ? cause.message : String(cause);
+    const message = errorMessage(cause);
     const end = /after JSON at position (?<at>\d+)/.exec(message)?.groups?.['at'];
     // Parsing once more is enough, because the text now ends where the parser found the value complete.
     if (mayHaveMore && end !== undefined) return JSON.parse(text.slice(0, Number(end)));

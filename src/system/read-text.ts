@@ -12,11 +12,6 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
  */
 export class TextFault extends Error {}
 
-/** The message of any thrown value. */
-export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
 /**
  * Reads a text file in any Unicode encoding, and removes its byte-order mark.
  *

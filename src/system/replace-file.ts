@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import type { Stats } from 'node:fs';
 import { dirname } from 'node:path';
+import { errorCode } from '../model/error-message.ts';
 
 /**
  * Writes the content, and returns when it is on the disk. A new file is accessible only to its owner (0600),
@@ -69,7 +70,7 @@ function existing<T>(look: () => T): T | undefined {
   try {
     return look();
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    if (errorCode(error) === 'ENOENT') return undefined;
     throw error;
   }
 }

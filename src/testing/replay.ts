@@ -8,6 +8,7 @@ import type { Input } from '../core/input.ts';
 import type { KeyringAccess } from '../core/keyring.ts';
 import type { Output } from '../core/output.ts';
 import { Causes } from '../diagnostics/journal/causes.ts';
+import { errorMessage } from '../model/error-message.ts';
 import { evolve } from '../model/evolve.ts';
 import type { Members } from '../model/evolve.ts';
 import type { Fact } from '../model/fact.ts';
@@ -144,7 +145,7 @@ function take(engine: Engine, { input, at, keyring }: RecordedStep, ring: Record
     const facts = outputs.flatMap((output) => (output.kind === 'fact' ? [output.fact] : []));
     return { outputs, facts, error: undefined };
   } catch (cause) {
-    const error = cause instanceof Error ? cause.message : String(cause);
+    const error = errorMessage(cause);
     return { outputs: [], facts: [], error };
   }
 }

@@ -10,6 +10,7 @@ import type { EngineDependencies } from '../core/engine.ts';
 import type { KeyringAccess } from '../core/keyring.ts';
 import type { CommandResult, Note, Output } from '../core/output.ts';
 import { formatAddress } from '../model/address.ts';
+import { errorMessage } from '../model/error-message.ts';
 import type { Fact } from '../model/fact.ts';
 import { codec } from '../wire/codec.ts';
 import { keyringAccess } from '../workers/keyring-access.ts';
@@ -381,7 +382,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     try {
       return engine.step(input, this.clock.read(this.world.now));
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       return this.world.fail(`${this.id}: the engine threw on ${input.kind}: ${text}`, error);
     }
   }

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
-import { errorMessage } from '../model/error-message.ts';
+import { errorCode, errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 
 const remedies: ReadonlyMap<string, string> = new Map([
@@ -21,7 +21,7 @@ const linkLocalRemedy =
 
 /** The system error code, such as `ECONNREFUSED`; `''` if there is none. */
 export function systemCode(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = errorCode(error);
   return typeof code === 'string' ? code : '';
 }
 

@@ -3,6 +3,7 @@
  * one when it is lost.
  */
 
+import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ToEngine, ToHost } from './port-protocol.ts';
 import type { RuntimeOptions } from './runtime.ts';
@@ -42,7 +43,7 @@ export type Launch = (options: RuntimeOptions, listener: InstanceListener) => En
 /** Converts a thrown value to a loss. */
 export function lossOf(cause: unknown): Loss {
   return {
-    reason: cause instanceof Error ? cause.message : String(cause),
+    reason: errorMessage(cause),
     error: FolkmootError.is(cause) ? cause : undefined,
   };
 }

@@ -6,6 +6,7 @@
 
 import type { MessagePort } from 'node:worker_threads';
 
+import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';
@@ -79,6 +80,6 @@ async function audienceOf(options: RuntimeOptions): Promise<SessionDependencies[
 
 function recordOf(error: unknown): ErrorRecord {
   if (FolkmootError.is(error)) return error.toRecord();
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   return { code: 'ERR_WORKER', message: `the engine did not start: ${reason}`, details: {} };
 }

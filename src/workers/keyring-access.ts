@@ -1,6 +1,7 @@
 /** Lets key queries change a node's keyring in memory and, if there is one, in its file. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
+import { errorMessage } from '../model/error-message.ts';
 import type { Keyring, KeyringChange } from '../wire/keyring.ts';
 import { saveKeyringFile } from './keyring-file.ts';
 
@@ -33,6 +34,6 @@ function failureOfSaving(path: string, keys: readonly Uint8Array[]): string | un
     saveKeyringFile(path, keys);
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }

@@ -1,8 +1,9 @@
 /** Reads and writes Serf's keyring file: a JSON array of base64 keys, the primary key first. */
 
+import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { parseJson } from '../system/parse-json.ts';
-import { readTextFile, reasonOf, TextFault } from '../system/read-text.ts';
+import { readTextFile, TextFault } from '../system/read-text.ts';
 import { replaceFile } from '../system/replace-file.ts';
 
 /** Larger files are rejected. */
@@ -51,7 +52,7 @@ export function saveKeyringFile(path: string, keys: readonly Uint8Array[]): void
     replaceFile(path, JSON.stringify(encoded, null, 2));
   } catch (error) {
     const remedy = 'the folder has to be writable too, since a new file takes the place of the old';
-    throw bad(path, `cannot be written (${reasonOf(error)}); ${remedy}`, {}, error);
+    throw bad(path, `cannot be written (${errorMessage(error)}); ${remedy}`, {}, error);
   }
 }
 
@@ -60,11 +61,11 @@ function text(path: string): string {
     return readTextFile(path, keyringBytesMax);
   } catch (error) {
     if (error instanceof TextFault) throw bad(path, `cannot be read: ${error.message}`);
-    const isForbidden = /^(?:EACCES|EPERM)\b/.test(reasonOf(error));
+    const isForbidden = /^(?:EACCES|EPERM)\b/.test(errorMessage(error));
     const remedy = isForbidden
       ? 'let the user that runs this node read and write it'
       : 'it has to exist, with at least one key, before the node starts';
-    throw bad(path, `cannot be read (${reasonOf(error)}); ${remedy}`, {}, error);
+    throw bad(path, `cannot be read (${errorMessage(error)}); ${remedy}`, {}, error);
   }
 }
 
@@ -72,7 +73,10 @@ function parsed(path: string, json: string): unknown {
   try {
     return parseJson(json);
   } catch (fault) {
-    throw bad(path, `is not JSON (${reasonOf(fault)}); it has to be an array of keys in base64`);
+    throw bad(
+      path,
+      `is not JSON (${errorMessage(fault)}); it has to be an array of keys in base64`,
+    );
   }
 }
 

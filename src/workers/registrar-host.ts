@@ -11,10 +11,11 @@ import type {
 import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
 import type { Command } from '../core/input.ts';
 import type { CommandResult, Note } from '../core/output.ts';
+import { errorMessage } from '../model/error-message.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { RegistryOutbox } from './registry-outbox.ts';
-import { within } from './within.ts';
+import { within } from '../system/within.ts';
 
 export interface RegistrarHostOptions {
   /** Passes a command to the engine. The result arrives at {@link RegistrarHost.answered}. */
@@ -150,6 +151,6 @@ function closedResult(): { readonly ok: false; readonly error: ErrorRecord } {
 
 function recordOf(error: unknown): ErrorRecord {
   if (FolkmootError.is(error)) return error.toRecord();
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   return { code: 'ERR_WORKER', message: `the registrar failed: ${reason}`, details: {} };
 }

@@ -6,6 +6,7 @@
 import type { Checkpoint, Clocks } from '../core/options.ts';
 import type { Note } from '../core/output.ts';
 import type { JoinTarget } from '../core/input.ts';
+import { errorMessage } from '../model/error-message.ts';
 import type { Fact } from '../model/fact.ts';
 import { noSamples } from '../model/samples.ts';
 import type { Disk } from '../snapshot/disk.ts';
@@ -14,7 +15,7 @@ import { rejoinTargets } from '../snapshot/rejoin.ts';
 import { openSnapshot, recoveryIntervalMs } from '../snapshot/snapshot-file.ts';
 import type { SnapshotFile, SnapshotStats } from '../snapshot/snapshot-file.ts';
 import { decodeText, encodeText } from '../wire/text.ts';
-import { within } from './within.ts';
+import { within } from '../system/within.ts';
 
 /** Settings of the snapshot file, from which a node restores its clocks and members after a restart. Plain data. */
 export interface SnapshotSettings {
@@ -157,7 +158,7 @@ export class SnapshotKeeper {
       this.#failures += 1;
       this.#openAt = this.#options.now() + recoveryIntervalMs;
       const { path } = this.#options;
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       const text = 'the node goes on without its snapshot file, until that can be opened';
       this.#note({ level: 'warn', text, fields: { path, reason } });
     });

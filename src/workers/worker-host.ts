@@ -18,7 +18,7 @@ import { threadCode } from './thread-code.ts';
 import { createPool } from './thread-pool.ts';
 import type { ThreadPool } from './thread-pool.ts';
 import type { Transport } from './transport.ts';
-import { within } from './within.ts';
+import { within } from '../system/within.ts';
 
 /** The thread is terminated if closing its sockets takes longer than this. */
 export const closeTimeoutMs = 2_000;

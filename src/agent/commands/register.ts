@@ -3,7 +3,7 @@
 import { Option } from 'commander';
 
 import type { TaggedAddress } from '../../model/service.ts';
-import { parseHostPort } from '../../node/host-port.ts';
+import { parseHostPort } from '../../model/host-port.ts';
 import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import { badFlag, repeated } from './flags.ts';
 import { askOwn, durationMs, wholeNumber } from './own.ts';

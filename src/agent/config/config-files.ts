@@ -3,7 +3,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorCode, errorMessage } from '../../model/error-message.ts';
 import { readTextFile } from '../../system/read-text.ts';
 import { configError } from './config-error.ts';
 import type { ConfigSource } from './config-source.ts';
@@ -96,7 +96,7 @@ async function reading<T>(path: string, read: () => T | Promise<T>): Promise<T> 
 }
 
 function whyNot(cause: unknown): string {
-  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
+  const code = errorCode(cause) ?? '';
   if (code === 'ENOENT') return 'there is no such file or directory.';
   if (code === 'EACCES') return 'this user is not permitted to.';
   return errorMessage(cause);

@@ -15,7 +15,7 @@ import { dnsPort } from '../../ports/dns/dns-limits.ts';
 import { consulGossipPort, gossipPort, rpcPort } from '../../model/default-ports.ts';
 import type { Address } from '../../model/address.ts';
 import type { Interfaces } from '../../node/advertise.ts';
-import { parseHostPort } from '../../node/host-port.ts';
+import { parseHostPort } from '../../model/host-port.ts';
 import { isWildcard } from '../../node/option-values.ts';
 import { configError } from './config-error.ts';
 import type { ConfigName } from './config-keys.ts';

@@ -3,7 +3,7 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorCode, errorMessage } from '../../model/error-message.ts';
 import { parseJson } from '../../system/parse-json.ts';
 import { readTextFile } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
@@ -83,7 +83,7 @@ function read(path: string): string | undefined {
   try {
     return readTextFile(path, tagsFileBytesMax);
   } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return undefined;
+    if (errorCode(cause) === 'ENOENT') return undefined;
     throw bad(path, `it cannot be read (${errorMessage(cause)})`, cause);
   }
 }

@@ -1,7 +1,7 @@
 /** The metrics of an agent. They have Serf's names, and go to the servers that Serf's agent supports. */
 
 import { FolkmootError } from '../../model/error.ts';
-import { parseHostPort } from '../../node/host-port.ts';
+import { parseHostPort } from '../../model/host-port.ts';
 import type { Metrics, MetricsOptions } from '../agent-parts.ts';
 import type { MetricAddress, OpenCarrier } from './carrier.ts';
 import { openStatsd, openStatsite } from './carrier.ts';

@@ -14,7 +14,7 @@ import {
   toStored,
 } from '../entry-json.ts';
 import { isOffered } from '../offered.ts';
-import { parseHostPort } from '../../node/host-port.ts';
+import { parseHostPort } from '../../model/host-port.ts';
 
 /** The prefixes of keys; they end with a slash. */
 export interface EtcdPrefixes {

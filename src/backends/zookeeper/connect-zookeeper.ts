@@ -5,7 +5,7 @@ import { resolveServerOptions, serverRegistryOptions } from '../server-options.t
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseLogin } from '../access-options.ts';
 import { privateAddress } from '../../node/advertise.ts';
-import { parseHostPort } from '../../node/host-port.ts';
+import { parseHostPort } from '../../model/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/option-values.ts';
 import type { Registry } from '../../registry/api.ts';
 import { ZkClient } from './zk-client.ts';

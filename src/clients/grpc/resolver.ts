@@ -5,6 +5,7 @@ import type { ChannelOptions } from '@grpc/grpc-js';
 import { combineLatest } from 'rxjs';
 import type { Subscription } from 'rxjs';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { atLeast } from '../at-least.ts';
 import { askedForOptions, demandRegistry, parseSuffix } from '../client-options.ts';
 import type { ServiceReader } from '../client-options.ts';
@@ -191,7 +192,7 @@ class ServiceResolver implements experimental.Resolver {
       });
     } catch (error) {
       // The name is not valid for a service.
-      this.#failLater(error instanceof Error ? error.message : String(error));
+      this.#failLater(errorMessage(error));
     }
   }
 

@@ -2,7 +2,7 @@
 
 import type { PingFault } from '../../index.ts';
 import { isLoopback } from '../../model/address.ts';
-import { parseHostPort } from '../../node/host-port.ts';
+import { parseHostPort } from '../../model/host-port.ts';
 import type { Finding } from './examination.ts';
 import { visitors } from './peer-findings.ts';
 import type { PeerTest } from './peer-tests.ts';

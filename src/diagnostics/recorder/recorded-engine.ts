@@ -3,6 +3,7 @@
 import { Engine } from '../../core/engine.ts';
 import type { Input } from '../../core/input.ts';
 import type { Output } from '../../core/output.ts';
+import { errorMessage } from '../../model/error-message.ts';
 import { Recorder } from './recorder.ts';
 import type { RecorderOptions } from './recorder.ts';
 
@@ -28,7 +29,7 @@ export class RecordedEngine extends Engine {
       recorder.record(recorded, now, { outputs, members, error: undefined });
       return outputs;
     } catch (cause) {
-      const error = cause instanceof Error ? cause.message : String(cause);
+      const error = errorMessage(cause);
       recorder.record(recorded, now, { outputs: [], members: undefined, error });
       throw cause;
     }

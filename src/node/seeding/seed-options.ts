@@ -4,7 +4,8 @@ import { isLoopback, parseIp } from '../../model/address.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
 import { hostOf } from '../address-resolver.ts';
-import { optionError, parseInteger } from '../option-values.ts';
+import { parseInteger } from '../../model/parse-option.ts';
+import { optionError } from '../option-values.ts';
 
 /** Gives addresses in the forms that `join` takes. `signal` is aborted when the answer is no longer wanted. */
 export type SeedFunction = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;

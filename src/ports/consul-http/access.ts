@@ -6,8 +6,9 @@ import { isIP } from 'node:net';
 
 import { isLoopback } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
-import { parseHostPort } from '../../node/host-port.ts';
-import { optionError, parseBoolean } from '../../node/option-values.ts';
+import { parseHostPort } from '../../model/host-port.ts';
+import { parseBoolean } from '../../model/parse-option.ts';
+import { optionError } from '../../node/option-values.ts';
 
 /** The port of Consul's HTTP API. */
 export const consulHttpPort = 8_500;

@@ -5,6 +5,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
+import { errorMessage } from '../../model/error-message.ts';
 import { agentRoutes } from './agent-routes.ts';
 import { Answer, json, text, wrongMethod } from './answer.ts';
 import { catalogRoutes } from './catalog-routes.ts';
@@ -99,7 +100,7 @@ async function answerTo(
     const url = sharedUrl(request.url ?? '');
     return await read(() => found.route(found.rest, query, cluster), asked, cluster, url);
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     const status = error instanceof ConsulError ? error.status : 500;
     const answer = text(status, cluster.actions?.reword?.(message) ?? message);
     return status === 503 ? answer.with({ 'Retry-After': '1' }) : answer;

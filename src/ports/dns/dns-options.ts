@@ -1,6 +1,7 @@
 /** The names under which a DNS server answers, and how long its answers are valid. */
 
-import { optionError, parseInteger } from '../../node/option-values.ts';
+import { parseInteger } from '../../model/parse-option.ts';
+import { optionError } from '../../node/option-values.ts';
 import { dnsDefaults, ttlSecondsMax } from './dns-limits.ts';
 import type { ZoneOptions } from './zone.ts';
 

@@ -1,6 +1,7 @@
 /** A cluster of servers on simulated machines that run the user's own code, for tests of that code. */
 
 import { gossipPort } from '../../model/default-ports.ts';
+import { errorMessage } from '../../model/error-message.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { optionError } from '../../node/option-values.ts';
 import { receiveBufferBytesDefault } from '../../node/profiles.ts';
@@ -351,7 +352,7 @@ export class TestCluster<App> {
     this.#crash = undefined;
     if (crash !== undefined) {
       const { name, error } = crash;
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       this.#cluster.fail(`the code of ${name} threw: ${text}`, error);
     }
     for (const check of this.#checks) check();

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { isIpAllowed, parseCidr, parseIp } from '../../../src/model/address.ts';
 import type { Cidr } from '../../../src/model/address.ts';
 import { resolveAddresses } from './resolve-all.ts';
-import { parseHostPort } from '../../../src/node/host-port.ts';
+import { parseHostPort } from '../../../src/model/host-port.ts';
 import { resolveOptions } from '../../../src/node/options.ts';
 import type { NodeOptions } from '../../../src/node/options.ts';
 import { fakeNode, rejection } from './fake-runtime.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { parseHostPort } from '../../../src/node/host-port.ts';
+import { parseHostPort } from '../../../src/model/host-port.ts';
 
 describe('a host and port', () => {
   it.each([

@@ -26,7 +26,7 @@ const onTop = [
 /** What each folder may import from; itself always. `types:` grants type imports only. */
 const layers: Readonly<Record<string, readonly string[]>> = {
   model: [],
-  system: [],
+  system: ['model'],
   loader: [],
   coordinates: ['model'],
   machines: ['model'],

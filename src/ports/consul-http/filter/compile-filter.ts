@@ -1,6 +1,7 @@
 /** Compiles a filter expression to a function that tests the objects of an answer. */
 
 import { compileMatch } from '../../../checks/body-match.ts';
+import { errorMessage } from '../../../model/error-message.ts';
 import { compilingSteps } from '../../../wire/compiling-steps.ts';
 import { consulHttpLimits } from '../consul-http-limits.ts';
 import { booleanOf, ConsulError } from '../consul-request.ts';
@@ -22,7 +23,7 @@ export function compileFilter(text: string, fields: FilterFields): Test {
     return compiled(parseFilter(text), fields, new Steps());
   } catch (error) {
     if (error instanceof ConsulError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new ConsulError(500, `Failed to create boolean expression evaluator: ${reason}`);
   }
 }
@@ -190,7 +191,7 @@ function compiledPattern(expression: string): ReturnType<typeof compileMatch> {
   try {
     return compileMatch(expression);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new Error(`Failed to compile regular expression "${expression}": ${reason}`, {
       cause: error,
     });

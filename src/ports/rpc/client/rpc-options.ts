@@ -4,8 +4,9 @@ import { rpcPort, portMax } from '../../../model/default-ports.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { refuseMistyped } from '../../../model/known-options.ts';
 import { timerMsMax } from '../../../model/timer.ts';
-import { isPartOfAddress } from '../../../node/host-port.ts';
-import { optionError, parseBoolean } from '../../../node/option-values.ts';
+import { isPartOfAddress } from '../../../model/host-port.ts';
+import { parseBoolean } from '../../../model/parse-option.ts';
+import { optionError } from '../../../node/option-values.ts';
 import type { RpcAddress } from './dial.ts';
 
 export interface RpcClientOptions {

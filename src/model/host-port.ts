@@ -1,15 +1,13 @@
 /** Reads `host:port` texts in the forms that Serf accepts, for options and for join addresses. */
 
-import { parseIp } from '../model/address.ts';
-import { portMax } from '../model/default-ports.ts';
+import { parseIp } from './address.ts';
+import { portMax } from './default-ports.ts';
 
 /** The parts of a `host:port` text; `host` is `''` for `:7946`. */
 export interface HostPort {
   readonly host: string;
   readonly port: number | undefined;
 }
-
-/** The largest port number. */
 
 /**
  * Whether a host is an incomplete IPv4 address, such as `7946` (a port without its colon) or `10.0.1` (a
