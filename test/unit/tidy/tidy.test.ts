@@ -97,8 +97,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   http: ['system', 'model', 'clients', 'types:registry'],
   grpc: ['system', 'model', 'clients', 'types:registry'],
   fastify: ['model', 'node', 'clients', 'registry', 'serving'],
-  dns: ['model', 'node', 'registry'],
-  ui: ['model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
+  dns: ['system', 'model', 'node', 'registry'],
+  ui: ['system', 'model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
   'consul-http': [
     'system',
     'model',
