@@ -66,7 +66,7 @@ export function selected<T extends ServiceInstance<unknown>>(
   return instances.filter((instance) => isMeant(instance, selection) && isFit(instance, selection));
 }
 
-function orderContext(
+export function orderContext(
   service: string,
   { strategy, near, key, selection }: ResolveRequest,
   { node, zone, random, roundRobin, coordinates }: ResolveTools,

@@ -1,0 +1,58 @@
+/** A call of `pick` that is repeated for every request, with its options parsed once and its selection cached. */
+
+import type { ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
+import { ranked } from './ranking.ts';
+import type { ReadTarget } from './reader.ts';
+import { resolveRequest } from './resolve-request.ts';
+import type { ResolveRequest } from './resolve-request.ts';
+import { orderContext } from './resolve.ts';
+import type { ResolveTools } from './resolve.ts';
+import { firstInOrder } from './strategies.ts';
+
+/** Needs no subscription, and so no disposal: the index has a new array of instances after each change. */
+export class PreparedQuery {
+  readonly #target: ReadTarget<ServiceMeta>;
+  readonly #request: ResolveRequest;
+  readonly #tools: ResolveTools;
+  /** The array of the index from which the next two fields were computed. */
+  #listed: readonly ServiceInstance[] = [];
+  #instances: readonly ServiceInstance[] = [];
+  /** The most reliable of the instances. The strategy chooses among these. */
+  #best: readonly ServiceInstance[] | undefined;
+
+  /** @throws FolkmootError `ERR_OPTION`. */
+  constructor(target: ReadTarget<ServiceMeta>, options: ResolveOptions, tools: ResolveTools) {
+    this.#target = target;
+    this.#request = resolveRequest({ minHealthy: target.minHealthy, ...options });
+    this.#tools = tools;
+  }
+
+  /** Whether the service has an instance, in any state. */
+  get isRegistered(): boolean {
+    return this.#target.read().length > 0;
+  }
+
+  /** The instances that `resolve` may return, not ordered by the strategy. The same array until the service changes. */
+  get instances(): readonly ServiceInstance[] {
+    this.#refresh();
+    return this.#instances;
+  }
+
+  pick(): ServiceInstance | undefined {
+    this.#refresh();
+    if (this.#best === undefined) return undefined;
+    const context = orderContext(this.#target.service, this.#request, this.#tools);
+    return firstInOrder(this.#request.strategy, this.#best, context);
+  }
+
+  #refresh(): void {
+    const listed = this.#target.read();
+    if (listed === this.#listed) return;
+    const { selection, minHealthy } = this.#request;
+    const { fit, fitCount, others } = ranked(listed, selection);
+    const levels = minHealthy > fitCount ? [...fit, ...others] : fit;
+    this.#listed = listed;
+    this.#instances = new Array<ServiceInstance>().concat(...levels);
+    this.#best = levels[0];
+  }
+}
