@@ -4,6 +4,7 @@ import type { ErrorRecord } from '../model/error.ts';
 import type { Announcements } from './announcements.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { Context } from './context.ts';
+import type { DemandProbes } from './demand-probes.ts';
 import type { Command } from './input.ts';
 import { internalQueries, isInternalQuery } from './internal-query-names.ts';
 import type { Joins } from './joins.ts';
@@ -23,6 +24,7 @@ export interface CommandParts {
   readonly queries: Queries;
   readonly catalogue: CatalogueSync;
   readonly userPings: UserPings;
+  readonly demandProbes: DemandProbes;
 }
 
 export class Commands {
@@ -64,6 +66,8 @@ export class Commands {
         const error = this.#parts.userPings.start(ctx, id, command);
         return error === undefined ? undefined : finish(ctx, id, error);
       }
+      case 'probe':
+        return this.#parts.demandProbes.ask(ctx, id, command.name);
       case 'keep-gone':
         // Has no effect for a member that is back or forgotten by now.
         if (ctx.members.get(command.name)?.goneSince !== undefined) {

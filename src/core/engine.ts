@@ -16,6 +16,7 @@ import { Commands, wrongState } from './commands.ts';
 import { Context } from './context.ts';
 import type { EngineDependencies, LocalState } from './context.ts';
 import { DeathChecks } from './death-checks.ts';
+import { DemandProbes } from './demand-probes.ts';
 import { engineStats, queueSizes } from './engine-stats.ts';
 import type { EngineStats, QueueSizes } from './engine-stats.ts';
 import { FailedMembers } from './failed-members.ts';
@@ -61,6 +62,7 @@ const noCoordinates: CoordinateView = new Map();
 export class Engine {
   readonly #ctx: Context;
   readonly #prober = new Prober();
+  readonly #demandProbes = new DemandProbes();
   readonly #relays = new Relays();
   readonly #userPings = new UserPings();
   readonly #tethers = new Tethers();
@@ -88,6 +90,7 @@ export class Engine {
     this.#catalogue = new CatalogueSync(this.#ctx);
     this.#receivers = {
       prober: this.#prober,
+      demandProbes: this.#demandProbes,
       relays: this.#relays,
       userPings: this.#userPings,
       deathChecks: this.#deathChecks,
@@ -104,6 +107,7 @@ export class Engine {
       queries: this.#queries,
       catalogue: this.#catalogue,
       userPings: this.#userPings,
+      demandProbes: this.#demandProbes,
     });
   }
 
@@ -258,12 +262,12 @@ export class Engine {
         return this.#prober.directTimeout(ctx, timer.sequence);
       case 'probe-deadline':
         return this.#prober.deadline(ctx, timer.sequence);
+      case 'demand-probe':
+        return this.#demandProbes.due(ctx, timer.sequence);
       case 'relay-timeout':
         return this.#relays.timeout(ctx, timer.sequence);
-      case 'ping-timeout': {
-        const text = 'no ack came in time';
-        return this.#userPings.failed(ctx, timer.sequence, { reason: 'timeout', text });
-      }
+      case 'ping-timeout':
+        return this.#userPings.timeout(ctx, timer.sequence);
       case 'suspicion': {
         const suspicion = ctx.suspicions.due(timer.name, timer.token);
         if (suspicion !== undefined) expireSuspicion(ctx, suspicion);
@@ -361,6 +365,7 @@ export class Engine {
       case 'stream-probe':
         if (message.kind === 'ack' && message.sequence === purpose.sequence) {
           this.#prober.acknowledged(ctx, message, 'stream');
+          this.#demandProbes.acknowledged(ctx, message.sequence);
         }
         return;
       case 'ping':
@@ -433,6 +438,7 @@ export class Engine {
     const ctx = this.#ctx;
     ctx.awareness.apply(1);
     this.#prober.abandon(ctx);
+    this.#demandProbes.abandon(ctx);
     ctx.suspicions.postpone(ctx, forMs);
     this.#deathChecks.paused(ctx);
     ctx.outputs.push({ kind: 'paused', forMs, at: ctx.now });

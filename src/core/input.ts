@@ -67,6 +67,8 @@ export type Command =
       readonly bytes: number | undefined;
       readonly timeoutMs: number;
     }
+  /** Probe a member now, because requests to it go unanswered. */
+  | { readonly kind: 'probe'; readonly name: string }
   /** Change or list the keys of all members; `key` is empty for `list`. */
   | {
       readonly kind: 'keys';

@@ -144,18 +144,16 @@ export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void
   const { node, incarnation, from } = suspect;
   if (from.length > nodeNameLengthMax) return ctx.drop('bad-name');
   if (ctx.isSelf(node)) return refuteAccusation(ctx, suspect, 'suspect');
-  const isNewAccuser = ctx.suspicions.isNewAccuser(node, from);
+  const isNewAccuser = ctx.suspicions.isNewAccuser(suspect);
   const taken = stepNode(
     ctx,
     node,
     { type: 'suspect', incarnation, isNewAccuser },
     { cause, accuser: from },
   );
-  if (taken.includes('node-suspected')) {
-    ctx.suspicions.start(ctx, { name: node, incarnation, from });
-  } else if (taken.includes('suspicion-confirmed')) {
-    ctx.suspicions.confirm(ctx, node, from);
-  } else return;
+  if (taken.includes('node-suspected')) ctx.suspicions.start(ctx, suspect);
+  else if (taken.includes('suspicion-confirmed')) ctx.suspicions.confirm(ctx, suspect);
+  else return;
   broadcastMessage(ctx, suspect);
 }
 

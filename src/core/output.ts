@@ -47,6 +47,8 @@ export type CommandValue =
       readonly rttMs: number | undefined;
       readonly fault: ExchangeFailure | undefined;
     }
+  /** `isSilent` is false if the member answered, and also if it was not probed. */
+  | { readonly kind: 'probe'; readonly isSilent: boolean }
   | { readonly kind: 'keep-gone' }
   | { readonly kind: 'respond' }
   | KeyReport;

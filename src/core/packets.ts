@@ -19,6 +19,7 @@ import {
   wrapUserMessage,
 } from './gossip.ts';
 import type { AddressChecks } from './address-checks.ts';
+import type { DemandProbes } from './demand-probes.ts';
 import type { FailedMembers } from './failed-members.ts';
 import { joinKey } from './backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
@@ -37,6 +38,7 @@ const staleNamesMax = 1024;
 /** The parts of an engine that receive messages. */
 export interface Receivers {
   readonly prober: Prober;
+  readonly demandProbes: DemandProbes;
   readonly relays: Relays;
   readonly userPings: UserPings;
   readonly deathChecks: DeathChecks;
@@ -74,6 +76,7 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
     case 'ack':
       if (!receivers.prober.acknowledged(ctx, message, 'packet')) {
         const { sequence } = message;
+        receivers.demandProbes.acknowledged(ctx, sequence);
         receivers.deathChecks.acknowledged(sequence);
         receivers.addressChecks.acknowledged(sequence);
         receivers.failedMembers.acknowledged(ctx, sequence);
@@ -82,6 +85,7 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
       }
       return;
     case 'nack':
+      receivers.demandProbes.nacked(message.sequence, from);
       return receivers.prober.nacked(message.sequence, from);
     case 'alive':
       if (!isIpAllowed(from.ip, ctx.options.allowedCidrs)) return ctx.drop('not-allowed');

@@ -27,7 +27,7 @@ interface Relay {
   nacked: boolean;
 }
 
-interface Cycle {
+export interface Probe {
   readonly sequence: number;
   readonly target: Member;
   readonly startedAt: number;
@@ -43,7 +43,7 @@ interface Cycle {
 
 /** The detector's state: at most one probe runs at a time. */
 export class Prober {
-  #cycle: Cycle | undefined;
+  #probe: Probe | undefined;
   /**
    * Whether a round fell due while the last probe was still running; the next probe then starts
    * right after it.
@@ -53,27 +53,16 @@ export class Prober {
   /** Starts the next probe, or postpones it until the running one has ended. */
   tick(ctx: Context): void {
     ctx.arm(ctx.options.probeIntervalMs, { kind: 'probe' });
-    if (this.#cycle === undefined) this.#start(ctx);
+    if (this.#probe === undefined) this.#start(ctx);
     else this.#isOverdue = true;
   }
 
   /** Probes through other members and on a stream, because the direct ack is overdue. */
   directTimeout(ctx: Context, sequence: number): void {
-    const cycle = this.#cycle;
-    if (cycle?.sequence !== sequence) return;
-    cycle.isLate = true;
-    askRelays(ctx, cycle);
-    const { streamProbes } = ctx.options;
-    if (!streamProbes || cycle.target.versions.protocolMax < streamPingProtocol) return;
-    cycle.exchange = ctx.exchanges.open({ kind: 'stream-probe', sequence });
-    ctx.outputs.push({
-      kind: 'exchange',
-      exchange: cycle.exchange,
-      to: addressOf(cycle.target),
-      request: pingFor(ctx, cycle.target, sequence),
-      expectsReply: true,
-      timeoutMs: Math.max(1, cycle.deadlineAt - ctx.now),
-    });
+    const probe = this.#probe;
+    if (probe?.sequence !== sequence) return;
+    probe.isLate = true;
+    probeIndirectly(ctx, probe);
   }
 
   /**
@@ -81,45 +70,40 @@ export class Prober {
    * @returns whether it was for the running probe
    */
   acknowledged(ctx: Context, ack: Omit<Ack, 'kind'>, by: 'packet' | 'stream'): boolean {
-    const cycle = this.#cycle;
-    if (cycle?.sequence !== ack.sequence) return false;
+    const probe = this.#probe;
+    if (probe?.sequence !== ack.sequence) return false;
     if (by === 'stream') {
-      const { name: member } = cycle.target;
+      const { name: member } = probe.target;
       const text = 'a probe went through by stream only: is UDP blocked?';
       ctx.noteThrottled('warn', text, { member }, member);
     }
-    if (by === 'packet' && !cycle.isLate) {
-      takeAckPayload(ctx, cycle.target.name, ack.payload, ctx.now - cycle.startedAt);
+    if (by === 'packet' && !probe.isLate) {
+      takeAckPayload(ctx, probe.target.name, ack.payload, ctx.now - probe.startedAt);
     }
     ctx.awareness.apply(-1);
-    ctx.tally.probed(ctx.now - cycle.startedAt);
+    ctx.tally.probed(ctx.now - probe.startedAt);
     this.#finish(ctx);
     return true;
   }
 
   /** Takes a nack: the target has not answered the relay either. */
   nacked(sequence: number, from: Address): void {
-    if (this.#cycle?.sequence !== sequence) return;
-    const relay = this.#cycle.relays.find(
-      ({ address, nacked }) =>
-        !nacked && sameAddress({ ip: unmapIp(address.ip), port: address.port }, from),
-    );
-    if (relay !== undefined) relay.nacked = true;
+    if (this.#probe?.sequence === sequence) takeNack(this.#probe, from);
   }
 
   /** Suspects the target, because no ack came in time. */
   deadline(ctx: Context, sequence: number): void {
-    const cycle = this.#cycle;
-    if (cycle?.sequence !== sequence) return;
-    const expected = cycle.relays.filter(({ sendsNacks }) => sendsNacks).length;
-    const received = cycle.relays.filter(({ nacked }) => nacked).length;
-    const report = reportOf(ctx, cycle);
+    const probe = this.#probe;
+    if (probe?.sequence !== sequence) return;
+    const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
+    const received = probe.relays.filter(({ nacked }) => nacked).length;
+    const report = reportOf(ctx, probe);
     // Missing nacks mean that this node itself has a problem; a silent target alone need not.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
     ctx.probesFailed += 1;
-    ctx.tally.probed(ctx.now - cycle.startedAt);
+    ctx.tally.probed(ctx.now - probe.startedAt);
     // The incarnation at the start of the probe: an alive message received since is newer and wins.
-    const { name, incarnation } = cycle.target;
+    const { name, incarnation } = probe.target;
     const from = ctx.options.name;
     this.#finish(ctx);
     applySuspect(
@@ -134,43 +118,73 @@ export class Prober {
    * the ack.
    */
   abandon(ctx: Context): void {
-    if (this.#cycle !== undefined) this.#finish(ctx);
+    if (this.#probe !== undefined) this.#finish(ctx);
   }
 
   /** Whether a timer belongs to a probe that has ended. */
   isStale(timer: Timer | undefined): boolean {
     const isOfProbe = timer?.kind === 'probe-timeout' || timer?.kind === 'probe-deadline';
-    return isOfProbe && timer.sequence !== this.#cycle?.sequence;
+    return isOfProbe && timer.sequence !== this.#probe?.sequence;
   }
 
   #start(ctx: Context): void {
     const target = nextTarget(ctx);
     if (target === undefined) return;
     ctx.probes += 1;
-    const sequence = ctx.nextSequence();
     if (ctx.awareness.score > 0) ctx.tally.probesDegraded += 1;
-    const deadlineAt = ctx.now + ctx.awareness.scale(ctx.options.probeIntervalMs);
-    this.#cycle = {
-      sequence,
-      target,
-      startedAt: ctx.now,
-      deadlineAt,
-      relays: [],
-      isLate: false,
-      exchange: undefined,
-    };
+    this.#probe = newProbe(ctx, target);
+    const { sequence, deadlineAt } = this.#probe;
     sendPing(ctx, target, sequence);
     ctx.arm(ctx.options.probeTimeoutMs, { kind: 'probe-timeout', sequence });
     ctx.deadlines.arm(deadlineAt, { kind: 'probe-deadline', sequence });
   }
 
   #finish(ctx: Context): void {
-    if (this.#cycle?.exchange !== undefined) ctx.exchanges.close(this.#cycle.exchange);
-    this.#cycle = undefined;
+    if (this.#probe?.exchange !== undefined) ctx.exchanges.close(this.#probe.exchange);
+    this.#probe = undefined;
     if (!this.#isOverdue) return;
     this.#isOverdue = false;
     this.#start(ctx);
   }
+}
+
+/** The state of a probe that starts now. */
+export function newProbe(ctx: Context, target: Member): Probe {
+  return {
+    sequence: ctx.nextSequence(),
+    target,
+    startedAt: ctx.now,
+    deadlineAt: ctx.now + ctx.awareness.scale(ctx.options.probeIntervalMs),
+    relays: [],
+    isLate: false,
+    exchange: undefined,
+  };
+}
+
+/** Pings the target through other members and on a stream. */
+export function probeIndirectly(ctx: Context, probe: Probe): void {
+  const { sequence } = probe;
+  askRelays(ctx, probe);
+  const { streamProbes } = ctx.options;
+  if (!streamProbes || probe.target.versions.protocolMax < streamPingProtocol) return;
+  probe.exchange = ctx.exchanges.open({ kind: 'stream-probe', sequence });
+  ctx.outputs.push({
+    kind: 'exchange',
+    exchange: probe.exchange,
+    to: addressOf(probe.target),
+    request: pingFor(ctx, probe.target, sequence),
+    expectsReply: true,
+    timeoutMs: Math.max(1, probe.deadlineAt - ctx.now),
+  });
+}
+
+/** Records that the relay at `from` got no ack either. */
+export function takeNack(probe: Probe, from: Address): void {
+  const relay = probe.relays.find(
+    ({ address, nacked }) =>
+      !nacked && sameAddress({ ip: unmapIp(address.ip), port: address.port }, from),
+  );
+  if (relay !== undefined) relay.nacked = true;
 }
 
 /** A ping from this node, to be answered at its advertised address. */
@@ -237,8 +251,8 @@ function accusationOf(ctx: Context, { name: node, incarnation }: Member): Uint8A
   return ctx.codec.encode({ kind: 'suspect', incarnation, node, from: ctx.options.name });
 }
 
-function askRelays(ctx: Context, cycle: Cycle): void {
-  const { target, sequence } = cycle;
+function askRelays(ctx: Context, probe: Probe): void {
+  const { target, sequence } = probe;
   const names = sample(ctx.roster.names, ctx.options.indirectChecks, ctx.random, (name) => {
     const isOther = name !== target.name && !ctx.isSelf(name);
     return isOther && ctx.members.get(name)?.nodeState === 'alive';
@@ -247,7 +261,7 @@ function askRelays(ctx: Context, cycle: Cycle): void {
     const relay = ctx.members.get(name);
     if (relay === undefined) continue;
     const sendsNacks = relay.versions.protocolMax >= nackProtocol;
-    cycle.relays.push({ name, address: addressOf(relay), sendsNacks, nacked: false });
+    probe.relays.push({ name, address: addressOf(relay), sendsNacks, nacked: false });
     const request = ctx.codec.encode({
       ...pingFor(ctx, target, sequence),
       kind: 'indirect-ping',
@@ -259,13 +273,13 @@ function askRelays(ctx: Context, cycle: Cycle): void {
   }
 }
 
-function reportOf(ctx: Context, cycle: Cycle): ProbeReport {
+export function reportOf(ctx: Context, probe: Probe): ProbeReport {
   return {
-    sequence: cycle.sequence,
-    startedAt: cycle.startedAt,
-    timeoutMs: ctx.now - cycle.startedAt,
-    relays: cycle.relays.map(({ name, nacked }) => ({ name, outcome: nacked ? 'nack' : 'silent' })),
-    stream: cycle.exchange === undefined ? 'not-tried' : 'failed',
+    sequence: probe.sequence,
+    startedAt: probe.startedAt,
+    timeoutMs: ctx.now - probe.startedAt,
+    relays: probe.relays.map(({ name, nacked }) => ({ name, outcome: nacked ? 'nack' : 'silent' })),
+    stream: probe.exchange === undefined ? 'not-tried' : 'failed',
     awareness: ctx.awareness.score,
   };
 }

@@ -92,7 +92,11 @@ export function startPushPullByName(
 export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
-    if (member.nodeState !== 'unknown') nodes.push(entryOf(ctx, member, member.nodeState));
+    const { name, nodeState } = member;
+    // An entry cannot say that a suspicion is provisional, so the receiver would start its timeout.
+    const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
+    const state = isProvisional === true ? 'alive' : nodeState;
+    if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
   }
   return { kind: 'push-pull', join, nodes, userState: localSerfState(ctx) };
 }

@@ -39,6 +39,6 @@ function restore(ctx: Context, member: Member): void {
   if (member.nodeState === 'unknown') return;
   ctx.roster.add(name, ctx.random);
   if (member.nodeState === 'suspect') {
-    ctx.suspicions.start(ctx, { name, incarnation, from: ctx.options.name });
+    ctx.suspicions.start(ctx, { node: name, incarnation, from: ctx.options.name });
   }
 }

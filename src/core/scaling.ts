@@ -26,6 +26,11 @@ export function suspicionLengthMs(
   return Math.max(length, range.minMs);
 }
 
+/** How long requests must go unanswered before a probe on demand is worth its packets. */
+export function quietMs({ probeTimeoutMs }: { readonly probeTimeoutMs: number }): number {
+  return Math.ceil(0.3 * probeTimeoutMs);
+}
+
 /** Above this many nodes push/pulls become rarer. */
 const pushPullScaleThreshold = 32;
 

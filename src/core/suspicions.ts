@@ -1,12 +1,17 @@
 /** The running suspicions: their accusers and timeouts (SWIM's suspicion, Lifeguard's timeout). */
 
+import type { Suspect } from '../model/message.ts';
 import type { StepScope } from './step-scope.ts';
 import { suspicionLengthMs, suspicionTimeoutMs } from './scaling.ts';
 import type { Timer } from './timer.ts';
 
+type Accusation = Omit<Suspect, 'kind'>;
+
 export interface Suspicion {
   readonly name: string;
   readonly incarnation: number;
+  /** Whether only a probe on demand has failed so far. Such a suspicion has no timeout. */
+  readonly isProvisional: boolean;
   /** How many further accusers shorten the timeout to its minimum. */
   readonly wanted: number;
   /** The timeout with all wanted accusers, and without any. */
@@ -26,20 +31,18 @@ export class Suspicions {
     return this.#running.get(name);
   }
 
-  /** Starts a suspicion of `name` by `from` and arms its timer. */
-  start(
-    ctx: StepScope,
-    accusation: { readonly name: string; readonly incarnation: number; readonly from: string },
-  ): void {
+  /** Starts a suspicion and arms its timers. */
+  start(ctx: StepScope, accusation: Accusation): void {
     const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = ctx.options;
     const nodes = ctx.roster.size;
     // With too few other nodes, waiting for confirmations would only take time.
     const wanted = nodes - 2 < suspicionMult - 2 ? 0 : suspicionMult - 2;
     const minMs = suspicionTimeoutMs(suspicionMult, nodes, probeIntervalMs);
-    const { name, incarnation, from } = accusation;
+    const { node: name, incarnation, from, isProvisional = false } = accusation;
     this.#arm(ctx, {
       name,
       incarnation,
+      isProvisional,
       wanted,
       minMs,
       maxMs: minMs * suspicionMaxTimeoutMult,
@@ -47,7 +50,8 @@ export class Suspicions {
       startedAt: ctx.now,
       token: 0,
     });
-    if (wanted > 0) ctx.deadlines.arm(ctx.now + minMs, { kind: 'accusation', name, incarnation });
+    if (wanted === 0 || isProvisional) return;
+    ctx.deadlines.arm(ctx.now + minMs, { kind: 'accusation', name, incarnation });
   }
 
   /**
@@ -66,18 +70,23 @@ export class Suspicions {
     return suspicion;
   }
 
-  /** Whether an accusation by `from` would start a suspicion or confirm the running one. */
-  isNewAccuser(name: string, from: string): boolean {
-    const suspicion = this.#running.get(name);
+  /** Whether an accusation would start a suspicion or confirm the running one. */
+  isNewAccuser({ node, from, isProvisional }: Accusation): boolean {
+    const suspicion = this.#running.get(node);
     if (suspicion === undefined) return true;
+    if (isProvisional) return false;
+    if (suspicion.isProvisional) return true;
     return suspicion.accusers.length - 1 < suspicion.wanted && !suspicion.accusers.includes(from);
   }
 
-  /** Adds an accuser, which shortens the timeout. */
-  confirm(ctx: StepScope, name: string, from: string): void {
-    const suspicion = this.#running.get(name);
+  /** Adds an accuser, which shortens the timeout. The timeout of a provisional suspicion only starts now. */
+  confirm(ctx: StepScope, accusation: Accusation): void {
+    const suspicion = this.#running.get(accusation.node);
     if (suspicion === undefined) return;
-    suspicion.accusers = suspicion.accusers.concat(from);
+    const { incarnation, isProvisional } = suspicion;
+    // The timeout only applies to the incarnation that the member's record has.
+    if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
+    suspicion.accusers = suspicion.accusers.concat(accusation.from);
     this.#arm(ctx, suspicion);
   }
 
@@ -113,6 +122,7 @@ export class Suspicions {
     const token = this.#tokens;
     suspicion.token = token;
     this.#running.set(suspicion.name, suspicion);
+    if (suspicion.isProvisional) return;
     const { accusers, wanted, startedAt, name } = suspicion;
     const lengthMs = suspicionLengthMs(accusers.length - 1, wanted, suspicion);
     ctx.deadlines.arm(Math.max(ctx.now, startedAt + lengthMs), { kind: 'suspicion', name, token });

@@ -24,6 +24,8 @@ export type Timer =
   | { readonly kind: 'probe-timeout'; readonly sequence: number }
   /** The time of a probe is over. */
   | { readonly kind: 'probe-deadline'; readonly sequence: number }
+  /** Time for the next step of a probe on demand. */
+  | { readonly kind: 'demand-probe'; readonly sequence: number }
   /** A probe on behalf of another node was not answered: send a nack. */
   | { readonly kind: 'relay-timeout'; readonly sequence: number }
   /** A ping of the user was not answered. */

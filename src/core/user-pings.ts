@@ -76,6 +76,10 @@ export class UserPings {
     return true;
   }
 
+  timeout(ctx: Context, sequence: number): void {
+    this.failed(ctx, sequence, { reason: 'timeout', text: 'no ack came in time' });
+  }
+
   /** Ends a ping that got no ack. */
   failed(ctx: Context, sequence: number, fault: ExchangeFailure): void {
     const open = this.#open.get(sequence);

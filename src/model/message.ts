@@ -64,6 +64,11 @@ export interface Suspect {
   readonly incarnation: number;
   readonly node: string;
   readonly from: string;
+  /**
+   * Set if a probe on demand has failed. Folkmoot starts no timeout for such a suspicion. Serf ignores
+   * the field.
+   */
+  readonly isProvisional?: true;
 }
 
 /** "`node` is here": the only message that can bring a node up, by a higher incarnation. */

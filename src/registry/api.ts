@@ -224,12 +224,28 @@ export interface RegistryStats extends CatalogueStats {
   readonly metasRefused: number;
 }
 
+/** Tells a client whose requests go unanswered whether the instance is only slow, or its machine is gone. */
+export interface Reachability {
+  /** How long an instance should be quiet before a client asks, in milliseconds: 150 with the profile `lan`. */
+  readonly quietMs: number;
+  /**
+   * Pings a member, directly and through other members. Resolves to `true` if no ack comes in time (350 ms with
+   * the profile `lan`). Resolves to `false` as soon as an ack comes, and also if the member cannot be probed,
+   * for example because it has left or failed. Never rejects. Concurrent calls share their pings.
+   *
+   * Silence does not prove that the member is dead: its process may only be paused.
+   */
+  isSilent(this: void, node: string): Promise<boolean>;
+}
+
 /**
  * The services of the cluster. Reads are synchronous, from the state of this node. The registry is updated in
  * the same tick as `members` and `member$` of the node.
  */
 export interface Registry extends AsyncDisposable {
   readonly limits: RegistryLimits;
+  /** `undefined` if the registry does not run on gossip. */
+  readonly reachability?: Reachability | undefined;
   /**
    * Whether the registry has the services of its cluster or server. Until then, an empty result of `resolve`
    * does not mean that there are no instances.

@@ -17,6 +17,7 @@ import { memberSource } from './member-source.ts';
 import { catalogueOf } from './node-catalogue.ts';
 import type { NodeCatalogue } from './node-catalogue.ts';
 import { CoordinateCache } from './coordinate-cache.ts';
+import { reachabilityOf } from './reachability.ts';
 import { registrarClient } from './registrar-client.ts';
 import { Registrations } from './registrations.ts';
 import { resolveRegistryOptions } from './registry-options.ts';
@@ -147,6 +148,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     view,
     source: memberSource({ node, internals, ask, store }),
     readiness,
+    reachability: reachabilityOf(internals),
     // It has internals, so it is a whole node.
     host: { log, node: node as FolkmootNode },
     typed: new TypedInstances(log),

@@ -29,6 +29,7 @@ export type {
   FollowServiceOptions,
   Freeze,
   DefinedServiceOptions,
+  Reachability,
   Registration,
   Registry,
   RegistryStats,

@@ -62,6 +62,8 @@ export interface RegistryParts extends ServiceParser {
   readonly source: RegistrySource;
   /** Absent if the registry is handed out only when it has read all services. */
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
+  /** Absent without gossip. */
+  readonly reachability?: Registry['reachability'];
   /** The log, and on gossip the node, for `serve`, `follow` and `stop`. */
   readonly host?: Pick<LifetimeParts, 'log'> & { readonly node?: FolkmootNode };
   readonly typed: TypedInstances;

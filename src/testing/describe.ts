@@ -107,6 +107,8 @@ export function describeCommand(command: Command): string {
       return `put-services ${command.services.map(({ id, body }) => `${id}=${body?.length ?? 'none'}`).join(' ')}`;
     case 'ping':
       return `ping ${command.name} over ${command.over} (${command.bytes ?? 'all'} B)`;
+    case 'probe':
+      return `probe ${command.name}`;
     case 'sync-catalogue':
       return 'sync-catalogue';
     case 'fetch-outputs':

@@ -46,7 +46,7 @@ const indirectPingFields = new StructFields(
 );
 const ackFields = new StructFields('SeqNo', 'Payload', 'Tethers');
 const nackFields = new StructFields('SeqNo');
-const suspectFields = new StructFields('Incarnation', 'Node', 'From');
+const suspectFields = new StructFields('Incarnation', 'Node', 'From', 'Provisional');
 const aliveFields = new StructFields('Incarnation', 'Node', 'Addr', 'Port', 'Meta', 'Vsn');
 const errorFields = new StructFields('Error');
 
@@ -212,6 +212,7 @@ function readAccusation(reader: MsgpackReader, kind: 'suspect' | 'dead'): Suspec
   let incarnation = 0;
   let node = '';
   let from = '';
+  let isProvisional = false;
   const shape = reader.struct();
   const count = shape < 0 ? -1 - shape : shape;
   for (let index = 0; index < count; index += 1) {
@@ -225,10 +226,14 @@ function readAccusation(reader: MsgpackReader, kind: 'suspect' | 'dead'): Suspec
       case 'Node':
         node = reader.text();
         break;
+      case 'Provisional':
+        isProvisional = reader.bool();
+        break;
       default:
         reader.skip();
     }
   }
+  if (isProvisional && kind === 'suspect') return { kind, incarnation, node, from, isProvisional };
   return { kind, incarnation, node, from };
 }
 

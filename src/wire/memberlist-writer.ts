@@ -21,6 +21,7 @@ const nodeKey = encodeKey('Node');
 const nodesKey = encodeKey('Nodes');
 const paddingKey = encodeKey('Pad');
 const portKey = encodeKey('Port');
+const provisionalKey = encodeKey('Provisional');
 const sequenceKey = encodeKey('SeqNo');
 const sourceAddressKey = encodeKey('SourceAddr');
 const sourceNodeKey = encodeKey('SourceNode');
@@ -34,6 +35,7 @@ const ackHead = encodeHead(messageTypes.ack, 2, 'Payload');
 const tetheredAckHead = encodeHead(messageTypes.ack, 3, 'Payload');
 const nackHead = encodeHead(messageTypes.nack, 1, 'SeqNo');
 const suspectHead = encodeHead(messageTypes.suspect, 3, 'From');
+const provisionalHead = encodeHead(messageTypes.suspect, 4, 'From');
 const deadHead = encodeHead(messageTypes.dead, 3, 'From');
 const aliveHead = encodeHead(messageTypes.alive, 6, 'Addr');
 const errorHead = encodeHead(messageTypes.error, 1, 'Error');
@@ -95,7 +97,7 @@ function writeMessage(writer: MsgpackWriter, message: Message): void {
       writer.uint(message.sequence, uint32Max);
       return;
     case 'suspect':
-      writer.plain(suspectHead);
+      writer.plain(message.isProvisional ? provisionalHead : suspectHead);
       writeAccusation(writer, message);
       return;
     case 'alive':
@@ -196,6 +198,9 @@ function writeAccusation(
   writer.uint(message.incarnation, uint32Max);
   writer.plain(nodeKey);
   writer.text(message.node);
+  if (message.kind === 'dead' || !message.isProvisional) return;
+  writer.plain(provisionalKey);
+  writer.bool(true);
 }
 
 function writeAlive(writer: MsgpackWriter, alive: Extract<Message, { kind: 'alive' }>): void {
