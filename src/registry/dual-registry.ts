@@ -91,6 +91,10 @@ class TwoRegistries implements DualRegistry {
     return this.#read.limits;
   }
 
+  get reachability(): Registry['reachability'] {
+    return this.#read.reachability;
+  }
+
   get isReady(): boolean {
     return this.#read.isReady;
   }

@@ -38,6 +38,7 @@ import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, isText } from './service-values.ts';
 import { positionOf } from './instance-list.ts';
 import { OwnRegistrations } from './own-registrations.ts';
+import { PreparedQuery } from './prepared-query.ts';
 import { Reader } from './reader.ts';
 import type { ReadTarget } from './reader.ts';
 import type { RegistryParts } from './registry-parts.ts';
@@ -70,6 +71,10 @@ export class ServiceRegistry implements Registry {
 
   get limits(): Registry['limits'] {
     return this.#parts.options.limits;
+  }
+
+  get reachability(): Registry['reachability'] {
+    return this.#parts.reachability;
   }
 
   get isReady(): boolean {
@@ -215,6 +220,12 @@ export class ServiceRegistry implements Registry {
   ): ServiceInstance<ServiceMeta | Meta> | undefined {
     const target = this.#reader.target(service);
     return this.#reader.pick(target, options);
+  }
+
+  /** Prepares `pick` for a client that repeats it for every request. */
+  prepare(service: string, options: ResolveOptions): PreparedQuery {
+    const target = this.#reader.target<ServiceMeta>(service);
+    return new PreparedQuery(target, options, this.#parts.tools);
   }
 
   watch(service: string, options?: WatchOptions): Observable<ChangeSet>;
