@@ -80,6 +80,7 @@ export async function startNode(
   const inbox = new Inbox({ name, log, validateMessage });
   const isShared = options.runtime.sharing !== undefined;
   const projection = new Projection({ name, journalEntriesMax, log, inbox, delegates, isShared });
+  const begunAt = processNow();
   const runtime = await startRuntime(options.runtime, projection);
   try {
     await abortable(projection.arrived, AbortSignal.timeout(arrivalTimeoutMs));
@@ -97,7 +98,7 @@ export async function startNode(
   }
   projection.lifecycle.send({ type: 'started' });
   const commands = new PendingCommands(runtime, projection.lifecycle);
-  const parts = { options, projection, inbox, runtime, commands };
+  const parts = { options, projection, inbox, runtime, commands, startMs: processNow() - begunAt };
   const node = Object.assign(new RunningNode(parts), messagingOf(parts), observingOf(parts));
   obeyDelegates(parts);
   if (!options.seeding.isDeferred) node[internals].seeder.start();
@@ -350,7 +351,8 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 }
 
-function internalsOfParts({ options, projection, runtime, commands }: NodeParts): NodeInternals {
+function internalsOfParts(parts: NodeParts): NodeInternals {
+  const { options, projection, runtime, commands } = parts;
   const { sharing } = options.runtime;
   const readiness = new Readiness();
   return {
@@ -368,7 +370,7 @@ function internalsOfParts({ options, projection, runtime, commands }: NodeParts)
     feed: projection.services,
     timing: options.runtime.engine,
     readiness,
-    seeder: new Seeder({ options, projection, runtime }, readiness),
+    seeder: new Seeder(parts, readiness),
     beforeLeave: new Set(),
     startedAt: processNow(),
     requests: new RequestTally(),

@@ -32,6 +32,14 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
   return backOffMs(lookUps, { firstMs, maxMs: intervalMs }, random);
 }
 
+/**
+ * How long the dialler waits for silent seeds before it dials more. A node that was slow to start is on a busy
+ * machine, and waits longer: if a whole fleet starts there, dialling every seed would only make all of them slower.
+ */
+export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
+  return Math.min(Math.max(probeTimeoutMs / 2, startMs), 4 * probeTimeoutMs);
+}
+
 /** About so many members of a cluster dial an address again that has brought nothing before. */
 const retriersPerCluster = 8;
 

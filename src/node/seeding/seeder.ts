@@ -19,10 +19,11 @@ import { LiveMembers } from './live-members.ts';
 import { SeedDialler } from './seed-dialler.ts';
 import { snapshotFinder, snapshotSource, sourceFinder } from './seed-finder.ts';
 import type { SeedFinder } from './seed-finder.ts';
+import { waveMsOf } from './seed-pace.ts';
 import { SeedSearch } from './seed-search.ts';
 import type { SearchSetting } from './seed-search.ts';
 
-type SeederParts = Pick<NodeParts, 'options' | 'projection' | 'runtime'>;
+type SeederParts = Pick<NodeParts, 'options' | 'projection' | 'runtime' | 'startMs'>;
 
 export class Seeder implements NodeSeeder {
   readonly #parts: SeederParts;
@@ -113,7 +114,7 @@ export class Seeder implements NodeSeeder {
 
   #settingOf(live: LiveMembers): SearchSetting {
     const { options, runtime } = this.#parts;
-    const waveMs = options.runtime.engine.probeTimeoutMs / 2;
+    const waveMs = waveMsOf(options.runtime.engine.probeTimeoutMs, this.#parts.startMs);
     return {
       intervalMs: options.seeding.intervalMs,
       live,
