@@ -1,5 +1,4 @@
 // A log in memory that every server has whole. Servers may come and go, as long as one stays.
-//   npm install folkmoot
 //   NAME=a BIND=127.0.0.1:7001 PORT=8001 node replicated-log.mjs
 //   NAME=b BIND=127.0.0.1:7002 PORT=8002 SEEDS=127.0.0.1:7001 node replicated-log.mjs
 //   curl -d hello 127.0.0.1:8001/records; curl '127.0.0.1:8002/records?from=0'
@@ -17,53 +16,57 @@ const options = { name, bind, seeds: SEEDS?.split(';') ?? [], label: 'log', encr
 const registry = await createRegistry(await createNode(options));
 stopOnSignals(registry);
 
-const [log, ids] = [[], new Set()];
-const copies = new Set(); // For each peer, how much of this log it has.
+const [log, ids, self] = [[], new Set(), randomUUID()];
+const origins = { __proto__: null, [self]: [] }; // The records, by the process that took them.
+const peers = new Set(); // Each has `counts`: how many records of each origin that peer has.
 const changes = new EventEmitter().setMaxListeners(0);
 let isLeaving = false;
 
-function append(records) {
-  for (const { id, body } of records) if (!ids.has(id) && ids.add(id)) log.push({ id, body });
-  changes.emit('change');
+const counts = () => Object.fromEntries(Object.entries(origins).map(([o, r]) => [o, r.length]));
+const merge = (message) => (message.records.forEach(append), message.counts);
+const messageTo = (known, names = Object.keys(origins)) => ({
+  counts: counts(),
+  records: names.flatMap((origin) => origins[origin].slice(known[origin] ?? 0)).slice(0, 2_000),
+});
+
+function append({ origin, index, id, body }) {
+  if (index !== (origins[origin] ??= []).length) return;
+  origins[origin].push({ origin, index, id, body });
+  if (!ids.has(id) && ids.add(id)) log.push({ id, body });
 }
 
-/** Waits until a peer has all that is here now; before this server goes, until every peer has. */
-async function replicated(length = log.length) {
-  const isSafe = (copy) => copy.length >= length;
-  const isDone = (all) => all.every(isSafe) || (!isLeaving && all.some(isSafe));
-  while (!isDone([...copies])) await once(changes, 'change');
+/** Waits until a peer has these records. Before this server leaves, a peer must confirm it anew. */
+async function replicated(wanted) {
+  const has = (peer) => Object.entries(wanted).every(([o, n]) => (peer.counts[o] ?? 0) >= n);
+  const isSafe = (peer) => peer.isHandOver === isLeaving && has(peer);
+  while (peers.size > 0 && ![...peers].some(isSafe)) await once(changes, 'change');
 }
 
+/** Sends this server's own records to a peer, and gets what this server lacks in return. */
 async function replicate({ node, address, port }, signal) {
-  const url = `http://${formatAddress({ ip: address, port })}/copies`;
-  const copy = { length: 0 };
+  const [url, peer] = [`http://${formatAddress({ ip: address, port })}/sync`, { counts: {} }];
   console.log(`following ${node}`);
-  copies.add(copy);
-  signal.addEventListener('abort', () => copies.delete(copy) && changes.emit('change'));
-  for (;;) {
-    while (copy.length === log.length) await once(changes, 'change', { signal });
-    const batch = log.slice(copy.length);
-    const { statusCode } = await new Promise((resolve, reject) => {
-      const request = send(url, { method: 'POST', signal }, (reply) => resolve(reply.resume()));
-      request.on('error', reject).end(JSON.stringify(batch));
-    });
-    if (statusCode !== 204) throw new Error(`${node} answers ${statusCode}`);
-    copy.length += batch.length;
-    changes.emit('change');
-    await pause(100 * copies.size, undefined, { signal }); // At most 10 batches a second in all.
+  signal.addEventListener('abort', () => peers.delete(peer) && changes.emit('change'));
+  for (peers.add(peer); ; changes.emit('change')) {
+    await pause(200 * peers.size, undefined, { signal }); // Five exchanges a second in all.
+    const isHandOver = isLeaving;
+    const body = JSON.stringify(messageTo(peer.counts, isHandOver ? undefined : [self]));
+    const request = send(url, { method: 'POST', signal }).end(body);
+    const reply = await new Promise((ok, fail) => request.on('response', ok).on('error', fail));
+    Object.assign(peer, { counts: merge(await json(reply)), isHandOver });
   }
 }
 
 async function answer(request) {
   const { pathname, searchParams } = new URL(request.url, 'http://log');
-  const route = `${request.method} ${pathname}`;
+  const [route, body] = [`${request.method} ${pathname}`, await text(request)];
   if (route === 'GET /ready') return [readinessOf(registry).statusCode];
   if (route === 'GET /records') return [200, log.slice(Number(searchParams.get('from')))];
-  if (route === 'POST /copies') return (append(await json(request)), [204]);
+  if (route === 'POST /sync' && !isLeaving) return [200, messageTo(merge(JSON.parse(body)))];
   if (route !== 'POST /records') return [404, `no ${route}`];
   const id = request.headers['idempotency-key'] ?? randomUUID(); // Sent twice, it is kept once.
-  append([{ id, body: await text(request) }]);
-  await replicated();
+  append({ id, body, origin: self, index: origins[self].length });
+  await replicated({ [self]: origins[self].length });
   return [201, { id }];
 }
 
@@ -72,6 +75,6 @@ const server = createServer(async (request, response) => {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 });
 
-const handOver = () => ((isLeaving = true), replicated());
+const handOver = () => ((isLeaving = true), replicated(counts()));
 registry.follow('log', replicate, { healthy: true }); // A peer that drains is no place for a copy.
 await registry.serve('log', server.listen(PORT), { handOver });

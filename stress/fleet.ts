@@ -20,6 +20,8 @@ import { stressScenario, tableLines } from './support/scenario.ts';
 const formedMsMax = 3_000;
 const replacements = 2;
 const podsMin = 3;
+const gossipPort = 7_946;
+const httpPort = 8_080;
 /** How long the last records may take to reach every pod. */
 const replicationDeadlineMs = 30_000;
 
@@ -28,11 +30,15 @@ const sources: Readonly<Record<string, (pod: PodTemplate) => void>> = {
   dns: () => undefined,
   api: (pod) => {
     pod.automountServiceAccountToken = true;
-    for (const variable of pod.containers[0].env.filter(({ name }) => name === 'SEEDS')) {
-      variable.value = 'provider=k8s label_selector="folkmoot-cluster=main"';
-    }
+    withoutSeeds(pod);
+    const value = 'provider=k8s label_selector="folkmoot-cluster=main"';
+    pod.containers[0].env.push({ name: 'SEEDS', value });
   },
 };
+
+function withoutSeeds({ containers: [container] }: PodTemplate): void {
+  container.env = container.env.filter(({ name }) => name !== 'SEEDS');
+}
 
 interface PodTemplate {
   automountServiceAccountToken: boolean;
@@ -52,9 +58,9 @@ interface Plan {
   readonly size: number;
   /** Requests a second. */
   readonly rate: number;
-  /** One of so many requests is a POST. Each pod sends each record to each other one, which takes most of the CPU time. */
+  /** One of so many requests is a POST. */
   readonly postEvery: number;
-  /** Pods that a rollout replaces at a time. All share one machine, and each start takes a core for a second. */
+  /** Pods that a rollout replaces at a time. */
   readonly surge: number;
 }
 
@@ -64,6 +70,7 @@ interface Formation {
 }
 
 interface Outcome {
+  readonly formation: Formation;
   readonly row: readonly (string | number)[];
   readonly faults: readonly string[];
 }
@@ -71,12 +78,13 @@ interface Outcome {
 export default stressScenario({
   about:
     'a replicated log on Kubernetes is started, replaced and scaled under load: is anything lost?',
-  options: { pods: 20, rate: 200, postEvery: 10, surge: 1, seeds: 'dns,api' },
+  options: { pods: 20, rate: 200, postEvery: 2, surge: 5, seeds: 'dns,api' },
   async run({ pods, seeds, ...load }) {
     if (missingForKubernetes.length > 0) {
       const missing = missingForKubernetes.join(', ');
       return { ok: false, lines: [`This needs ${missing}: npm run setup says how to get them.`] };
     }
+    const floor = await timeToStartAlone({ size: pods, ...load });
     const outcomes: Outcome[] = [];
     for (const source of seeds.split(',')) {
       // An address for the caller, and a new one for each pod that is ever started.
@@ -87,7 +95,12 @@ export default stressScenario({
         await cluster[Symbol.asyncDispose]();
       }
     }
-    const faults = outcomes.flatMap((outcome) => outcome.faults);
+    const isGoalInReach = floor.sinceSpawnMs <= formedMsMax;
+    const isSlow = outcomes.some(({ formation }) => formation.sinceSpawnMs > formedMsMax);
+    const faults = [
+      ...(isGoalInReach && isSlow ? [`one cluster took more than ${formedMsMax} ms`] : []),
+      ...outcomes.flatMap((outcome) => outcome.faults),
+    ];
     const head = [
       'seeds',
       'one cluster after the last node, the last spawn',
@@ -97,7 +110,11 @@ export default stressScenario({
     ];
     const rows = outcomes.map(({ row }) => row);
     const table = tableLines([...head, 'records', 'lost', 'doubled'], rows);
-    return { ok: faults.length === 0, lines: [...faults, ...table] };
+    const notes = [
+      `The floor, pods without seeds that only start and listen: ${secondsOf(floor)}.`,
+      ...(isGoalInReach ? [] : [`This machine cannot show the goal of ${formedMsMax} ms.`]),
+    ];
+    return { ok: faults.length === 0, lines: [...faults, ...table, ...notes] };
   },
 });
 
@@ -107,8 +124,9 @@ async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<O
   if (change === undefined) throw new Error(`--seeds=${source}: give dns, api or both.`);
   await deploy(cluster, plan, change);
   cluster.runPods(size);
-  const { sinceNodeMs, sinceSpawnMs } = await timeToOneCluster(cluster, size);
-  const formed = [sinceNodeMs, sinceSpawnMs].map((ms) => `${(ms / 1_000).toFixed(1)} s`).join(', ');
+  const followed = ({ log }: Pod): number => new Set(log.match(/^following .+$/gm)).size;
+  const formation = await timeUntil(cluster, size, (pod) => followed(pod) === size - 1);
+  const formed = secondsOf(formation);
   report(`${source}: one cluster after ${formed}`);
 
   await settle(cluster, size);
@@ -135,7 +153,6 @@ async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<O
   const { lost, doubled } = await compareLogs(cluster.podsOf('log'), calls.written);
 
   const faults = [
-    ...(sinceNodeMs > formedMsMax ? [`one cluster took more than ${formedMsMax} ms`] : []),
     ...calls.failures.slice(0, 10),
     ...[...lost].slice(0, 10).map((record) => `${record} is missing at a pod`),
     ...[...doubled].slice(0, 10).map((record) => `${record} is doubled at a pod`),
@@ -145,6 +162,7 @@ async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<O
   const requests = [calls.sent, calls.failures.length, `${latencies.join(', ')} ms`];
   const records = [calls.written.length, lost.size, doubled.size];
   return {
+    formation,
     row: [source, formed, ...requests, ...records],
     faults: faults.map((fault) => `${source}: ${fault}`),
   };
@@ -182,33 +200,51 @@ async function deploy(
   await plane.ask('POST', `/apis/apps/v1/namespaces/${namespace}/deployments`, deployment);
 }
 
+/** How long the pods take on this machine when they do not even look for each other. */
+async function timeToStartAlone(plan: Plan): Promise<Formation> {
+  const cluster = await Cluster.start(plan.size);
+  try {
+    await deploy(cluster, plan, withoutSeeds);
+    cluster.runPods(plan.size);
+    return await timeUntil(cluster, plan.size, (pod) => hasPort(pod, 'tcp', httpPort));
+  } finally {
+    await cluster[Symbol.asyncDispose]();
+  }
+}
+
+function secondsOf({ sinceNodeMs, sinceSpawnMs }: Formation): string {
+  return [sinceNodeMs, sinceSpawnMs].map((ms) => `${(ms / 1_000).toFixed(1)} s`).join(', ');
+}
+
 /**
- * The time until each pod follows all others: since the last node started, which is when it bound its gossip port,
- * and since the last process was spawned. The difference is the time that so many processes take to load their code.
+ * The time until every pod is done: since the last node started, which is when it bound its gossip port, and since
+ * the last process was spawned. The difference is the time that so many processes take to load their code.
  */
-async function timeToOneCluster(cluster: Cluster, size: number): Promise<Formation> {
-  const followed = ({ log }: Pod): number => new Set(log.match(/^following .+$/gm)).size;
+async function timeUntil(
+  cluster: Cluster,
+  size: number,
+  isDone: (pod: Pod) => boolean,
+): Promise<Formation> {
   // The last look that missed a node, so that a late look does not shorten the result.
   let missedAt = performance.now();
   await cluster.until('all nodes have started', () => {
     const lookedAt = performance.now();
-    const haveStarted = cluster.pods.length === size && cluster.pods.every(hasGossipPort);
+    const haveStarted =
+      cluster.pods.length === size && cluster.pods.every((pod) => hasPort(pod, 'udp', gossipPort));
     if (!haveStarted) missedAt = lookedAt;
     return haveStarted;
   });
-  await cluster.until('each pod follows all others', () =>
-    cluster.pods.every((pod) => followed(pod) === size - 1),
-  );
+  await cluster.until('every pod is done', () => cluster.pods.every(isDone));
   const spawnedAt = cluster.pods.map(({ container }) => container.child?.startedAtMs ?? 0);
   const now = performance.now();
   return { sinceNodeMs: now - missedAt, sinceSpawnMs: now - Math.max(...spawnedAt) };
 }
 
-function hasGossipPort({ container }: Pod): boolean {
-  const sockets = `/proc/${container.child?.process.pid}/net/udp`;
-  // These tables show the port 7946 in hexadecimal.
+function hasPort({ container }: Pod, protocol: 'tcp' | 'udp', port: number): boolean {
+  const sockets = `/proc/${container.child?.process.pid}/net/${protocol}`;
+  const shown = `:${port.toString(16).toUpperCase()} `;
   return [sockets, `${sockets}6`].some(
-    (path) => existsSync(path) && readFileSync(path, 'utf8').includes(':1F0A '),
+    (path) => existsSync(path) && readFileSync(path, 'utf8').includes(shown),
   );
 }
 
