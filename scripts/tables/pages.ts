@@ -1,10 +1,11 @@
 /**
  * Puts tables into the Markdown pages, between a marker that names the table and one that ends it:
- * `<!-- npm run docs: config-keys -->` and `<!-- end -->`.
+ * `<!-- npm run docs: config-keys -->` and `<!-- end -->`. Also writes the pages of the API reference.
  */
 
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { apiPages } from '../api/api-pages.ts';
 import { root } from './root.ts';
 import { tables } from './tables.ts';
 
@@ -33,6 +34,28 @@ export function pagesWithTables(): readonly Page[] {
 export function writeTables(): readonly string[] {
   const stale = pagesWithTables().filter(({ text, current }) => text !== current);
   for (const { path, current } of stale) writeFileSync(join(root, path), current);
+  return stale.map(({ path }) => path);
+}
+
+/** The pages of docs/api that differ from the declarations. `current` is empty for a subpath that was removed. */
+export function staleApiPages(): readonly Page[] {
+  const pages = apiPages();
+  const existing = readdirSync(join(root, 'docs/api')).map((name) => `docs/api/${name}`);
+  return [...new Set([...pages.keys(), ...existing])]
+    .map((path) => {
+      const text = existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '';
+      return { path, text, current: pages.get(path) ?? '' };
+    })
+    .filter(({ text, current }) => text !== current);
+}
+
+/** Brings docs/api up to date. @returns the paths of the pages that changed */
+export function writeApiPages(): readonly string[] {
+  const stale = staleApiPages();
+  for (const { path, current } of stale) {
+    if (current === '') rmSync(join(root, path));
+    else writeFileSync(join(root, path), current);
+  }
   return stale.map(({ path }) => path);
 }
 

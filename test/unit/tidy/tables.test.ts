@@ -1,13 +1,18 @@
-/** The tables of the manual are what the code makes of them. */
+/** The tables of the manual and the API reference are what the code makes of them. */
 
 import { expect, it } from 'vitest';
-import { namesIn, pagesWithTables } from '../../../scripts/tables/pages.ts';
+import { namesIn, pagesWithTables, staleApiPages } from '../../../scripts/tables/pages.ts';
 import { tables } from '../../../scripts/tables/tables.ts';
 
 const pages = pagesWithTables();
 
 it.each(pages)('$path has the tables that `npm run docs` writes', ({ text, current }) => {
   expect(text, 'A table is not up to date: run `npm run docs`, and commit the page.').toBe(current);
+});
+
+it('the API reference has the pages that `npm run docs` writes', () => {
+  const stale = staleApiPages().map(({ path }) => path);
+  expect(stale, 'Run `npm run docs`, and commit docs/api.').toEqual([]);
 });
 
 it('each table stands on a page', () => {
