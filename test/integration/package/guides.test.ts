@@ -1,0 +1,176 @@
+/** The programs of docs/guides, pasted into files and run as each guide says. The cloud recipe has its own test. */
+
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { afterAll, describe, expect, it } from 'vitest';
+
+import { Child } from '../../support/child.ts';
+import { freePort } from '../../support/ports.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { root } from './packaged-agent.ts';
+
+// Inside the repository, a program finds the package by its name, as it would after an install.
+const folder = join(root, '.cache', 'guides');
+mkdirSync(folder, { recursive: true });
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const key = Buffer.alloc(32, 7).toString('base64');
+const deadlineMs = 60_000;
+
+describe.concurrent('the guide', () => {
+  it('GETTING-STARTED forms a cluster of three, which sees a member leave and one crash', async () => {
+    const [member = '', additions = ''] = blocksOf('GETTING-STARTED');
+    const seeds = [await freeAddress(), await freeAddress(), await freeAddress()] as const;
+    const start = (code: string, index: 0 | 1 | 2): Child =>
+      paste(code, { NAME: `web-${index + 1}`, BIND: seeds[index], FOLKMOOT_KEY: key }, ...seeds);
+    await using first = start(member + additions, 0);
+    await expectLine(first, 'hello from web-1');
+    expect(first.lines).toContain('ready, members: web-1');
+    await using second = start(member, 1);
+    await using third = start(member + additions, 2);
+    await expectLine(first, 'web-2 is alive');
+    await expectLine(first, 'web-3 has the role web');
+    await expectLine(first, 'hello from web-3');
+    third.signal('SIGINT');
+    await expectLine(first, 'web-3 is left');
+    await second.kill();
+    await expectLine(first, 'web-2 is failed');
+  });
+
+  it('SERVICES calls both instances, then the remaining one, then none', async () => {
+    const [prices = '', shop = ''] = blocksOf('SERVICES');
+    const seed = await freeAddress();
+    await using first = paste(prices, { NAME: 'prices-1', BIND: seed });
+    await using second = paste(prices, { NAME: 'prices-2', BIND: await freeAddress() }, seed);
+    await using client = paste(shop, { NAME: 'shop', BIND: await freeAddress() }, seed);
+    await expectLine(client, 'prices-1: tea costs 3 euros');
+    await expectLine(client, 'prices-2: tea costs 3 euros');
+    await interrupt(first);
+    await expectLine(client, 'prices-2: tea costs 3 euros', client.lines.length);
+    await interrupt(second);
+    await expectLine(client, 'request failed: ERR_NO_INSTANCE', client.lines.length);
+  });
+
+  it('REPLICATED-LOG copies a record to a peer, and back after a crash', async () => {
+    const [log = ''] = blocksOf('REPLICATED-LOG');
+    const a = { NAME: 'a', BIND: await freeAddress(), PORT: `${await freePort('0.0.0.0')}` };
+    const b = { NAME: 'b', BIND: await freeAddress(), PORT: `${await freePort('0.0.0.0')}` };
+    await using first = paste(log, a);
+    await using second = paste(log, b, a.BIND);
+    await expectLine(first, 'copying from b');
+    await expectLine(second, 'copying from a');
+    const written = await fetch(`http://127.0.0.1:${a.PORT}/records`, {
+      method: 'POST',
+      body: 'hello',
+    });
+    const records = `${JSON.stringify([await written.json()])}\n`;
+    await expectBody(b.PORT, '/records', records);
+    await first.kill();
+    await using again = paste(log, a, b.BIND);
+    await expectLine(again, 'copying from b');
+    await expectBody(a.PORT, '/records', records);
+  });
+
+  it('KUBERNETES becomes ready, and exits on SIGTERM', async () => {
+    const [server = ''] = blocksOf('KUBERNETES');
+    const PORT = `${await freePort('0.0.0.0')}`;
+    await using pod = paste(server, { BIND: await freeAddress(), PORT, FOLKMOOT_KEY: key });
+    await expectBody(PORT, '/ready', 'ready');
+    await interrupt(pod, 'SIGTERM');
+  });
+
+  it('RUNNING-AGENTS resolves at one agent what the other offers, and stops both', async () => {
+    const blocks = blocksOf('RUNNING-AGENTS', 'sh');
+    let script = `${blocks[0]}${blocks.find((block) => block.startsWith('folkmoot leave'))}wait`;
+    for (const address of new Set(script.match(/127\.0\.0\.1:\d+/g))) {
+      script = script.replaceAll(address, await freeAddress());
+    }
+    const bin = mkdtempSync(join(folder, 'agents-'));
+    const command = `#!/bin/sh\nexec "${process.execPath}" "${root}/dist/agent/main.js" "$@"\n`;
+    writeFileSync(join(bin, 'folkmoot'), command, { mode: 0o755 });
+    const setUp = `trap 'kill -9 $(jobs -p) 2>/dev/null || true' EXIT; cd "${bin}"; PATH="${bin}:$PATH"`;
+    const shell = new Child({ command: 'bash', args: ['-ec', `${setUp}\n${script}`] });
+    try {
+      await waitFor(() => shell.hasEnded, { describe: 'the script ends', deadlineMs });
+    } finally {
+      shell.signal('SIGTERM'); // Unlike SIGKILL, this lets the shell end its agents.
+    }
+    expect(shell.process.exitCode, shell.text()).toBe(0);
+    expect(shell.text()).toMatch(/^web-1 .* alive/m);
+    expect(shell.text()).toMatch(/^proxy-1 .* alive/m);
+    expect(shell.lines).toContain('127.0.0.1:8080');
+  });
+
+  it('MOVING offers its service on gossip', async () => {
+    const [orders = ''] = blocksOf('MOVING');
+    await using program = paste(orders, { NAME: 'new', BIND: await freeAddress(), CONSUL_URL: '' });
+    await expectLine(program, 'orders runs on: new');
+    await interrupt(program);
+  });
+
+  it('TESTING-YOUR-SERVERS has tests that pass, and that find the bug which it suggests', async () => {
+    const [first = '', kept = ''] = blocksOf('TESTING-YOUR-SERVERS');
+    const tests = `${first}${kept}fc.configureGlobal({ seed: 1 });`;
+    await using correct = paste(tests, {});
+    await using broken = paste(tests.replace('peers.delete(member.name)', '{}'), {});
+    await Promise.all([correct.ended, broken.ended]);
+    expect(correct.text()).toMatch(/ pass 3$/m);
+    expect(broken.text()).toMatch(/ fail 3$/m);
+    expect(broken.text()).toMatch(/Counterexample: \[3 servers; n\d crashes \(seed \d+\)\]/);
+  });
+
+  it('TROUBLESHOOTING pings a member, or names the likely cause of a failed join', async () => {
+    const [probe = ''] = blocksOf('TROUBLESHOOTING');
+    const [member = ''] = blocksOf('GETTING-STARTED');
+    const seed = await freeAddress();
+    await using cluster = paste(member, { NAME: 'web-1', BIND: seed, FOLKMOOT_KEY: key });
+    await expectLine(cluster, 'ready, members: web-1');
+    await using withKey = paste(probe, { BIND: await freeAddress(), FOLKMOOT_KEY: key }, seed);
+    await using withoutKey = paste(probe, { BIND: await freeAddress() }, seed);
+    await Promise.all([withKey.ended, withoutKey.ended]);
+    expect(withKey.text()).toMatch(/^web-1: UDP \S+, TCP \S+$/m);
+    expect(withoutKey.text()).toContain('different keys or labels');
+  });
+});
+
+function blocksOf(guide: string, language = 'js'): readonly string[] {
+  const page = readFileSync(join(root, 'docs/guides', `${guide}.md`), 'utf8');
+  const blocks = page.matchAll(/^```(?<name>\w+)\n(?<code>.*?)^```$/gms);
+  return [...blocks].flatMap(({ groups }) =>
+    groups?.['name'] === language ? [groups['code'] ?? ''] : [],
+  );
+}
+
+async function freeAddress(): Promise<string> {
+  return `127.0.0.1:${await freePort('127.0.0.1')}`;
+}
+
+function paste(code: string, env: Record<string, string>, ...args: readonly string[]): Child {
+  const file = join(mkdtempSync(join(folder, 'program-')), 'main.mjs');
+  writeFileSync(file, code);
+  return new Child({ command: process.execPath, args: [file, ...args], env });
+}
+
+async function interrupt(child: Child, signal: NodeJS.Signals = 'SIGINT'): Promise<void> {
+  child.signal(signal);
+  await child.ended;
+  expect(child.process.exitCode, child.text()).toBe(0);
+}
+
+async function expectLine(child: Child, line: string, since = 0): Promise<void> {
+  const isPrinted = (): boolean => {
+    if (child.lines.includes(line, since)) return true;
+    if (child.hasEnded) throw new Error(child.text());
+    return false;
+  };
+  await waitFor(isPrinted, { describe: `it prints "${line}"`, deadlineMs });
+}
+
+async function expectBody(port: string, path: string, body: string): Promise<void> {
+  const isAnswered = async (): Promise<boolean> => {
+    const response = await fetch(`http://127.0.0.1:${port}${path}`).catch(() => undefined);
+    return (await response?.text()) === body;
+  };
+  await waitFor(isAnswered, { describe: `${path} answers ${body}`, deadlineMs });
+}
