@@ -1,4 +1,4 @@
-// A board of the members in the terminal, drawn anew whenever one of them changes.
+// Shows the members in the terminal, and redraws the list whenever a member changes.
 //
 //   node board.mjs 127.0.0.1:7001
 //   node board.mjs 127.0.0.1:7002 127.0.0.1:7001   joins it from another terminal

@@ -1,4 +1,4 @@
-// A health check of one's own, in one's own actor system: is there room on the disk?
+// Runs a custom health check in your own XState actor system. The check watches the free disk space.
 import { statfs } from 'node:fs/promises';
 import { checkMachine, statusOfCheck } from 'folkmoot/machines';
 import type { CheckOutcome } from 'folkmoot/machines';

@@ -1,4 +1,4 @@
-// A leader election, and a property test of it. With --fault it has one, which the test finds:
+// A leader election with a property test. --fault adds a bug to the election, and the test finds it:
 //   node leader-election.mjs --fault
 import fc from 'fast-check';
 import { startCluster } from 'folkmoot/testing';
@@ -6,14 +6,14 @@ import { schedules } from 'folkmoot/testing/fast-check';
 
 const hasFault = process.argv.includes('--fault');
 
-/** Of the servers that are there, the first by name leads. */
+/** The leader is the live server whose name sorts first. */
 const elect = (node) => {
   const election = { leader: node.name };
   const gone = new Set();
   node.member$.subscribe(({ kind, members }) => {
     for (const { name } of members) {
       if (kind === 'member-failed' || kind === 'member-leave') gone.add(name);
-      // The planted fault: who was gone once is never elected again.
+      // The deliberate bug: with --fault, a server that was gone once is never elected again.
       else if (!hasFault) gone.delete(name);
     }
     const candidates = [...node.members.keys()].filter((name) => !gone.has(name));
@@ -30,6 +30,6 @@ const oneLeader = fc.asyncProperty(schedules({ nodes: 5 }), async (schedule) => 
   if (leaders.size !== 1) throw new Error(`There are ${leaders.size} leaders.`);
 });
 
-// With a seed of its own, a test tries the same schedules at every run.
+// A fixed seed makes the test try the same schedules in every run.
 await fc.assert(oneLeader, { numRuns: 100, seed: 1 });
 console.log('One leader after each of 100 schedules of faults.');

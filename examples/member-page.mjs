@@ -1,4 +1,4 @@
-// A web page of the members, by a React component that reads `members$` as it is. It prints its address.
+// Serves a web page on which a React component lists the members from `members$`. Prints the page's URL.
 //
 //   node member-page.mjs 127.0.0.1:7001
 //   node member-page.mjs 127.0.0.1:7002 127.0.0.1:7001   joins it from another terminal

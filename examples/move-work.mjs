@@ -1,7 +1,7 @@
-// A state machine of one's own that follows another server, and moves work away when that is suspected.
+// An XState machine that gives work to another server, and takes the work back when that server is suspected.
 //
 //   node move-work.mjs 127.0.0.1:7001                  a server that can work
-//   node move-work.mjs 127.0.0.1:7002 127.0.0.1:7001   gives it work for as long as it is well
+//   node move-work.mjs 127.0.0.1:7002 127.0.0.1:7001   gives it work while it is alive
 import { createNode } from 'folkmoot';
 import { followMember } from 'folkmoot/machines';
 import { createActor, raise, setup } from 'xstate';

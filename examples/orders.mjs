@@ -1,12 +1,12 @@
-// Three servers sell the same seats at the same moment, without asking each other. Each tells the others of its
-// orders by events, which reach everybody in another order. Still all end with the same plan: the order with
-// the lowest Lamport time has the seat, and of two at one time that of the server whose name comes first.
+// Three servers sell the same seats at the same time, without asking each other. Each server announces its orders as
+// events, and each receives the events in a different order. All three still end with the same seating plan: the order
+// with the lowest Lamport time wins, and the server's name breaks a tie.
 import { createNode, defineEvent, formatAddress } from 'folkmoot';
 import { lastValueFrom, reduce, take } from 'rxjs';
 
 const order = defineEvent('order');
 
-/** The orders that have a seat, by seat: the same ones in whatever order the events come in. */
+/** Adds an order to the plan. The final plan does not depend on the order in which the events arrive. */
 function assign(plan, event) {
   const holder = plan.get(event.payload.seat);
   if (holder !== undefined && isBefore(holder, event)) return plan;
@@ -28,7 +28,7 @@ await Promise.all(nodes.map((node) => node.join(addresses)));
 const plans = nodes.map((node) =>
   lastValueFrom(node.on(order).pipe(take(names.length * seats.length), reduce(assign, new Map()))),
 );
-// Each begins with another seat, and nobody waits to hear of the others.
+// Each server starts with a different seat, and does not wait for the events of the others.
 for (const [index, node] of nodes.entries()) {
   const server = node.name;
   for (const seat of [...seats.slice(index), ...seats.slice(0, index)]) {

@@ -1,4 +1,4 @@
-/** The frame of the page: where the reader is, how the cluster is, and whether this is still true. */
+/** The frame of the page: navigation, the cluster summary, and a banner when the connection is lost. */
 
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -22,7 +22,7 @@ import { TokenForm } from './token-form.tsx';
 interface View {
   readonly title: string;
   readonly list: (props: ViewProps) => JSX.Element;
-  /** For one thing of the list. */
+  /** The detail view for one item of the list. */
   readonly one?: (props: ViewProps) => JSX.Element;
 }
 
@@ -72,7 +72,7 @@ export function App(): JSX.Element {
         <p class="banner bad" role="alert">
           {state.reason}{' '}
           {lastHeard.current > 0 &&
-            `What is shown is from ${timeOfDay(new Date(lastHeard.current))}. `}
+            `This data is from ${timeOfDay(new Date(lastHeard.current))}. `}
           Trying again.
         </p>
       )}
@@ -137,7 +137,7 @@ function sumText(all: number, parts: readonly (readonly [number, string])[]): st
   return [countText(all), ...named].join(', ');
 }
 
-/** Moves the focus to the heading of a view that was just opened, for those who do not see that it changed. */
+/** Returns the current route. After navigation, focuses the new heading so that screen readers announce it. */
 function useRoute(): PageRoute {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
@@ -148,7 +148,7 @@ function useRoute(): PageRoute {
   const route = routeOf(hash);
   const place = route.path.join('/');
   const isFirst = useRef(true);
-  // An ordinary effect runs a frame later, and could take the focus from somebody who already types.
+  // `useEffect` would run a frame later, and could take the focus from a user who is already typing.
   useLayoutEffect(() => {
     if (!isFirst.current) document.querySelector<HTMLElement>('main h1')?.focus();
     isFirst.current = false;

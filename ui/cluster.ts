@@ -1,4 +1,6 @@
-/** The cluster as the agent has told it. An object that has not changed stays the same, so that its row is not drawn again. */
+/**
+ * The cluster as the agent reported it. Unchanged objects keep their identity, so their rows are not rendered again.
+ */
 
 import { nameKey, nodeRecordService } from '../src/model/service.ts';
 import type {
@@ -13,7 +15,7 @@ import type { NodeSummary, ServiceOverview } from './summaries.ts';
 
 type Instances = ReadonlyMap<string, ShownInstance>;
 
-/** How many steps are kept, beside those that the reader asked for. */
+/** The maximum number of history entries that are kept, unless the user has loaded more. */
 const stepsMax = 2_000;
 
 const none: Instances = new Map();
@@ -22,12 +24,12 @@ export class ShownCluster {
   observer = '';
   datacenter = '';
   freeze = '';
-  /** How far the clock of the agent is ahead of that of the browser. */
+  /** How far the agent's clock is ahead of the browser's clock. */
   aheadMs = 0;
   readonly nodes = new Map<string, ShownNode>();
-  /** The checks and the maintenance of the nodes that have any. */
+  /** Node-level checks and maintenance, by node name. Nodes that have neither are absent. */
   readonly nodeRecords = new Map<string, ShownInstance>();
-  /** What happened, the latest last. */
+  /** The history, oldest entry first. */
   steps: readonly ShownStep[] = [];
   #stepsMax = stepsMax;
   /** Names that differ only in letter case are one service. */
@@ -56,7 +58,7 @@ export class ShownCluster {
     for (const instance of message.instances) this.#add(instance);
   }
 
-  /** By the clock of the agent. */
+  /** The current time on the agent's clock. */
   now(): number {
     return Date.now() + this.aheadMs;
   }
@@ -94,7 +96,7 @@ export class ShownCluster {
     });
   }
 
-  /** Adds steps that were before the known ones. */
+  /** Prepends older history entries. */
   addOlder(steps: readonly ShownStep[]): void {
     const first = this.steps[0]?.index ?? Infinity;
     this.steps = [...steps.filter(({ index }) => index < first), ...this.steps];
@@ -113,7 +115,7 @@ export class ShownCluster {
     for (const map of [this.nodes, this.nodeRecords, this.#byService, this.#byNode]) map.clear();
     this.#services.clear();
     this.#nodeSummaries.clear();
-    // They go on, unless the agent was started again, or more has happened than it sent.
+    // Keep the known history only if the new entries overlap it. They do not after an agent restart or a long gap.
     const goesOn = this.steps.some(({ index, at }) => index === first?.index && at === first.at);
     if (!goesOn) this.steps = [];
   }

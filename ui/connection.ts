@@ -1,9 +1,9 @@
-/** Requests to the agent: single ones, and the stream of news, which is opened again when it breaks. */
+/** Requests to the agent: single requests, and the stream of updates, which reconnects when it breaks. */
 
 import { beatMs } from '../src/ports/ui/protocol.ts';
 import type { LiveMessage } from '../src/ports/ui/protocol.ts';
 
-/** Kept until the tab is closed. */
+/** The key of the token in `sessionStorage`, which lasts until the tab is closed. */
 const tokenKey = 'folkmoot-token';
 
 export function setToken(token: string): void {
@@ -15,7 +15,7 @@ function headers(): Record<string, string> {
   return token === '' ? {} : { 'X-Consul-Token': token };
 }
 
-/** An answer that is no success; `message` is what the agent said. */
+/** An error response from the agent. `message` is the response body. */
 export class Refused extends Error {
   readonly status: number;
 
@@ -42,7 +42,7 @@ export async function ask<T>(
 
 export type ConnectionState =
   | { readonly kind: 'connecting' | 'live' }
-  /** The agent cannot be reached, or has said why not. */
+  /** The agent is unreachable, or has responded with an error. */
   | { readonly kind: 'lost'; readonly reason: string }
   /** A token is needed, or the given one is not accepted. */
   | { readonly kind: 'locked'; readonly isWrong: boolean };
@@ -54,12 +54,12 @@ export interface Listener {
 
 const retryMsMin = 500;
 const retryMsMax = 10_000;
-/** How often a hidden page asks for news, for the count in its title. */
+/** How often a hidden tab fetches updates, to refresh the number of problems in its title. */
 const hiddenMs = 60_000;
 
 /**
- * Follows the news until `signal` is aborted, or a token is missing. A hidden page holds no connection: a browser opens
- * six to an agent at most, so that the seventh tab would wait for ever.
+ * Streams updates until `signal` aborts or the agent demands a token. A hidden tab closes its connection, because
+ * browsers allow only six connections to one host and a seventh tab would hang.
  */
 export async function follow({ message, state }: Listener, signal: AbortSignal): Promise<void> {
   let retryMs = retryMsMin;
@@ -89,7 +89,7 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
   }
 }
 
-/** Why a stream of news is over: the agent ended it, or the page was hidden. */
+/** Why the stream of updates stopped: the agent ended it, or the tab was hidden. */
 type StreamEnd = 'ended' | 'hidden';
 
 async function readLines(signal: AbortSignal, tell: (line: string) => void): Promise<StreamEnd> {
@@ -116,7 +116,7 @@ async function readLines(signal: AbortSignal, tell: (line: string) => void): Pro
       clearTimeout(timer);
       timer = setTimeout(stop, beatMs * 3);
       const text = decoder.decode(value, { stream: true });
-      // The first line is long, and comes in many parts.
+      // The first line is long and arrives in many chunks, so do not split the buffer before a line is complete.
       if (!text.includes('\n')) {
         rest += text;
         continue;
@@ -137,7 +137,7 @@ async function readLines(signal: AbortSignal, tell: (line: string) => void): Pro
   }
 }
 
-/** Shorter if the page is shown again. */
+/** Waits for `ms`. Resolves early if the tab's visibility changes or `signal` aborts. */
 function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {

@@ -1,4 +1,4 @@
-/** The nodes by their round-trip time from one of them: as a map, and as a table. */
+/** Shows the round-trip times from one node to all others, as a map and as a table. */
 
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
@@ -14,7 +14,7 @@ import type { ViewProps } from './services.tsx';
 import { useAnswer } from './use-answer.ts';
 
 const againMs = 10_000;
-/** Below this the map is so small that its text has to be larger. The style sheet has the same. */
+/** Below this window width, the map needs larger text. style.css uses the same breakpoint. */
 const narrowWidth = 700;
 
 const none: readonly ShownPlace[] = [];
@@ -43,7 +43,7 @@ export function Distances({ cluster, route }: ViewProps): JSX.Element {
             none={
               there.length === 0
                 ? 'No other node has a coordinate yet.'
-                : 'No node is found by this.'
+                : 'No node matches the search.'
             }
             row={({ name, rttMs }) => (
               <tr key={name}>
@@ -79,13 +79,13 @@ interface CirclesProps {
 
 function Circles({ found, rings, cluster }: CirclesProps): JSX.Element {
   const textSize = innerWidth < narrowWidth ? 0.07 : 0.045;
-  // Smaller where there are many, so that they do not hide each other.
+  // Dots shrink when there are many nodes, so that they do not overlap.
   const dotSize = textSize * 45 * Math.min(1, Math.sqrt(100 / found.length));
   const nodes = found.map((node) => ({
     node,
     status: cluster.nodes.get(node.name)?.status ?? '',
   }));
-  // Thousands of circles are only compared when one of them has changed.
+  // A key for `useMemo`, so that thousands of circles are rendered again only when a node has changed.
   const content = nodes.map(({ node: { name }, status }) => `${status} ${name}`).join('\n');
   return useMemo(
     () => (
@@ -121,7 +121,7 @@ interface DotProps {
 
 function Dot({ node: { name, x, y, rttMs }, size, status }: DotProps): JSX.Element {
   return (
-    // The table has the same links for the keyboard.
+    // Keyboard users get the same links in the table, so this link is not in the tab order.
     <a href={linkTo(['map'], { from: name })} tabIndex={-1}>
       <circle class={`dot ${status}`} cx={x * 100} cy={y * 100} r={size} stroke-width={size / 5}>
         <title>{`${name}: ${rttText(rttMs)}`}</title>

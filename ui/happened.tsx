@@ -1,4 +1,4 @@
-/** What happened in the cluster, the latest first, with the cause in words. */
+/** The history view: each status change with its cause, newest first. */
 
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
@@ -33,13 +33,13 @@ export function Happened({ cluster, route }: ViewProps): JSX.Element {
 }
 
 interface StepsProps {
-  /** The latest last. */
+  /** Oldest entry first. */
   readonly steps: readonly ShownStep[];
   readonly now: number;
 }
 
 export function Steps({ steps, now }: StepsProps): JSX.Element {
-  if (steps.length === 0) return <p class="none">Nothing that this node remembers.</p>;
+  if (steps.length === 0) return <p class="none">No history entries.</p>;
   return (
     <ol class="steps">
       {steps.toReversed().map((step) => (
@@ -56,7 +56,7 @@ interface StepProps {
 
 function Step({ step, now }: StepProps): JSX.Element {
   const today = new Date(now).toDateString();
-  // The same element again is not compared with the one that is drawn.
+  // Preact skips diffing when it gets the same element again.
   return useMemo(() => {
     const { at, name, status, text } = step;
     return (
@@ -74,7 +74,7 @@ function Step({ step, now }: StepProps): JSX.Element {
   }, [step, today]);
 }
 
-/** Returns what fetches the steps before those that are known; `undefined`: there are none. */
+/** Returns a function that loads older history entries, or `undefined` if there are none. */
 function useOlder(cluster: ShownCluster): (() => void) | undefined {
   const [isAll, setIsAll] = useState(false);
   const [isAsked, setIsAsked] = useState(false);
@@ -87,7 +87,7 @@ function useOlder(cluster: ShownCluster): (() => void) | undefined {
       setIsAll(steps.length === 0);
       setIsAsked(false);
     };
-    // The connection says by itself when the agent is gone.
+    // No error is shown here, because the connection banner already reports an unreachable agent.
     const failed = (): void => setIsAsked(false);
     void ask<readonly ShownStep[]>('steps', { before: String(before) }, over.signal).then(
       got,

@@ -1,19 +1,21 @@
-/** The names on the map: one for all nodes that are drawn close together, where there is room for it. */
+/**
+ * Places the labels on the map. Nodes that are close together share one label. A label that does not fit is omitted.
+ */
 
 import type { Placed, MapRing } from './lay-out.ts';
 
 export interface Label {
-  /** The node whose name it is. */
+  /** The name of the node that the label stands for. */
   readonly name: string;
   /** `web-1`, or `web-1 +9` for a group of ten. */
   readonly text: string;
   readonly x: number;
   readonly y: number;
-  /** Whether the text ends there; else it begins there. */
+  /** Whether the text extends to the left of `x`. Otherwise it extends to the right. */
   readonly isLeft: boolean;
 }
 
-/** A part of the map, in its units. */
+/** A rectangle, in map units. */
 interface Box {
   readonly left: number;
   readonly right: number;
@@ -26,16 +28,16 @@ interface Group extends Box {
   readonly count: number;
 }
 
-/** Nodes that are nearer than this to others belong to them. */
+/** A node joins a group if it is within this distance of the group, in map units. */
 const nearness = 0.05;
 /** Maximum width and height of a group. */
 const groupSizeMax = 0.3;
 /** Maximum length of a name. */
 const nameMax = 20;
-/** Width of a character, as a share of the size of the text. */
+/** The width of a character, as a fraction of the font size. */
 const characterWidth = 0.6;
 
-/** `placed`: the nearest first, which give their groups the name. `textSize`: in units of the map. */
+/** `placed` must be sorted nearest first, because a group is named after its first node. `textSize` is in map units. */
 export function labelsFor(
   placed: readonly Placed[],
   rings: readonly MapRing[],

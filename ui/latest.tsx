@@ -1,4 +1,4 @@
-/** The latest change of a node's status, on every view, also for those who have it read out. */
+/** Shows the latest status change in the header of every view. Screen readers announce it. */
 
 import type { JSX } from 'preact';
 

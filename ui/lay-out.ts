@@ -1,6 +1,6 @@
 /**
- * Lays out nodes around one of them. The distance from the centre is the estimated round-trip time, on a scale that
- * shows near ones apart too. The direction is that of the coordinates, in the plane in which they differ most.
+ * Places the nodes on the map around a central node. A node's distance from the centre shows its estimated round-trip
+ * time. Its direction comes from projecting the network coordinates onto a plane.
  */
 
 import { difference, distance, magnitude } from '../src/coordinates/coordinate.ts';
@@ -9,7 +9,7 @@ import type { ShownPlace } from '../src/ports/ui/protocol.ts';
 export interface Placed {
   readonly name: string;
   readonly rttMs: number;
-  /** From -1 to 1, as `y`. */
+  /** `x` and `y` range from -1 to 1. */
   readonly x: number;
   readonly y: number;
 }
@@ -27,7 +27,7 @@ export interface Layout {
 
 type Vector = readonly number[];
 
-/** The angle between neighbours in a sunflower: spreads what has no direction. */
+/** The golden angle. It evenly spreads the nodes whose coordinates give no direction. */
 const spreadAngle = Math.PI * (3 - Math.sqrt(5));
 
 export function layOut(places: readonly ShownPlace[], from: string): Layout {
@@ -59,7 +59,7 @@ function scaleFor(sortedMs: readonly number[]): Scale {
   return (ms) => Math.log1p(ms / middle) / Math.log1p(most / middle);
 }
 
-/** Rings at round values, which are far enough apart to be told from each other. */
+/** Chooses rings at round values, and omits rings that would be too close together. */
 function ringsFor(mostMs: number, scale: Scale): readonly MapRing[] {
   const rings: MapRing[] = [];
   for (let power = -2; power <= 4; power += 1) {
@@ -74,7 +74,7 @@ function ringsFor(mostMs: number, scale: Scale): readonly MapRing[] {
   return rings;
 }
 
-/** The two directions in which vectors differ most: their principal components, by power iteration. */
+/** Finds the first two principal components of the vectors, by power iteration. */
 function mainAxes(vectors: readonly Vector[]): readonly [Vector, Vector] {
   const first = mainAxis(vectors);
   const rest = vectors.map((vector) => without(vector, first));

@@ -1,4 +1,4 @@
-/** One node: why it has its status, and what it offers. */
+/** The view of one node: the reason for its status, and its services. */
 
 import type { JSX } from 'preact';
 

@@ -1,4 +1,4 @@
-/** The nodes as they were at an earlier time, beside how they are now. */
+/** Shows the nodes as they were at an earlier time, next to their current status. */
 
 import type { JSX } from 'preact';
 
@@ -35,7 +35,7 @@ export function NodesThen({ cluster, route, at }: ThenProps): JSX.Element {
       </div>
       {error === undefined ? (
         <p class="sum">
-          {found.length} nodes, {changed === 0 ? 'all as they are now' : `${changed} not as now`}
+          {found.length} nodes, {changed === 0 ? 'none changed since then' : `${changed} changed since then`}
           {value !== undefined && later > 0 && `; ${later} came later`}
         </p>
       ) : (
@@ -45,7 +45,7 @@ export function NodesThen({ cluster, route, at }: ThenProps): JSX.Element {
         items={found.toSorted(worstFirst)}
         columns={['Status', 'Node', 'Address', 'Since', 'Now']}
         caption="Nodes at that time, the worst first"
-        none={value === undefined ? '' : 'There was no node that is found by this.'}
+        none={value === undefined ? '' : 'No node matches the search.'}
         row={({ name, address, status, since }) => (
           <tr key={name}>
             <td class="status">
@@ -74,29 +74,29 @@ function worstFirst(a: ShownThen, b: ShownThen): number {
   return order.indexOf(a.status) - order.indexOf(b.status) || (a.name < b.name ? -1 : 1);
 }
 
-/** Goes to the change before and after a time, to follow what happened step by step. */
+/** Links to the previous and the next status change, for stepping through the history. */
 function Neighbours({ at, steps }: { readonly at: number; readonly steps: readonly ShownStep[] }) {
   const before = steps.findLast((step) => step.at < at);
   const after = steps.find((step) => step.at > at);
   return (
     <>
       {before !== undefined && (
-        <a href={linkTo(['nodes'], { at: String(before.at) })}>Change before</a>
+        <a href={linkTo(['nodes'], { at: String(before.at) })}>Previous change</a>
       )}
       {after !== undefined && (
-        <a href={linkTo(['nodes'], { at: String(after.at) })}>Change after</a>
+        <a href={linkTo(['nodes'], { at: String(after.at) })}>Next change</a>
       )}
     </>
   );
 }
 
 interface TimeInputProps {
-  /** The time that is shown; `undefined`: now. */
+  /** The selected time, or `undefined` for the present. */
   readonly at: number | undefined;
   readonly label: string;
 }
 
-/** Asks for a time. */
+/** An input field that navigates to the nodes at the chosen time. */
 export function TimeInput({ at, label }: TimeInputProps): JSX.Element {
   return (
     <label class="time">
@@ -114,7 +114,7 @@ export function TimeInput({ at, label }: TimeInputProps): JSX.Element {
   );
 }
 
-/** As the input wants it: `2026-01-31T14:03:00`, in the zone of the reader. */
+/** Formats a time for a `datetime-local` input, in the user's time zone: `2026-01-31T14:03:00`. */
 function localText(at: number): string {
   const date = new Date(at);
   return new Date(at - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);

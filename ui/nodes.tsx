@@ -11,7 +11,7 @@ import type { NodeSummary } from './summaries.ts';
 
 export function Nodes(props: ViewProps): JSX.Element {
   const at = Number(props.route.query.get('at') ?? Number.NaN);
-  // Addresses are passed on by hand, too.
+  // The time comes from the URL, which a user may have edited.
   const isTime = !Number.isNaN(new Date(at).getTime());
   return isTime ? <NodesThen {...props} at={at} /> : <NodesNow {...props} />;
 }
@@ -33,7 +33,7 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
         items={found.toSorted(worstFirst)}
         columns={['Status', 'Node', 'Address', 'Since', 'Services', 'Trouble', 'Tags']}
         caption="Nodes, the worst first"
-        none="No node is found by this."
+        none="No node matches the search."
         row={(summary) => <NodeRow key={summary.node.name} summary={summary} now={cluster.now()} />}
       />
     </>

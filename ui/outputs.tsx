@@ -1,4 +1,4 @@
-/** What the checks of an instance said last, fetched from the node that offers it. */
+/** Shows the latest output of an instance's checks. The agent fetches it from the instance's node. */
 
 import type { JSX } from 'preact';
 
@@ -7,7 +7,7 @@ import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Mark, When } from './parts.tsx';
 import { useAnswer } from './use-answer.ts';
 
-/** Outputs change without a change of the status. */
+/** The polling interval. Polling is needed because an output can change while the status stays the same. */
 const againMs = 5_000;
 
 export function Outputs({ instance }: { readonly instance: ShownInstance }): JSX.Element {
@@ -19,7 +19,7 @@ export function Outputs({ instance }: { readonly instance: ShownInstance }): JSX
     checks,
   );
   if (value === undefined) {
-    // What is known without asking.
+    // Until the outputs arrive, show the name and status of each check.
     const known = checks.map(({ name, status }) => (
       <li key={name}>
         <Mark is={status} /> {name}
@@ -28,7 +28,7 @@ export function Outputs({ instance }: { readonly instance: ShownInstance }): JSX
     return (
       <>
         <ul class="outputs">{known}</ul>
-        {error !== undefined && <p class="also">Their outputs cannot be had: {error}</p>}
+        {error !== undefined && <p class="also">Could not fetch the outputs: {error}</p>}
       </>
     );
   }

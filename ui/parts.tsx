@@ -1,4 +1,4 @@
-/** What several views are made of. */
+/** Components and helpers that several views share. */
 
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks';
 import { replaceQuery } from './route.ts';
 import type { PageRoute } from './route.ts';
 
-/** How urgent a word is. The sign differs too, because not everybody tells the colours apart. */
+/** The colour and symbol of each status. The symbols are for users who cannot tell the colours apart. */
 const tones: Readonly<Record<string, readonly [tone: string, sign: string]>> = {
   passing: ['good', '●'],
   alive: ['good', '●'],
@@ -32,12 +32,12 @@ export function Mark({ is }: { readonly is: string }): JSX.Element {
   );
 }
 
-/** The words in the search box of a view; each has to occur in what is shown. */
+/** The words in the search box, in lower case. */
 export function wordsOf({ query }: PageRoute): readonly string[] {
   return (query.get('q') ?? '').toLowerCase().split(/\s+/).filter(Boolean);
 }
 
-/** Those items whose text has all the words. The texts are only made if there are words. */
+/** Returns the items whose text contains all the words. Calls `textOf` only if there are words. */
 export function search<T>(
   items: readonly T[],
   words: readonly string[],
@@ -72,7 +72,7 @@ export function Search({ route, label }: SearchProps): JSX.Element {
   );
 }
 
-/** Rows that are drawn at first, and with each further step. */
+/** The number of rows rendered at first, and added by each click on "Show more". */
 const rowsMax = 200;
 
 interface RowsProps<T> {
@@ -84,7 +84,7 @@ interface RowsProps<T> {
   readonly row: (item: T) => ComponentChildren;
 }
 
-/** A table that stays quick with thousands of rows: the first ones are drawn, and more if they are asked for. */
+/** A table that renders only its first rows until the user asks for more, so it stays fast with thousands. */
 export function Rows<T>({ items, columns, caption, none, row }: RowsProps<T>): JSX.Element {
   const [shown, setShown] = useState(rowsMax);
   if (items.length === 0) return <p class="none">{none}</p>;
@@ -125,7 +125,7 @@ export function Tags({ tags }: { readonly tags: readonly string[] }): JSX.Elemen
   );
 }
 
-/** A time of day in the reader's zone, with the date if it is another day. */
+/** Shows a time in the user's time zone, with the date if it is not today. */
 export function When({ at, now }: { readonly at: number; readonly now: number }): JSX.Element {
   const date = new Date(at);
   const isToday = date.toDateString() === new Date(now).toDateString();
@@ -138,18 +138,18 @@ export function When({ at, now }: { readonly at: number; readonly now: number })
   );
 }
 
-/** `31 Jan`. By hand, as the others here: the browser takes longer to load its tables than to draw the page. */
+/** Formats a day as `31 Jan`. Avoids `Intl`, which takes longer to load than the page takes to render. */
 function dayText(date: Date): string {
   const [, month = '', day = ''] = date.toDateString().split(' ');
   return `${Number(day)} ${month}`;
 }
 
-/** `14:03:12` */
+/** Formats a time as `14:03:12`. */
 export function timeOfDay(date: Date): string {
   return date.toTimeString().slice(0, 8);
 }
 
-/** `12,345` */
+/** Formats a number as `12,345`. */
 export function countText(count: number): string {
   return String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',');
 }

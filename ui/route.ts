@@ -1,7 +1,7 @@
-/** Where the reader is, as the part of the address after `#`: it can be bookmarked, and needs no server. */
+/** The current view, stored in the URL after `#`. It can be bookmarked, and needs no routing on the server. */
 
 export interface PageRoute {
-  /** Decoded: `['services', 'web']`. */
+  /** The decoded path segments, such as `['services', 'web']`. */
   readonly path: readonly string[];
   readonly query: URLSearchParams;
 }
@@ -19,7 +19,7 @@ export function linkTo(
   return `#/${path.map(encodeURIComponent).join('/')}${search === '' ? '' : `?${search}`}`;
 }
 
-/** Changes a part of the query without a new entry in the history. */
+/** Sets one query parameter without adding an entry to the browser's history. */
 export function replaceQuery({ path, query }: PageRoute, name: string, value: string): void {
   const changed = Object.fromEntries(query);
   delete changed[name];

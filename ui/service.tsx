@@ -1,4 +1,4 @@
-/** One service: its instances, the worst first, with their checks and what these said. */
+/** The view of one service: its instances, worst first, with their checks and check outputs. */
 
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -37,7 +37,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
         columns={['Status', 'Node', 'Address', 'Checks', 'Tags']}
         caption={`Instances of ${service}, the worst first`}
         none={
-          all.length === 0 ? 'No instance of it is registered.' : 'No instance is found by this.'
+          all.length === 0 ? 'No instance is registered.' : 'No instance matches the search.'
         }
         row={(instance) => <InstanceRows key={placeOf(instance)} instance={instance} />}
       />
@@ -45,7 +45,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
   );
 }
 
-/** One word for how an instance is. */
+/** Summarises the state of an instance in one word. */
 export function statusOf({ nodeStatus, mode, status }: ShownInstance): string {
   if (nodeStatus === 'failed') return 'failed';
   return mode === 'serving' ? status : mode;
@@ -63,7 +63,7 @@ function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.E
   const { taggedAddresses, maintenanceReason, nodeMaintenanceReason } = instance;
   const reason = maintenanceReason || nodeMaintenanceReason;
   const isIll = troubleOf(instance) !== '' && checks.length > 0 && nodeStatus !== 'failed';
-  // Until the reader decides: open if a check has something to say.
+  // `undefined` until the user expands or collapses the checks. Until then, the check status decides.
   const [choice, setChoice] = useState<boolean>();
   const isOpen = choice ?? isIll;
   return (

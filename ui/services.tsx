@@ -31,7 +31,7 @@ export function Services({ cluster, route }: ViewProps): JSX.Element {
         items={found.toSorted(byCondition)}
         columns={['Status', 'Service', 'Usable', 'Trouble', 'Tags']}
         caption="Services, the worst first"
-        none={all.length === 0 ? 'No service is registered.' : 'No service is found by this.'}
+        none={all.length === 0 ? 'No service is registered.' : 'No service matches the search.'}
         row={(summary) => <ServiceRow key={summary.service} summary={summary} />}
       />
     </>
@@ -39,7 +39,7 @@ export function Services({ cluster, route }: ViewProps): JSX.Element {
 }
 
 function ServiceRow({ summary }: { readonly summary: ServiceOverview }): JSX.Element {
-  // The same element again is not compared with the one that is drawn.
+  // Preact skips diffing when it gets the same element again.
   return useMemo(() => {
     const { service, level, usable, total, tags, trouble } = summary;
     return (

@@ -1,4 +1,4 @@
-/** One line for each service and each node. */
+/** Computes the summary row of each service and each node. */
 
 import { conditionOf, troubleOf, troublesText } from '../src/model/service-summary.ts';
 import type { ServiceCondition } from '../src/model/service-summary.ts';
@@ -11,7 +11,7 @@ export interface ServiceOverview extends ServiceCondition {
 export interface NodeSummary {
   readonly node: ShownNode;
   readonly services: number;
-  /** What is wrong with its services; empty if nothing is. */
+  /** Describes the problems of the node or its services. Empty if there are none. */
   readonly trouble: string;
 }
 
@@ -24,20 +24,20 @@ export function summaryOfService(
   return { ...conditionOf(service, instances, usable), tags: [...tags].toSorted() };
 }
 
-/** `own`: the checks and the maintenance of the node itself. */
+/** `own` holds the checks and the maintenance state of the node itself. */
 export function summaryOfNode(
   node: ShownNode,
   instances: readonly ShownInstance[],
   own: ShownInstance | undefined,
 ): NodeSummary {
   const services = instances.length;
-  // A failed node says itself why its services are out of order.
+  // The status `failed` already explains why the node's services are down.
   if (node.status === 'failed') return { node, services, trouble: '' };
   const ofNode = own === undefined ? '' : troubleOf(own);
   return { node, services, trouble: ofNode || troublesText(instances, ({ service }) => service) };
 }
 
-/** Where an instance is: unique within its service. */
+/** Returns a key that identifies an instance within its service. */
 export function placeOf({ node, id }: Pick<ShownInstance, 'node' | 'id'>): string {
   return JSON.stringify([node, id]);
 }

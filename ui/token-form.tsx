@@ -1,4 +1,4 @@
-/** Asks for the read token. It is kept for this tab only, and sent as a header, never in an address. */
+/** Asks for the read token. The token is kept for this tab only. It is sent in a header, never in a URL. */
 
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
@@ -20,7 +20,7 @@ export function TokenForm({ isWrong, given }: TokenFormProps): JSX.Element {
   };
   return (
     <form class="token" onSubmit={submit}>
-      <h1>This agent wants a token</h1>
+      <h1>This agent needs a token</h1>
       <p>
         It is the agent’s <code>http_read_token</code>. This tab keeps it until it is closed.
       </p>

@@ -1,17 +1,20 @@
-/** An answer of the agent that is asked for while it is shown, and again from time to time. */
+/** A hook that fetches data from the agent, and refreshes it while the component is mounted. */
 
 import { useEffect, useState } from 'preact/hooks';
 
 import { ask } from './connection.ts';
 
 export interface Loaded<T> {
-  /** The last one; `undefined` before the first. */
+  /** The latest response, or `undefined` before the first. */
   readonly value: T | undefined;
   /** Why the last request failed. */
   readonly error: string | undefined;
 }
 
-/** Asks when the question or `cause` changes, and every `againMs` as long as the tab is seen; 0: not again. */
+/**
+ * Fetches when `path`, `query` or `cause` changes, and every `againMs` while the tab is visible. An `againMs` of 0
+ * disables polling.
+ */
 export function useAnswer<T>(
   path: string,
   query: Readonly<Record<string, string>>,

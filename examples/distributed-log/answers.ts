@@ -1,28 +1,28 @@
-/** What a server answers to others of its kind: the records that they lack, as soon as there are any. */
+/** Answers a replication request from another log server with the records that it is missing. */
 
 import { bodyLengthMax, isOrigin, parseObject, parseOffsets } from './record.ts';
 import type { Offsets } from './record.ts';
 import type { Store } from './store.ts';
 
-/** What a server asks another for. */
+/** The request that a server sends to a peer to get new records. */
 export interface ReplicateRequest {
-  /** Who asks. */
+  /** The origin of the requesting server. */
   readonly reader: string;
-  /** What it has: where to go on, and what it may be counted for in acknowledgements. */
+  /** How many records of each origin the requester has. The peer also counts these as copies. */
   readonly have: Readonly<Record<string, number>>;
-  /** Origins that it gets from elsewhere. */
+  /** Origins to leave out, because the requester gets them from other servers. */
   readonly skip: readonly string[];
-  /** How long to wait for something new before an empty answer. */
+  /** How long the peer waits for new records before it sends an empty response. */
   readonly waitMs: number;
 }
 
-/** An answer is as long as a page of each origin that the reader lacks; beyond this it is refused. */
+/** The maximum size of a response. The requester refuses a larger one. */
 export const answerBytesMax = 1024 * 1024 + 8 * bodyLengthMax;
 
 const waitMsMax = 10_000;
 const skipMax = 1_000;
 
-/** A request as it is read: `undefined` if it is none. */
+/** A validated replication request. */
 export interface Lack {
   readonly reader: string;
   readonly have: Offsets;
@@ -40,14 +40,14 @@ export function parseReplicateRequest(text: string): Lack | undefined {
   return { reader: value.reader, have, skip, waitMs };
 }
 
-/** The lines that a reader lacks, at most `answerBytesMax`; what is more, it asks for next. */
+/** Returns up to `answerBytesMax` of the lines that the requester is missing. It asks again for the rest. */
 export function lacking(store: Store, { have, skip }: Lack): Buffer {
   const pages: Buffer[] = [];
   let bytes = 0;
   for (const [origin, length] of store.offsets) {
     const from = have.get(origin) ?? 0;
     if (from >= length || skip.has(origin)) continue;
-    // One record is given even if it is longer than what is left.
+    // `store.read` returns at least one record even if it exceeds `left`, so leave room for one.
     const left = answerBytesMax - 8 * bodyLengthMax - bytes;
     if (left <= 0) break;
     const page = store.read(origin, from, left);
@@ -57,7 +57,7 @@ export function lacking(store: Store, { have, skip }: Lack): Buffer {
   return Buffer.concat(pages);
 }
 
-/** As `lacking`, but waits until there is something, at most as long as the reader wants. */
+/** Like `lacking`, but first waits up to `waitMs` for a record that the requester is missing. */
 export async function awaitLacking(store: Store, lack: Lack): Promise<Buffer> {
   await store.stored.until(() => lacksAny(store, lack), lack.waitMs);
   return lacking(store, lack);

@@ -1,4 +1,4 @@
-/** Something to wait for that may happen again and again: who waits looks for himself what is new. */
+/** A signal that can fire many times. It carries no value, so each waiter checks its own condition. */
 
 export class Bell {
   readonly #waiting = new Set<() => void>();
@@ -9,7 +9,7 @@ export class Bell {
     for (const wake of waiting) wake();
   }
 
-  /** Resolves when it rings next, or after `timeoutMs`. */
+  /** Resolves at the next call of `ring`, or after `timeoutMs`. */
   next(timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
@@ -22,7 +22,7 @@ export class Bell {
     });
   }
 
-  /** Waits until `isDone`, looking again at each ring; whether it was, before `timeoutMs` were over. */
+  /** Checks `isDone` after each ring. Resolves to true once it holds, or to false after `timeoutMs`. */
   async until(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
     const deadline = performance.now() + timeoutMs;
     while (!isDone()) {

@@ -1,16 +1,16 @@
-/** Who else has which records, as the others say when they ask for more: what an acknowledgement rests on. */
+/** Tracks which records each peer has. A server acknowledges a record once enough peers have a copy. */
 
 import { Bell } from './bell.ts';
 import type { Offsets, Place } from './record.ts';
 
-/** Servers whose word is kept. */
+/** The maximum number of peers whose offsets are kept. */
 const reportsMax = 1_000;
 
 export class Copies {
-  /** Rings when somebody has more than before, or somebody came or went. */
+  /** Rings when a peer reports its offsets, joins or leaves. */
   readonly changed = new Bell();
   readonly #reports = new Map<string, Offsets>();
-  /** The origins of the other servers that are there now: only these count. */
+  /** The origins of the current peers. Only their copies count. */
   readonly #present = new Set<string>();
 
   get peers(): number {
@@ -28,14 +28,14 @@ export class Copies {
     this.changed.ring();
   }
 
-  /** What the server with this origin said that it has. It may be here before the registry names it. */
+  /** Stores the offsets that a peer reported. A report may arrive before the registry lists the peer. */
   report(server: string, offsets: Offsets): void {
     if (!this.#reports.has(server) && this.#reports.size >= reportsMax) return;
     this.#reports.set(server, offsets);
     this.changed.ring();
   }
 
-  /** On how many of the other servers a record is. */
+  /** Counts the peers that have this record. */
   count({ origin, offset }: Place): number {
     let count = 0;
     for (const server of this.#present) {
@@ -44,7 +44,7 @@ export class Copies {
     return count;
   }
 
-  /** Whether a record is on so many of the other servers before `timeoutMs` are over. */
+  /** Resolves to true once `copies` peers have the record, or to false after `timeoutMs`. */
   reach(place: Place, copies: number, timeoutMs: number): Promise<boolean> {
     return this.changed.until(() => this.count(place) >= copies, timeoutMs);
   }

@@ -1,4 +1,4 @@
-/** A cluster of processes in one terminal, and at its end the proof: every acknowledged record everywhere, once. */
+/** Runs a whole cluster in one terminal. At the end, checks that each server has each acknowledged record once. */
 
 import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -12,19 +12,19 @@ import { Bell } from './bell.ts';
 import { parseObject, parseRecords } from './record.ts';
 
 export interface DemoOptions {
-  /** This example's `main`, to be run as server and as producer. */
+  /** The path of this example's `main`, which runs the servers and the producer. */
   readonly program: string;
   readonly servers: number;
   readonly isChaotic: boolean;
   readonly acks: string;
   readonly every: string;
-  /** How long to run, if nobody interrupts. */
+  /** How long to run, unless the user interrupts the demo. */
   readonly seconds: number;
-  /** Resolves at an interrupt, or after so many ms. */
+  /** Resolves when the user interrupts the demo, or after `ms`. */
   readonly ended: (ms?: number) => Promise<void>;
 }
 
-/** Between two kills, and how long a killed server stays away. */
+/** The time between two kills, and the time until a killed server restarts. */
 const killEveryMs = 10_000;
 const awayMs = 4_000;
 const checkMs = 15_000;
@@ -75,7 +75,7 @@ class Cluster {
     return [...this.#servers.values()];
   }
 
-  /** Starts a server; `bind`: where it was before. At another address its name would be taken. */
+  /** Starts a server. A restarted server gets its previous address as `bind`. */
   async start(name: string, bind = '127.0.0.1:0'): Promise<void> {
     const data = ['--data', join(this.#home, name), '--acks', this.#options.acks];
     const args = ['server', '--name', name, '--bind', bind, ...data, ...this.#join()];
@@ -95,7 +95,7 @@ class Cluster {
     return this.#fork(name, [name, '--name', name, ...journal, ...every, ...this.#join()]);
   }
 
-  /** Kills one after the other, and starts each again. */
+  /** Kills and restarts the servers, one at a time. */
   async chaos(): Promise<void> {
     const isEnding = (): boolean => this.#isEnding;
     while (!(await this.#ending.until(isEnding, killEveryMs))) {
@@ -120,7 +120,7 @@ class Cluster {
     for (const child of this.#children) child.kill('SIGKILL');
   }
 
-  /** Every record that was acknowledged is on every server that is there, and no record is there twice. */
+  /** Checks that each running server has each acknowledged record exactly once. */
   async check(): Promise<void> {
     const wanted = acknowledged(this.#journal);
     const deadline = performance.now() + checkMs;
@@ -149,7 +149,8 @@ class Cluster {
   }
 
   #fork(name: string, args: readonly string[]): ChildProcess {
-    // In a group of its own: an interrupt is for this process, which then ends the others in order.
+    // The child gets its own process group, so that Ctrl+C reaches only this process, which then stops the children in
+    // order.
     const child = fork(this.#options.program, args, { silent: true, detached: true });
     this.#children.add(child);
     child.once('exit', () => this.#children.delete(child));

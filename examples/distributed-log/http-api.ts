@@ -1,11 +1,11 @@
 /**
- * The log over HTTP.
+ * The HTTP routes of a log server.
  *
- *     POST /records                  {"producer", "sequence", "body"} → where it is, once it is safe
- *     GET  /records                  every record once, a line of JSON each
- *     GET  /records?origin=&from=    the log of one origin from an offset on, a page of it
- *     GET  /offsets                  how much of each origin is here
- *     POST /replicate                what another log server lacks
+ *     POST /records                  appends {"producer", "sequence", "body"} and returns its location
+ *     GET  /records                  returns each distinct record as one line of JSON
+ *     GET  /records?origin=&from=    returns one page of an origin's log, starting at an offset
+ *     GET  /offsets                  returns the number of records of each origin
+ *     POST /replicate                returns the records that a peer is missing
  */
 
 import { createServer } from 'node:http';
@@ -24,23 +24,23 @@ const appendsWaitingMax = 1_000;
 export interface HttpApiOptions {
   readonly store: Store;
   readonly copies: Copies;
-  /** On how many servers a record must be, this one included, before its producer is told so. */
+  /** How many servers, including this one, must have a record before it is acknowledged. */
   readonly acks: number;
-  /** How long to wait for that before the producer is told to send it again. */
+  /** How long to wait for the copies. After that, the producer is told to send the record again. */
   readonly ackTimeoutMs: number;
 }
 
 export class HttpApi {
   readonly server: Server;
   readonly #options: HttpApiOptions;
-  /** Appends that wait for their copies. */
+  /** The number of appends that are waiting for copies. */
   #appends = 0;
 
   constructor(options: HttpApiOptions) {
     this.#options = options;
     this.server = createServer((request, response) => {
       this.#answer(request, response).catch((error: unknown) => {
-        // A reader that hung up, a body that is too long, a disk that is full.
+        // For example, the client disconnected, the body is too long, or the disk is full.
         if (!response.headersSent) say(response, 500, { error: String(error) });
         response.destroy();
       });
@@ -75,7 +75,7 @@ export class HttpApi {
     this.#appends += 1;
     const isSafe = await copies.reach(place, acks - 1, ackTimeoutMs);
     this.#appends -= 1;
-    // Stored, but nobody has promised anything yet: sent again it is recognised, here and elsewhere.
+    // The record is stored but not acknowledged. If the producer sends it again, it is recognised as a duplicate.
     if (!isSafe) return say(response, 503, { error: `not yet on ${acks} servers: send it again` });
     return say(response, 201, place);
   }
@@ -96,7 +96,7 @@ export class HttpApi {
   async #replicate(text: string, response: ServerResponse): Promise<void> {
     const lack = parseReplicateRequest(text);
     if (lack === undefined) return say(response, 400, { error: 'not a request for replicas' });
-    // That somebody asks for what follows says that he has what is before.
+    // A request for later records confirms that the peer has all earlier records.
     this.#options.copies.report(lack.reader, lack.have);
     send(response, await awaitLacking(this.#options.store, lack));
   }

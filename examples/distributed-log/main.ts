@@ -1,4 +1,4 @@
-/** The command line of the example: a server, a producer, or a whole cluster of them to look at. */
+/** The command line of the example. It runs a server, a producer, or a demo with a whole cluster. */
 
 import { appendFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -36,7 +36,7 @@ npm run example:log -- producer --join 127.0.0.1:7101
 An interrupt (Ctrl-C) ends it in good order.`;
 
 process.once('uncaughtException', (error) => {
-  // An unknown flag is no reason for a stack.
+  // An unknown flag is a usage error, so print no stack trace.
   console.error(error.message);
   process.exit(1);
 });
@@ -75,7 +75,7 @@ if (values.help || run === undefined) {
   await run();
 }
 
-/** The value of a flag that is a number. */
+/** Parses the value of a numeric flag. */
 function numberOf(flag: 'servers' | 'seconds' | 'http' | 'acks' | 'every' | 'writers'): number {
   const value = Number(values[flag]);
   if (value >= 0) return value;
@@ -94,7 +94,7 @@ async function runServer(): Promise<void> {
   });
   stopOnSignals(server);
   console.log(`${name} serves at ${server.url}; join it by --join ${server.address}`);
-  // For who started it as a child: where it is.
+  // If this is a child process, tell the parent the server's addresses.
   process.send?.({ url: server.url, address: server.address });
   process.once('disconnect', () => void server.stop());
 }
@@ -107,7 +107,7 @@ async function runProducer(): Promise<void> {
   void ended(numberOf('seconds') * 1_000).then(() => stop.abort());
   const counts = new Map<string, number>();
   const report = setInterval(() => console.log(summary(counts)), 1_000);
-  // Each is a producer of its own, with an order of its own.
+  // Each writer is a separate producer, with its own sequence numbers.
   const producers = Array.from({ length: numberOf('writers') }, () => new Producer(registry, name));
   await Promise.all(producers.map((producer) => writeOn(producer, counts, stop.signal)));
   clearInterval(report);
@@ -115,7 +115,9 @@ async function runProducer(): Promise<void> {
   process.disconnect?.();
 }
 
-/** Writes one record after the other until `signal`; `counts` what was acknowledged by which server. */
+/**
+ * Writes records one at a time until `signal` aborts. `counts` holds the number of acknowledgements from each server.
+ */
 async function writeOn(
   producer: Producer,
   counts: Map<string, number>,
@@ -155,7 +157,7 @@ function summary(counts: ReadonlyMap<string, number>): string {
   return `${total} records acknowledged: ${parts.map(([name, count]) => `${name} ${count}`).join(', ')}`;
 }
 
-/** Resolves at the first signal to end, when whoever started this is gone, or after `ms`. */
+/** Resolves on a stop signal, when the parent process exits, or after `ms`. */
 function ended(ms = Infinity): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());

@@ -1,4 +1,4 @@
-/** The records of one origin: a file that is only ever appended to, and where in it each one ends. */
+/** The records of one origin: an append-only file, and an index of where each record ends. */
 
 import {
   appendFileSync,
@@ -16,10 +16,9 @@ import type { LogRecord } from './record.ts';
 const chunkBytes = 1024 * 1024;
 
 /**
- * Writes are synchronous: a record is in the file when `append` returns, and nothing can come between
- * two writes. They go to the kernel's cache, which outlives a killed process; against the loss of a
- * machine a record is kept on several. A disk that stalls stalls the server, and its event-loop check
- * tells the others.
+ * Writes are synchronous, so a record is in the file when `append` returns, and writes never interleave. There is no
+ * fsync. The kernel's cache survives a killed process, and copies on other servers survive a lost machine. If the disk
+ * stalls, the server's event-loop check reports it as unhealthy.
  */
 export class OriginLog {
   readonly origin: string;
@@ -27,26 +26,26 @@ export class OriginLog {
   /** For each offset, where its line ends in the file. */
   readonly #ends: number[] = [];
 
-  /** Opens the log and gives every record in it to `onRecord`. What is torn at its end is cut off. */
+  /** Opens the log, and passes each record to `onRecord`. Removes an incomplete record at the end of the file. */
   constructor(path: string, origin: string, onRecord: (record: LogRecord) => void) {
     this.origin = origin;
     this.#path = path;
     if (existsSync(path)) this.#recover(onRecord);
   }
 
-  /** How many records it has: the offset of the next one. */
+  /** The number of records, which is also the offset of the next record. */
   get length(): number {
     return this.#ends.length;
   }
 
-  /** Appends records that follow: the first one has the offset `length`. */
+  /** Appends consecutive records. The first must have the offset `length`. */
   append(records: readonly LogRecord[]): void {
     const start = this.#bytes;
     const lines = records.map((record) => Buffer.from(lineOf(record)));
     try {
       appendFileSync(this.#path, Buffer.concat(lines));
     } catch (error) {
-      // A full disk may have taken the half of it.
+      // On a full disk, the write may be partial. Remove that part.
       if (existsSync(this.#path)) truncateSync(this.#path, start);
       throw error;
     }
@@ -54,7 +53,9 @@ export class OriginLog {
     for (const line of lines) this.#ends.push((end += line.length));
   }
 
-  /** The lines from offset `from` on: at most `bytesMax`, but one record at least if there is one. */
+  /**
+   * Returns up to `bytesMax` of lines, starting at offset `from`. The first record is included even if it is larger.
+   */
   read(from: number, bytesMax: number): Buffer {
     if (from >= this.length) return Buffer.alloc(0);
     const start = this.#ends[from - 1] ?? 0;
@@ -81,7 +82,7 @@ export class OriginLog {
   #recover(onRecord: (record: LogRecord) => void): void {
     for (const { text, end } of linesOf(this.#path)) {
       const record = parseRecord(text);
-      // Nothing behind a broken line is trusted; the others have it, and it is fetched again.
+      // Discard everything after a broken line. Those records are fetched from the peers again.
       if (record?.origin !== this.origin || record.offset !== this.length) break;
       this.#ends.push(end);
       onRecord(record);
@@ -90,7 +91,7 @@ export class OriginLog {
   }
 }
 
-/** The lines of a file that are complete, and where each ends. */
+/** Yields each complete line of a file, with the position at which it ends. */
 function* linesOf(path: string): Generator<{ readonly text: string; readonly end: number }> {
   const file = openSync(path, 'r');
   try {

@@ -3,7 +3,7 @@
 import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 
-/** `timeoutMs` is the longest silence of the other side. */
+/** Fails if the other server sends nothing for `timeoutMs`. */
 export function post(
   url: string,
   body: string,

@@ -1,4 +1,4 @@
-/** A producer: finds the log by its name, and writes one record after the other, whoever dies meanwhile. */
+/** A producer finds the log by its service name, and writes records in order, even while servers crash. */
 
 import { randomBytes } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
@@ -10,24 +10,24 @@ import { Bell } from './bell.ts';
 import { post } from './post.ts';
 import { parseObject } from './record.ts';
 
-/** Longer than a server waits for its copies. */
+/** Must be longer than the time that a server waits for copies. */
 const requestTimeoutMs = 3_000;
 const retryMsMin = 20;
 const retryMsMax = 500;
 
-/** A record that is safe. */
+/** A record that enough servers have stored. */
 export interface Acknowledged {
   readonly sequence: number;
   readonly origin: string;
   readonly offset: number;
-  /** The server that said so. */
+  /** The server that acknowledged the record. */
   readonly server: string;
-  /** How often it was sent. */
+  /** How many times the record was sent. */
   readonly attempts: number;
 }
 
 export class Producer {
-  /** Another one at each start: its sequence begins at 0. */
+  /** A new id at each start, because the sequence starts at 0 again. */
   readonly id: string;
   readonly #registry: Pick<Registry, 'waitFor'>;
   readonly #paused = new Bell();
@@ -39,9 +39,8 @@ export class Producer {
   }
 
   /**
-   * Writes a record. Resolves when it is safe; until then it is sent again, to another server each
-   * time. The next one is begun only then: that keeps the order. Rejects if it is refused, and with the
-   * reason of `signal`.
+   * Writes a record, and retries on other servers until one acknowledges it. Await each write before the next to keep
+   * the order. Rejects if a server refuses the record, or if `signal` aborts.
    */
   async write(body: string, signal: AbortSignal): Promise<Acknowledged> {
     const sequence = this.#sequence;
@@ -55,14 +54,14 @@ export class Producer {
       const server = servers.find(({ node }) => node !== failed) ?? servers[0];
       const place = server && (await this.#send(server, text));
       if (place) return { sequence, ...place, server: server.node, attempts };
-      // The same record goes to another one: the servers know it again by its producer and sequence.
+      // Retry on another server. Servers recognise a duplicate by its producer and sequence number.
       failed = server?.node ?? '';
       await this.#paused.next(retryMs);
       retryMs = Math.min(2 * retryMs, retryMsMax);
     }
   }
 
-  /** `undefined`: it may be there or not, and has to be sent again. */
+  /** Resolves to `undefined` if the outcome is unknown. The record must then be sent again. */
   async #send(
     { address, port }: ServiceInstance,
     body: string,

@@ -1,15 +1,14 @@
-/** A record of the log, and its line of JSON: the same in a file, between servers and to readers. */
+/** A log record and its encoding as one line of JSON. Files, replication and readers all use this encoding. */
 
 export interface LogRecord {
   /**
-   * The life of the server that took the record: its name and a random part, drawn at each start. Only
-   * that one process ever numbers records of this origin, so that no number is given twice, not even
-   * by a server that comes back with half a disk or none.
+   * Identifies the process that accepted the record: the server's name and a random suffix. Each start is a new origin,
+   * so no offset is used twice, even if the server has lost its files.
    */
   readonly origin: string;
-  /** 0, 1, 2, … of this origin, without a gap. */
+  /** The position of the record in the log of its origin. Offsets start at 0 and have no gaps. */
   readonly offset: number;
-  /** Who wrote it, and its number there: by these two a record that is sent again is recognised. */
+  /** The id of the producer. Together with `sequence`, it identifies a record that was sent twice. */
   readonly producer: string;
   readonly sequence: number;
   readonly body: string;
@@ -18,25 +17,25 @@ export interface LogRecord {
 /** What a producer sends. */
 export type NewRecord = Pick<LogRecord, 'producer' | 'sequence' | 'body'>;
 
-/** Where a record is. */
+/** The location of a record. */
 export type Place = Pick<LogRecord, 'origin' | 'offset'>;
 
-/** How many records of each origin somebody has: a copy of a log is always its beginning. */
+/** How many records of each origin a server has. A copy is always a prefix of the origin's log. */
 export type Offsets = ReadonlyMap<string, number>;
 
 /** The longest body of a record, in characters. */
 export const bodyLengthMax = 16_384;
 
-// An origin names a file, and arrives from other servers too.
+// Validated strictly, because an origin comes from other servers and becomes a file name.
 const originPattern = /^[a-z0-9][a-z0-9-]{0,62}\.[0-9a-f]{12}$/;
 const producerPattern = /^[\w.-]{1,100}$/;
 
-/** The line of a record, its end included. */
+/** Encodes a record as one line, including the line break. */
 export function lineOf({ origin, offset, producer, sequence, body }: LogRecord): string {
   return `${JSON.stringify({ origin, offset, producer, sequence, body })}\n`;
 }
 
-/** The record of a line; `undefined` if it is none, as when a server was killed while it wrote. */
+/** Parses a line. Returns `undefined` for an invalid line, such as one that a killed server left incomplete. */
 export function parseRecord(line: string): LogRecord | undefined {
   const value = parseObject(line);
   const record = value && parseNewRecord(value);
@@ -45,7 +44,7 @@ export function parseRecord(line: string): LogRecord | undefined {
   return isOrigin(origin) && isCount(offset) ? { origin, offset, ...record } : undefined;
 }
 
-/** The records of lines; throws if one is broken. */
+/** Parses several lines. Throws if a line is invalid. */
 export function parseRecords(text: string): readonly LogRecord[] {
   return text
     .split('\n')

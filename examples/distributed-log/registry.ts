@@ -1,4 +1,4 @@
-/** Where the servers and producers find each other. */
+/** Opens the registry in which the servers and producers find each other. */
 
 import type { FolkmootNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';

@@ -1,4 +1,4 @@
-/** Fetches from each other server what this one lacks. `registry.follow` says from whom, and tries again. */
+/** Fetches missing records from each peer. `registry.follow` supplies the peers, and retries after errors. */
 
 import { text } from 'node:stream/consumers';
 
@@ -12,7 +12,7 @@ import type { Store } from './store.ts';
 
 /** Another log server, as it announced itself. */
 export interface Peer {
-  /** Its life: a server that was started again is another peer. */
+  /** Identifies the peer's process. A restarted server has a new origin, and counts as a new peer. */
   readonly origin: string;
   readonly url: string;
 }
@@ -23,7 +23,7 @@ const answerTimeoutMs = 3_000;
 export class Replicator {
   readonly #store: Store;
   readonly #copies: Copies;
-  /** Origins that come from their own server, so that nobody else need send them. */
+  /** The origins that are fetched directly from their own server. Other peers do not need to send these. */
   readonly #connected = new Set<string>();
 
   constructor(store: Store, copies: Copies) {
@@ -31,7 +31,7 @@ export class Replicator {
     this.#copies = copies;
   }
 
-  /** Runs until `signal` is aborted or a request fails. Records are stored whole, so the next run goes on there. */
+  /** Runs until `signal` aborts or a request fails. The next run continues after the last stored record. */
   async replicate(peer: Peer, signal: AbortSignal): Promise<void> {
     this.#copies.join(peer.origin);
     signal.addEventListener('abort', () => {
@@ -46,7 +46,7 @@ export class Replicator {
     }
   }
 
-  /** One request: it is answered as soon as there is something, so nobody polls in vain. */
+  /** Sends one long-poll request. The peer responds as soon as it has new records. */
   async #ask({ origin, url }: Peer, signal: AbortSignal): Promise<readonly LogRecord[]> {
     const request: ReplicateRequest = {
       reader: this.#store.origin,

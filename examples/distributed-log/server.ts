@@ -1,4 +1,4 @@
-/** A log server: the store and its HTTP interface, in the registry, replicating from all others there. */
+/** A log server. It serves its store over HTTP, registers as a service, and replicates from all other instances. */
 
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
@@ -15,19 +15,19 @@ import { Store } from './store.ts';
 export interface LogServerOptions {
   /** Unique among the servers: letters a-z, digits, hyphens. */
   readonly name: string;
-  /** Where its files are. */
+  /** The folder for the log files. */
   readonly directory: string;
-  /** Where it gossips, as `ip:port`; HTTP is at the same IP. Port 0: a free one. */
+  /** The gossip address, as `ip:port`. Port 0 picks a free port. HTTP uses the same IP address. */
   readonly bind: string;
   readonly httpPort: number;
-  /** Other servers: one that answers is enough. None: it begins a cluster. */
+  /** Addresses of other servers. One that answers is enough. If empty, this server starts a new cluster. */
   readonly seeds: readonly string[];
-  /** On how many servers a record must be until it is acknowledged. */
+  /** How many servers must have a record before it is acknowledged. */
   readonly acks: number;
 }
 
 export interface LogServer {
-  /** Where it gossips: what others join by. */
+  /** The gossip address, which other servers can use as a seed. */
   readonly address: string;
   readonly url: string;
   stop(): Promise<void>;
@@ -35,7 +35,7 @@ export interface LogServer {
 
 const ackTimeoutMs = 2_000;
 
-/** How long a leaving server waits for others to have what it has. */
+/** How long a stopping server waits for its peers to copy its records. */
 const handOverMs = 5_000;
 
 /** Resolves when others can find the server. */
@@ -47,7 +47,7 @@ export async function startServer(options: LogServerOptions): Promise<LogServer>
   const replicator = new Replicator(store, copies);
   const { server } = new HttpApi({ store, copies, acks, ackTimeoutMs });
 
-  // This includes servers that are critical or drain: they may have what nobody else has.
+  // Follow unhealthy and draining servers too, because they may have the only copy of a record.
   registry.follow('log', ({ node: peer, address, port, meta: { origin } }, signal) => {
     if (!isOrigin(origin)) return undefined;
     console.log(`replicates from ${peer}`);
@@ -74,7 +74,7 @@ export async function startServer(options: LogServerOptions): Promise<LogServer>
   return {
     address: formatAddress(node.address),
     url: urlOf(address, port),
-    // A registry on gossip stops its node itself; one on Consul or etcd does not know it.
+    // A registry on gossip also stops its node. A registry on Consul or etcd does not.
     stop: () => registry.stop().then(() => node.stop()),
   };
 }

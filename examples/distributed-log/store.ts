@@ -1,4 +1,4 @@
-/** What a server has: its own log, and copies of the logs of all others, as files of one directory. */
+/** Stores a server's own log, and its copies of all other logs, as files in one folder. */
 
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync } from 'node:fs';
@@ -12,19 +12,19 @@ import type { LogRecord, NewRecord, Offsets, Place } from './record.ts';
 const suffix = '.log';
 const pageBytes = 256 * 1024;
 
-/** Logs that a store holds at most: one for each start of each server. */
+/** The maximum number of logs in a store. Each start of each server adds one log. */
 const originsMax = 10_000;
 
 export class Store {
-  /** The origin of the records that this server takes itself. */
+  /** The origin of the records that producers send to this server. */
   readonly origin: string;
   /** Rings when records were stored. */
   readonly stored = new Bell();
   readonly #directory: string;
   readonly #logs = new Map<string, OriginLog>();
-  /** By producer and sequence: where a record is. Of several places the first in order, on all servers. */
+  /** The location of each record, by producer and sequence number. For duplicates, `isBefore` picks the location. */
   readonly #places = new Map<string, Map<number, Place>>();
-  /** By producer: the last sequence in the own log. */
+  /** The last sequence number of each producer in this server's own log. */
   readonly #last = new Map<string, number>();
   #records = 0;
   #doubles = 0;
@@ -42,30 +42,30 @@ export class Store {
     }
   }
 
-  /** Different records. */
+  /** The number of distinct records. */
   get records(): number {
     return this.#records;
   }
 
-  /** Copies that `all` leaves out: a producer sent a record again, to another server. */
+  /** The number of duplicates, which `all` omits. A duplicate arises when a producer retries on another server. */
   get doubles(): number {
     return this.#doubles;
   }
 
-  /** How much of each origin is here. */
+  /** How many records of each origin this store has. */
   get offsets(): Offsets {
     return new Map([...this.#logs].map(([origin, { length }]) => [origin, length]));
   }
 
-  /** Whether a record is here. */
+  /** Whether this store has the record. */
   has({ origin, offset }: Place): boolean {
     return offset < (this.#logs.get(origin)?.length ?? 0);
   }
 
   /**
-   * Takes a record of a producer, and says where it is: in the own log, or, if it was sent before,
-   * wherever it is already. `undefined`: a later one of that producer is in the own log, so that this
-   * one would break their order; it is a straggler whose producer has gone on.
+   * Appends a producer's record to this server's own log, and returns its location. For a duplicate, returns the
+   * existing location. Returns `undefined` if the log already has a later record of this producer, because appending
+   * would break the order.
    */
   append(record: NewRecord): Place | undefined {
     const known = this.#places.get(record.producer)?.get(record.sequence);
@@ -78,8 +78,8 @@ export class Store {
   }
 
   /**
-   * Takes records of others. Of each origin only the very next one is ever appended: what is here
-   * already is passed over, and so is what would leave a gap. Returns how many were new.
+   * Stores records from a peer, and returns how many were new. Skips records that are already stored or that would
+   * leave a gap.
    */
   take(records: readonly LogRecord[]): number {
     const fresh = new Map<string, LogRecord[]>();
@@ -100,12 +100,12 @@ export class Store {
     return taken;
   }
 
-  /** The lines of one origin from an offset on, a page of them. */
+  /** Returns one page of lines from the log of an origin, starting at offset `from`. */
   read(origin: string, from: number, bytesMax = pageBytes): Buffer {
     return this.#logs.get(origin)?.read(from, bytesMax) ?? Buffer.alloc(0);
   }
 
-  /** Every record once, in pages: origin by origin, in the order of each. */
+  /** Yields each distinct record once, in pages, sorted by offset within each origin. */
   *all(): Generator<readonly LogRecord[]> {
     for (const [origin, log] of this.#logs) {
       for (let from = 0; from < log.length;) {
@@ -147,7 +147,7 @@ export class Store {
   }
 }
 
-// Any order does, as long as all servers have the same one.
+// The order is arbitrary, but must be the same on all servers.
 function isBefore(one: Place, other: Place): boolean {
   return one.origin === other.origin ? one.offset < other.offset : one.origin < other.origin;
 }

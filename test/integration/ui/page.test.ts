@@ -116,7 +116,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
       await expectSoon(async () => expect(await textOf(page)).not.toContain(left));
     }
     await page.keyboard.type('er');
-    await expectSeen(page, 'No service is found by this.');
+    await expectSeen(page, 'No service matches the search.');
   });
 
   it('shows what a check said, as text', async () => {
@@ -212,7 +212,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
 
   it('asks for the read token where there is one, and keeps it for the tab', async () => {
     await page.goto(lockedBase);
-    await expectSeen(page, 'This agent wants a token');
+    await expectSeen(page, 'This agent needs a token');
     await page.type('input', 'wrong');
     await page.keyboard.press('Enter');
     await expectSeen(page, 'did not accept this token');
@@ -265,8 +265,8 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await page.click('.steps li a');
     await expectSeen(page, 'Nodes at', 'failed', 'n3', 'same');
     await page.evaluate(`[...document.querySelectorAll('a')]
-      .findLast((link) => link.textContent === 'Change before').click()`);
-    await expectSeen(page, 'Nodes at', 'not as now', 'n3', 'failed');
+      .findLast((link) => link.textContent === 'Previous change').click()`);
+    await expectSeen(page, 'Nodes at', 'changed since then', 'n3', 'failed');
     await page.click('a[href="#/nodes/n3"]');
     await expectSeen(
       page,
