@@ -1,6 +1,6 @@
 /**
- * How many tests of each Go package have one here that asserts the same. Comments of our tests say
- * where Folkmoot decides otherwise, the page itself what is not applicable.
+ * Counts the tests of each Go package that have a counterpart in Folkmoot. Deliberate differences are read
+ * from comments in the tests. The tests that do not apply are read from CONFORMANCE.md.
  */
 
 import { readFileSync, readdirSync } from 'node:fs';
@@ -15,12 +15,12 @@ export const goTests = JSON.parse(
 
 const page = readFileSync(join(root, 'docs/internals/CONFORMANCE.md'), 'utf8');
 
-/** Go's tests that have none here: the first column of a section's table. */
+/** The Go tests without a counterpart, from the first column of the table "Not applicable". */
 export const notApplicable = (page.split('\n## Not applicable\n')[1] ?? '')
   .split('\n')
   .flatMap((row) => row.split(' | ')[0]?.match(/\bTest\w+/g) ?? []);
 
-/** Go's tests with whose behaviour ours differs, as `// Differs from TestX: why` above ours says. */
+/** The Go tests that a comment of the form `// Differs from TestX: reason` names. */
 export const differently = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
   .filter((path) => path.endsWith('.ts'))
   .flatMap((path) => [
@@ -36,6 +36,6 @@ export function conformanceTable(): string {
     const same = all.length - others.reduce((sum, count) => sum + count, 0);
     return [code(folder), all.length, same, ...others];
   });
-  const head = ['Go package', 'tests', 'the same here', 'decided differently', 'not applicable'];
+  const head = ['Go package', 'tests', 'same behaviour', 'different on purpose', 'not applicable'];
   return tableOf(head, rows);
 }

@@ -9,9 +9,9 @@ export function sizingTable(): string {
   const { lan, wan, local } = profiles;
   const head = [
     'servers',
-    'MB, with 1 / 10 services each',
-    'CPU ms a minute, lan / wan / local',
-    'bytes a second, each way',
+    'memory in MB, with 1 / 10 services per server',
+    'CPU time in ms per minute, lan / wan / local profile',
+    'bytes per second in each direction, lan / wan / local profile',
   ];
   const rows = [10, 100, 1_000, 10_000].map((members) => {
     const byServices = [1, 10].map((each) =>
