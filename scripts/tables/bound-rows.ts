@@ -1,10 +1,12 @@
-/** The form of the tables of bounds. */
+/** The input format of the tables of fixed limits. */
 
+/** Limits that have the same effect. Each phrase becomes one row of the table. */
 interface Row {
+  /** What happens at the limit. */
   readonly seen: string;
-  /** By the file below `src`: phrases, with the names of constants in place of their values. */
+  /** Phrases by source file below `src`. `{name}` stands for the value of that file's constant. */
   readonly bounds: Readonly<Record<string, readonly string[]>>;
 }
 
-/** By their titles. */
+/** The rows of each table, by the table's heading. */
 export type Sections = Readonly<Record<string, readonly Row[]>>;

@@ -1,7 +1,4 @@
-/**
- * The bounds that cannot be set, by what users see at each. The words are here, the values in the
- * source.
- */
+/** The tables of fixed limits in LIMITS.md. The wording is in this file, and the values are read from the source. */
 
 import type { Sections } from './bound-rows.ts';
 import { tableOf } from './markdown.ts';
@@ -9,281 +6,333 @@ import { numberIn, numberText } from './numbers.ts';
 import { portSections } from './port-bounds.ts';
 
 const sections: Sections = {
-  'Errors of your calls': [
+  'Your calls': [
     {
-      seen: '`ERR_OPTION`',
+      seen: 'The call fails with `ERR_OPTION`',
       bounds: {
-        'node/option-values.ts': ['{nameBytesMax} of a name', '{keysMax} keys'],
-        'wire/limits.ts': ['{labelBytesMax} of a label'],
-        'node/address-resolver.ts': ['{joinAddressesMax} addresses in one join'],
-        'node/seeding/seed-options.ts': ['{seedsMax} seeds'],
-        'node/query-options.ts': ['{queryTimeoutMsMax} for a query'],
-        'node/delegates.ts': ['{verdictMsMax} for a delegate'],
-        'node/number-rules.ts': ['{packetBytesHardMax} of a ping'],
-      },
-    },
-    {
-      seen: '`ERR_OPTION`, of services',
-      bounds: {
-        'registry/service-values.ts': ['{zoneBytesMax} of a zone'],
-        'model/service.ts': [
-          '{serviceNameLengthMax} characters of a name',
-          '{serviceAddressBytesMax} of an address',
-          'weight {weightMax}',
+        'node/option-values.ts': [
+          '{nameBytesMax} in the name of a node',
+          '{keysMax} keys in the option `keys`',
         ],
-        'checks/check-spec.ts': ['{checkTimeMsMax} for a time of a check'],
-        'checks/body-match.ts': ["{matchProgramMax} steps of an expression's program"],
+        'wire/limits.ts': ['{labelBytesMax} in a label'],
+        'node/address-resolver.ts': ['{joinAddressesMax} addresses in one call of `join`'],
+        'node/seeding/seed-options.ts': ['{seedsMax} seeds'],
+        'node/query-options.ts': ['{queryTimeoutMsMax} as the timeout of a query'],
+        'node/delegates.ts': ['{verdictMsMax} as the timeout of a delegate'],
+        'node/number-rules.ts': ['{packetBytesHardMax} in a ping'],
+        'registry/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
+        'model/service.ts': [
+          '{serviceNameLengthMax} characters in the name of a service',
+          '{serviceAddressBytesMax} in the address of a service',
+          '{weightMax} as the weight of a service',
+        ],
+        'checks/check-spec.ts': ['{checkTimeMsMax} as an interval, timeout or TTL of a check'],
+        'checks/body-match.ts': [
+          '{matchProgramMax} instructions in the `match` expression of a check',
+        ],
       },
     },
     {
-      seen: '`ERR_TAGS_SIZE`',
-      bounds: { 'model/message-bounds.ts': ['{metaBytesMax} of encoded tags'] },
+      seen: 'The call fails with `ERR_TAGS_SIZE`',
+      bounds: { 'model/message-bounds.ts': ['{metaBytesMax} of encoded tags for one node'] },
     },
     {
-      seen: '`ERR_OVERLOAD`',
+      seen: 'The call fails with `ERR_OVERLOAD`',
       bounds: {
         'core/own-events.ts': [
-          '{eventsWaitingMax} own events that wait, once {eventsUnsentMax} wait to be passed on',
+          '{eventsWaitingMax} waiting calls of `emit`. Calls wait while the gossip queue has {eventsUnsentMax} unsent events',
         ],
         'core/queries.ts': ['{runningQueriesMax} running queries'],
-        'core/user-pings.ts': ['{userPingsMax} pings'],
-        'node/keys.ts': ['{keyOperationsMax} key operations in a row'],
-        'core/catalogue/owner.ts': ['{putsWaitingMax} registrations'],
-        'registry/local-registration.ts': ['{registrationCallsMax} of one service'],
-        'clients/chooser.ts': ['{waitingMax} requests that wait for an instance'],
-        'clients/http/service-sockets.ts': [
-          '{connectingMax} connections that one `node:http` agent opens',
+        'core/user-pings.ts': ['{userPingsMax} running pings'],
+        'node/keys.ts': ['{keyOperationsMax} pending key operations'],
+        'core/catalogue/owner.ts': [
+          '{putsWaitingMax} registry calls that wait for their broadcast',
         ],
-        'ports/rpc/limits.ts': ['{requestsWaitingMax} unanswered requests of an RPC client'],
-        'workers/port-protocol.ts': ['{requestsPendingMax} unanswered commands of a node'],
+        'registry/local-registration.ts': [
+          '{registrationCallsMax} pending calls on one registration',
+        ],
+        'clients/chooser.ts': ['{waitingMax} client requests that wait for an instance'],
+        'clients/http/service-sockets.ts': [
+          '{connectingMax} connections that one `node:http` agent is opening at once',
+        ],
+        'ports/rpc/limits.ts': ['{requestsWaitingMax} pending requests of an RPC client'],
+        'workers/port-protocol.ts': ['{requestsPendingMax} pending commands of a node'],
       },
     },
     {
-      seen: '`ERR_BIND`',
+      seen: '`createNode` fails with `ERR_BIND`',
       bounds: {
         'workers/udp-tcp-transport.ts': [
-          '{bindAttemptsMax} attempts at a port free for UDP and TCP',
+          '{bindAttemptsMax} attempts to find a port that is free for both UDP and TCP, if you bind to port 0',
         ],
       },
     },
     {
-      seen: '`ERR_WORKER`',
+      seen: 'The node shuts down with `ERR_WORKER`',
       bounds: {
         'workers/supervised-runtime.ts': [
-          '{restartsMax} restarts of the thread in {windowMs}, after {backoffMsMin} to {backoffMsMax} each',
+          '{restartsMax} restarts of the worker thread in {windowMs}. Each restart is delayed by {backoffMsMin} to {backoffMsMax}',
         ],
+      },
+    },
+    {
+      seen: 'The call fails with `ERR_WORKER`',
+      bounds: {
         'registry/registrar-client.ts': [
-          'a request of the registry that lost the thread {registrarTriesMax} times',
+          '{registrarTriesMax} attempts of one registry call, if the worker thread dies during each attempt',
         ],
       },
     },
   ],
-  'What others send': [
+  'Input from the network': [
     {
-      seen: 'a packet, or the rest of it, is dropped (`too-large`)',
+      seen: 'The node drops the packet, or the rest of it (`too-large`)',
       bounds: {
         'wire/limits.ts': [
-          '{packetBytesMax}',
-          '{packetDecompressedBytesMax} decompressed',
-          '{packetPartsMax} messages',
+          '{packetBytesMax} in a packet',
+          '{packetDecompressedBytesMax} in a packet after decompression',
+          '{packetPartsMax} messages in a packet',
         ],
       },
     },
     {
-      seen: 'dropped (`too-nested`)',
+      seen: 'The node drops the message (`too-nested`)',
       bounds: {
-        'wire/limits.ts': ['{packetNestingMax} compounds and compressions inside each other'],
-        'wire/serf-reader.ts': ['{relayNestingMax} relay headers'],
+        'wire/limits.ts': ['{packetNestingMax} nested compound or compressed messages'],
+        'wire/serf-reader.ts': ['{relayNestingMax} nested relay messages'],
       },
     },
     {
-      seen: 'a stream is refused',
+      seen: 'The node refuses the message',
       bounds: {
         'wire/limits.ts': [
-          '{streamEncryptedBytesMax} encrypted',
-          '{streamUserBytesMax} of user data',
-          '{streamBytesMax} plain or decompressed',
+          '{streamEncryptedBytesMax} in an encrypted TCP message',
+          '{streamBytesMax} in an unencrypted or decompressed TCP message',
+          '{streamUserBytesMax} of user data in a TCP message',
           '{streamNodesMax} nodes in a push/pull',
         ],
       },
     },
     {
-      seen: 'an event or query is dropped (`too-large`)',
-      bounds: { 'model/message-bounds.ts': ['{userEventBytesHardMax}, or what a packet carries'] },
-    },
-    {
-      seen: 'a member is dropped (`bad-name`, `too-large`)',
+      seen: 'The node drops the message (`too-large`)',
       bounds: {
-        'core/bounds.ts': ['{nodeNameLengthMax} characters of its name'],
-        'model/message-bounds.ts': ['{metaBytesMax} of tags'],
+        'model/message-bounds.ts': [
+          '{userEventBytesHardMax} in an event or a query, or the size of a packet if that is larger',
+          '{metaBytesMax} of encoded tags for a member',
+        ],
       },
     },
     {
-      seen: 'dropped (`bad-time`)',
-      bounds: { 'model/lamport.ts': ['{lamportJumpMax} ahead of the own Lamport clock'] },
+      seen: 'The node drops the message (`bad-name`)',
+      bounds: { 'core/bounds.ts': ['{nodeNameLengthMax} characters in the name of a member'] },
     },
     {
-      seen: "a query's filter does not match",
+      seen: 'The node drops the message (`bad-time`)',
+      bounds: {
+        'model/lamport.ts': ["A Lamport time that is {lamportJumpMax} ahead of this node's clock"],
+      },
+    },
+    {
+      seen: 'The filter matches no member',
       bounds: {
         'wire/limits.ts': [
-          '{filterExpressionLengthMax} characters',
-          '{filterProgramMax} steps of its program',
-          'tried on the first {filterSubjectLengthMax} characters of a tag',
+          '{filterExpressionLengthMax} characters in the tag filter of a query',
+          '{filterProgramMax} instructions in the tag filter of a query',
         ],
       },
     },
     {
-      seen: 'dropped (`overload`)',
+      seen: 'The filter ignores the rest of the value',
       bounds: {
-        'core/relays.ts': ['{relaysMax} probes for others'],
+        'wire/limits.ts': [
+          '{filterSubjectLengthMax} characters in a tag value that a filter is matched against',
+        ],
+      },
+    },
+    {
+      seen: 'The node drops further messages of this kind (`overload`)',
+      bounds: {
+        'core/relays.ts': ['{relaysMax} indirect probes running for other nodes'],
         'core/held-events.ts': [
-          '{heldEventsMax} events held while a join that ignores old ones runs',
+          '{heldEventsMax} events that arrive during a join with `ignoreOld`',
         ],
-        'core/catalogue/outputs.ts': ["{requestsMax} askers of a check's outputs"],
+        'core/catalogue/outputs.ts': ['{requestsMax} pending requests for the outputs of checks'],
       },
     },
     {
-      seen: 'turned away (`overload`, `acceptErrors`, `overflowed`)',
+      seen: 'The node refuses further connections (`overload`, `acceptErrors` or `overflowed`)',
       bounds: {
-        'workers/udp-tcp-transport.ts': ['{connectionsMax} TCP connections'],
-        'workers/stream-server.ts': [
-          '{streamsMax} streams being served',
-          '{requestBytesMax} of their unfinished requests',
+        'workers/udp-tcp-transport.ts': [
+          '{connectionsMax} open TCP connections of the gossip protocol',
         ],
-        'system/descriptors.ts': ['the last {descriptorsKept} file descriptors'],
+        'workers/stream-server.ts': [
+          '{streamsMax} incoming TCP connections on the gossip port',
+          '{requestBytesMax} of incomplete requests on the gossip port',
+        ],
+        'system/descriptors.ts': [
+          'Only {descriptorsKept} free file descriptors left in the process',
+        ],
       },
     },
     {
-      seen: "a delegate's default is taken",
+      seen: '`delegates.onTimeout` decides at once',
       bounds: {
         'core/delegate-calls.ts': [
-          '{delegateCallsMax} calls',
-          '{delegateCallBytesMax} of what waits for them',
+          '{delegateCallsMax} pending calls of delegates',
+          '{delegateCallBytesMax} of messages that wait for delegates',
         ],
       },
     },
   ],
   'A busy or blocked program': [
     {
-      seen: 'a checkpoint replaces facts; events and log lines are left out, and counted',
+      seen: 'The main thread gets the current member list instead of each change. Further events are dropped and counted',
       bounds: {
         'workers/port-protocol.ts': [
-          '{batchesUntakenMax} batches of {factsPerBatchMax} facts and {messagesPerBatchMax} messages that the main thread has not taken, or {factsUntakenPerMember} facts for each member if that is more',
+          '{batchesUntakenMax} batches waiting for the main thread, each with up to {factsPerBatchMax} member changes and {messagesPerBatchMax} messages. A large cluster may queue {factsUntakenPerMember} changes per member',
         ],
-        'workers/outbox.ts': ['{notesPerBatchMax} log lines in each'],
       },
     },
     {
-      seen: "answers are left out, and counted in the query's summary",
-      bounds: { 'node/running-query.ts': ['{answersWaitingMax} that nobody has taken'] },
+      seen: 'Further log entries are dropped and counted',
+      bounds: { 'workers/outbox.ts': ['{notesPerBatchMax} log entries in one batch'] },
     },
     {
-      seen: 'a query is not answered, and counted (`answersDropped`)',
+      seen: 'Further answers are dropped, and counted in `summary.overflowed`',
+      bounds: { 'node/running-query.ts': ['{answersWaitingMax} unread answers to one query'] },
+    },
+    {
+      seen: 'Further queries get no answer, and are counted in `answersDropped`',
+      bounds: { 'node/answers.ts': ['{answersRunningMax} running query handlers'] },
+    },
+    {
+      seen: 'The oldest query can no longer be answered',
       bounds: {
-        'node/answers.ts': ['{answersRunningMax} that handlers are at work on'],
-        'core/received-queries.ts': ['{openQueriesMax} unanswered ones, then the oldest'],
+        'core/received-queries.ts': ['{openQueriesMax} incoming queries that wait for an answer'],
       },
     },
     {
-      seen: 'a check that is slow lets the next one start',
-      bounds: { 'checks/semaphore.ts': ['after {checkSlotMsMax}'] },
+      seen: 'The check keeps running, and the next waiting check starts',
+      bounds: {
+        'checks/semaphore.ts': ['{checkSlotMsMax} for one run of a check while other checks wait'],
+      },
     },
     {
-      seen: 'a check that has not passed yet waits for its interval',
+      seen: 'The check waits for its normal interval',
       bounds: {
         'checks/check-host.ts': [
-          '{checkStartRunsMax} quick retries of it',
-          '{checkRetriesPerSecondMax} a second of all checks',
+          '{checkStartRunsMax} quick retries of a new check that has not passed yet',
+          '{checkRetriesPerSecondMax} quick retries per second, for all checks together',
         ],
       },
     },
     {
-      seen: 'the thread is lost, and started again',
+      seen: 'The worker thread is restarted',
       bounds: {
-        'workers/thread-pool.ts': ['{workerHeapMbMax} MiB of heap'],
-        'workers/supervised-runtime.ts': ['{startTimeoutMs} to start'],
+        'workers/thread-pool.ts': ['{workerHeapMbMax} MiB of heap in the worker thread'],
+        'workers/supervised-runtime.ts': ['{startTimeoutMs} for the worker thread to start'],
       },
     },
     {
-      seen: 'a shutdown goes on regardless',
+      seen: 'The shutdown continues without waiting',
       bounds: {
-        'workers/worker-host.ts': ['{closeTimeoutMs} for the thread'],
-        'workers/registrar-host.ts': ['{registrarCloseTimeoutMs} for checks'],
-        'workers/snapshot-keeper.ts': ['{snapshotPatienceMs} for a disk that does not answer'],
+        'workers/worker-host.ts': ['{closeTimeoutMs} for the worker thread to close its sockets'],
+        'workers/registrar-host.ts': ['{registrarCloseTimeoutMs} for running checks to end'],
+        'workers/snapshot-keeper.ts': [
+          '{snapshotPatienceMs} for the last write to the snapshot file',
+        ],
       },
     },
   ],
   'Joining, leaving and files': [
     {
-      seen: 'a burst of joins is answered',
+      seen: 'The node answers all waiting joins',
       bounds: {
         'core/join-batch.ts': [
-          "after {waitMsMax} or {batchJoinsMax} joins; at once beyond {stateBytesMax} of Serf's state",
+          '{waitMsMax} or {batchJoinsMax} joins, while the node collects a burst of joins to answer them together',
         ],
       },
     },
     {
-      seen: 'further addresses wait, or are not tried',
+      seen: 'The node answers this join at once, outside of a burst',
+      bounds: { 'core/join-batch.ts': ["{stateBytesMax} of Serf's state in a join request"] },
+    },
+    {
+      seen: 'Further addresses wait',
+      bounds: { 'core/join-pace.ts': ['{joinConcurrencyMax} addresses that a join dials at once'] },
+    },
+    {
+      seen: '`join` does not try further addresses',
+      bounds: { 'node/address-resolver.ts': ['{hostAddressesMax} IP addresses for one host name'] },
+    },
+    {
+      seen: 'The look-up fails, and is repeated later',
       bounds: {
-        'core/join-pace.ts': ['{joinConcurrencyMax} of a join at once'],
-        'node/address-resolver.ts': ['{hostAddressesMax} of one host name'],
+        'node/seeding/seed-search.ts': ['{lookUpMsMax} for a look-up of seeds'],
+        'seeds/exec.ts': ['{execOutputBytesMax} of output from an `exec=` seed'],
       },
     },
     {
-      seen: 'a look-up of seeds fails, and is repeated',
+      seen: 'Further seeds wait for the next look-up',
       bounds: {
-        'node/seeding/seed-search.ts': ['after {lookUpMsMax}'],
-        'seeds/exec.ts': ['{execOutputBytesMax} of output of `exec=`'],
+        'node/seeding/seed-pace.ts': [
+          '{dialsPerLookUpMax} dials after one look-up, for a node that is already in a cluster',
+        ],
       },
     },
     {
-      seen: 'further seeds wait for the next look-up',
+      seen: 'The snapshot forgets the member that failed first',
+      bounds: { 'snapshot/snapshot-fold.ts': ['{failedMax} failed members in a snapshot'] },
+    },
+    {
+      seen: 'The registry treats the connection as lost. On Consul, it skips that service',
+      bounds: { 'backends/http-servers.ts': ['{bodyBytesMax} in a response from Consul or etcd'] },
+    },
+    {
+      seen: 'The registry treats the connection as lost',
       bounds: {
-        'node/seeding/seed-pace.ts': ['{dialsPerLookUpMax} dials of a node that has a cluster'],
+        'backends/zookeeper/zk-connection.ts': ['{frameBytesMax} in a message from ZooKeeper'],
       },
     },
     {
-      seen: 'a snapshot forgets the member that failed first',
-      bounds: { 'snapshot/snapshot-fold.ts': ['beyond {failedMax} failed members'] },
-    },
-    {
-      seen: "a registry's connection counts as lost; on Consul, that service is skipped",
+      seen: 'In a larger cluster, the leave spreads only by gossip',
       bounds: {
-        'backends/http-servers.ts': ['{bodyBytesMax} of an answer of Consul or etcd'],
-        'backends/zookeeper/zk-connection.ts': ['{frameBytesMax} of a message of ZooKeeper'],
+        'core/leaving.ts': ['{farewellsMax} members that a leaving node notifies directly'],
       },
     },
     {
-      seen: 'a leave is spread by gossip alone',
+      seen: 'The node refuses the file',
       bounds: {
-        'core/leaving.ts': ['beyond {farewellsMax} members; fewer are notified directly'],
+        'snapshot/snapshot-file.ts': ['{snapshotBytesMax} in a snapshot file'],
+        'workers/keyring-file.ts': ['{keyringBytesMax} in a keyring file'],
       },
     },
     {
-      seen: 'a file is no snapshot, or no keyring',
+      seen: 'The agent renames the file, and starts without it',
       bounds: {
-        'snapshot/snapshot-file.ts': ['{snapshotBytesMax}'],
-        'workers/keyring-file.ts': ['{keyringBytesMax}'],
+        'agent/daemon/registrations-file.ts': [
+          "{registrationsFileBytesMax} in an agent's file of registrations",
+        ],
       },
     },
     {
-      seen: 'the file of registrations is set aside',
-      bounds: { 'agent/daemon/registrations-file.ts': ['{registrationsFileBytesMax}'] },
-    },
-    {
-      seen: 'the agent does not start',
+      seen: 'The agent does not start',
       bounds: {
         'agent/config/config-files.ts': [
-          '{configFileBytesMax} of one configuration file',
-          '{configFilesMax} files',
+          '{configFileBytesMax} in a configuration file',
+          '{configFilesMax} configuration files',
         ],
-        'agent/daemon/tags-file.ts': ['{tagsFileBytesMax} of tags file'],
-        'seeds/mdns/mdns-names.ts': ["{labelBytesMax} of a cluster's name for mDNS"],
+        'agent/daemon/tags-file.ts': ['{tagsFileBytesMax} in a tags file'],
+        'seeds/mdns/mdns-names.ts': [
+          '{labelBytesMax} in an mDNS cluster name, including the prefix `_serf_`',
+        ],
       },
     },
     {
-      seen: '`node.why` leaves out the middle',
-      bounds: { 'diagnostics/journal/explanation.ts': ['{stepsMax} steps'] },
+      seen: 'The explanation omits steps in the middle',
+      bounds: {
+        'diagnostics/journal/explanation.ts': ['{stepsMax} steps in the result of `node.why`'],
+      },
     },
   ],
   ...portSections,
@@ -292,13 +341,12 @@ const sections: Sections = {
 export function boundsTables(): string {
   return Object.entries(sections)
     .map(([title, rows]) => {
-      const lines = rows.map(({ seen, bounds }) => [
-        seen,
-        Object.entries(bounds)
-          .flatMap(([path, phrases]) => phrases.map((phrase) => phraseText(path, phrase)))
-          .join(', '),
-      ]);
-      return `### ${title}\n\n${tableOf(['what happens', 'bounds'], lines)}`;
+      const lines = rows.flatMap(({ seen, bounds }) =>
+        Object.entries(bounds).flatMap(([path, phrases]) =>
+          phrases.map((phrase) => [phraseText(path, phrase), seen]),
+        ),
+      );
+      return `### ${title}\n\n${tableOf(['limit', 'what happens at the limit'], lines)}`;
     })
     .join('\n\n');
 }

@@ -8,5 +8,5 @@ export function errorsTable(): string {
     const [when = '', details = ''] = comment.split(/\.? `details`:? /);
     return [code(name), when.replace(/\.$/, ''), details.replace(/\.$/, '')];
   });
-  return tableOf(['code', 'when', '`details`'], rows);
+  return tableOf(['code', 'meaning', '`details`'], rows);
 }

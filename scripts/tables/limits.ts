@@ -17,7 +17,7 @@ export function timingTable(): string {
     ...[profiles.lan, profiles.wan, profiles.local].map((values) => numberText(name, values[name])),
     describe(comments, name).summary,
   ]);
-  return tableOf(['name', 'lan', 'wan', 'local', ''], rows);
+  return tableOf(['name', 'lan', 'wan', 'local', 'description'], rows);
 }
 
 export function nodeLimitsTable(): string {
@@ -46,12 +46,12 @@ function limitsTable(
     return [
       [
         code(name),
-        typeof value === 'number' ? numberText(name, value) : value ? 'on' : 'off',
+        typeof value === 'number' ? numberText(name, value) : code(String(value)),
         // Any time that a timer can take is no bound that anybody meets.
         max === timerMsMax ? '' : numberText(name, max),
         describe(comments, name).summary,
       ],
     ];
   });
-  return tableOf(['name', 'default', 'at most', ''], rows);
+  return tableOf(['name', 'default', 'maximum', 'description'], rows);
 }

@@ -59,7 +59,7 @@ const timeUnits: readonly Unit[] = [
 
 /** A number in the unit that the end of its name implies, such as `64 KiB` for `…BytesMax`. */
 export function numberText(name: string, value: number): string {
-  if (/Bytes(?:PerSecond|Hard)?(?:Max|Min)?$/.test(name)) return inUnits(value, byteUnits);
+  if (/(?:^b|B)ytes(?:PerSecond|Hard)?(?:Max|Min)?$/.test(name)) return inUnits(value, byteUnits);
   if (value > 0 && /Ms(?:Max|Min)?$/.test(name)) return inUnits(value, timeUnits);
   return value.toLocaleString('en');
 }

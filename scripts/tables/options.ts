@@ -12,5 +12,5 @@ export function optionsTable(...types: readonly (readonly [path: string, type: s
       return [page === undefined ? code(name) : `[${code(name)}](${page})`, initial, summary];
     });
   });
-  return tableOf(['option', 'default', ''], rows);
+  return tableOf(['option', 'default', 'description'], rows);
 }

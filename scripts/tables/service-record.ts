@@ -6,5 +6,5 @@ import { code, tableOf } from './markdown.ts';
 export function serviceRecordTable(): string {
   const fields = [...commentsOf('wire/service-record.ts', 'const record')];
   const rows = fields.map(([name, what], item) => [item, code(name), what.replace(/\.$/, '')]);
-  return tableOf(['item', 'field', 'what'], rows);
+  return tableOf(['index', 'field', 'encoding'], rows);
 }
