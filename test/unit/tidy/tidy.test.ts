@@ -90,7 +90,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   backends: ['system', 'model', 'wire', 'checks', 'node', 'registry', 'types:coordinates', 'core'],
   consul: ['model', 'checks', 'node', 'registry', 'backends'],
   etcd: ['model', 'checks', 'node', 'registry', 'backends'],
-  zookeeper: ['model', 'checks', 'node', 'registry', 'backends'],
+  zookeeper: ['system', 'model', 'checks', 'node', 'registry', 'backends'],
   // What is built on the registry knows its interface only.
   clients: ['system', 'model', 'types:registry'],
   undici: ['system', 'model', 'clients', 'types:registry'],
