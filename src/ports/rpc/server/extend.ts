@@ -11,19 +11,23 @@ type ExtensionExchange = Exchange<ExtensionBody>;
 
 const nothing: ExtensionBody = { Json: 'null' };
 
+/** The answer is sent only after `before`, the answer to the previous request. */
 export async function runExtension(
   exchange: ExtensionExchange,
   extension: RpcExtension,
   json: string,
+  before?: Promise<unknown>,
 ): Promise<AfterRequest> {
   try {
     const body: unknown = JSON.parse(json === '' ? 'null' : json);
     if ('ask' in extension) {
       const answer = await extension.ask(body);
+      await before;
       return exchange.answer('', { Json: JSON.stringify(answer ?? null) });
     }
     return follow(exchange, extension, body);
   } catch (error) {
+    await before;
     return exchange.answer(errorText(error), nothing);
   }
 }

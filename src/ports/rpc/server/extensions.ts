@@ -5,7 +5,11 @@ import type { Observable } from 'rxjs';
 /** The implementation of such a command. If it throws, the client receives the error's message. */
 export type RpcExtension =
   /** Responds once. */
-  | { ask(body: unknown): Promise<unknown> }
+  | {
+      ask(body: unknown): Promise<unknown>;
+      /** Whether a run of such requests may start together. `ask` must then apply them in the order of its calls. */
+      readonly mayOverlap?: boolean;
+    }
   /** Sends values until it completes, the client stops it, or the connection ends. */
   | {
       follow(body: unknown): Observable<unknown>;

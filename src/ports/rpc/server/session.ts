@@ -1,7 +1,7 @@
 /**
  * The protocol state of one client, without its socket: handshake, authentication, and the dispatch
  * of requests. Requests are processed one after another, as by Go agents; records of streams come
- * in between.
+ * in between. Only registrations that follow each other overlap, and are still answered in order.
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
@@ -70,6 +70,9 @@ interface Pending {
   readonly refusal: string | undefined;
 }
 
+/** Requests of one connection that run at the same time. */
+const overlappingMax = 64;
+
 export class Session {
   readonly #options: SessionOptions;
   readonly #streams: ClientStreams;
@@ -79,6 +82,8 @@ export class Session {
   #wrongKeys = 0;
   #lastSeq: Uint64 = 0;
   #lastCommand = '';
+  /** The requests that were started without waiting for their answers, oldest first. */
+  readonly #overlapping: Promise<AfterRequest>[] = [];
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -100,6 +105,17 @@ export class Session {
     return this.#hasShakenHands && this.#isAuthenticated;
   }
 
+  /** Whether `take` has returned for requests that may be unanswered yet. */
+  get isOverlapping(): boolean {
+    return this.#overlapping.length > 0;
+  }
+
+  /** Waits until all overlapping requests are answered. */
+  async settle(): Promise<AfterRequest> {
+    await Promise.all(this.#overlapping.splice(0));
+    return 'go-on';
+  }
+
   /** Processes the next value of the connection. Throws a `WireError` if the value cannot be decoded. */
   take(value: Uint8Array): Handled {
     const pending = this.#pending;
@@ -109,7 +125,11 @@ export class Session {
     if (refusal !== undefined) return this.#refuse(seq, refusal);
     if (typeof command !== 'string') {
       const { Json } = decodeValue(extensionBody, value);
-      return runExtension(this.#exchange(extensionBody, seq), command, Json);
+      const exchange = this.#exchange(extensionBody, seq);
+      const answered = runExtension(exchange, command, Json, this.#overlapping.at(-1));
+      if (!mayOverlap(command)) return answered;
+      this.#overlapping.push(answered);
+      return 'go-on';
     }
     // The compiler cannot tell which shape this is; the handler expects the right one.
     const shape = commands[command].request as ValueShape<unknown> | undefined;
@@ -126,6 +146,13 @@ export class Session {
     const { Command: name = this.#lastCommand, Seq: seq = this.#lastSeq } = header;
     this.#lastCommand = name;
     this.#lastSeq = seq;
+    const hasRoom = this.#overlapping.length < overlappingMax;
+    if (!this.isOverlapping || (hasRoom && mayOverlap(this.#commandOf(name))))
+      return this.#begin(name, seq);
+    return this.settle().then(() => this.#begin(name, seq));
+  }
+
+  #begin(name: string, seq: Uint64): Handled {
     if (!this.#hasShakenHands && name !== 'handshake') {
       this.#refuse(seq, rpcErrors.handshakeRequired);
       return 'close';
@@ -218,6 +245,10 @@ export class Session {
     this.#options.send([encodeHeader(seq, error)]);
     return 'go-on';
   }
+}
+
+function mayOverlap(command: CommandName | RpcExtension | undefined): boolean {
+  return typeof command === 'object' && 'ask' in command && command.mayOverlap === true;
 }
 
 type Handler = (exchange: Exchange, body: unknown) => Handled;
