@@ -18,8 +18,8 @@ export default stressScenario({
     sequences: 2_000,
     atOnce: 100,
     seed: 1,
-    /** How long answers may differ while a change is on its way. Consul repeats a failed sync after up to 30 s. */
-    settleMs: 60_000,
+    /** How long answers may differ while a change is on its way. Consul repairs a lost sync within two minutes. */
+    settleMs: 150_000,
     /** How many sequences with a difference are made smaller. */
     shrink: 1,
   },

@@ -10,6 +10,7 @@ import type { Answer } from 'dns-packet';
 
 import { query } from '../../unit/dns/questions.ts';
 import type { Ports } from '../http-agent.ts';
+import { renamedPorts } from './sequences.ts';
 
 export interface Answered {
   readonly status: number | string;
@@ -70,7 +71,9 @@ function recordText(record: Answer, additionals: readonly Answer[]): readonly st
   const addresses = additionals.flatMap((one) =>
     one.name === target && (one.type === 'A' || one.type === 'AAAA') ? [one.data] : [],
   );
-  return [`${record.name} SRV ${priority} ${weight} ${port} ${addresses[0] ?? target}`];
+  // Consul's weight leaves out the checks that a service still has from before it was renamed.
+  const shownWeight = renamedPorts.includes(port) ? 'any' : weight;
+  return [`${record.name} SRV ${priority} ${shownWeight} ${port} ${addresses[0] ?? target}`];
 }
 
 export interface Viewpoint {

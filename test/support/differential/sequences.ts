@@ -138,6 +138,9 @@ const lastingNames: Readonly<Record<string, string>> = {
   '@_exporter': '@_exporter',
   [longId]: '@.srv.auth',
 };
+const portOf = (one: (typeof ids)[number]): number => 8_000 + ids.indexOf(one);
+/** The ports of the ids that may change their name. */
+export const renamedPorts = ids.filter((one) => !(one in lastingNames)).map(portOf);
 const identity = mostly<object>(
   fc
     .tuple(id, of('@-web', '@-web', '@-Web', '@-api'), of(true, true, true, false))
@@ -145,7 +148,7 @@ const identity = mostly<object>(
       ID,
       Name: lastingNames[ID] ?? Name,
       // Each id has a port of its own: of two instances at one address and port, Consul's DNS shows either.
-      Port: hasPort ? 8_000 + ids.indexOf(ID) : 0,
+      Port: hasPort ? portOf(ID) : 0,
     })),
   of<object>(
     { Name: '@_exporter' },
