@@ -17,11 +17,10 @@ const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * How long an owner is not pulled again after an answer that was larger than a packet. An answer has all
- * that its sender knows, and is announced to others in turn. Without a rest, all nodes would pull without
- * pause for as long as an owner goes on registering.
+ * How long an owner is not pulled again after an answer that was larger than a packet: the larger, the longer. Without
+ * this rest, all nodes would pull without pause for as long as an owner goes on registering.
  */
-const restMs = 300;
+const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
 /** How many complete pulls must succeed at the start, and how many peers are tried for them. */
 const completePulls = 2;
@@ -140,8 +139,9 @@ export class CataloguePulls {
     }
     if (answer === undefined) return undefined;
     const { ctx, packetBytesMax } = this.#state;
-    const isLarge = message.kind === 'user' && message.payload.length > packetBytesMax;
-    if (isLarge && running?.purpose === 'wanted') {
+    const bytes = message.kind === 'user' ? message.payload.length : 0;
+    if (bytes > packetBytesMax && running?.purpose === 'wanted') {
+      const restMs = Math.min(Math.max(rest.minMs, bytes / rest.bytesPerMs), rest.maxMs);
       for (const owner of owners) this.#resting.set(owner, ctx.now + restMs);
     }
     const asked = running?.purpose === 'all' ? running.heads : undefined;
