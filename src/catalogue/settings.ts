@@ -8,41 +8,38 @@ export type NarrowLimits = Pick<
   'recordBytesMax' | 'servicesPerNodeMax' | 'nodeBytesMax'
 >;
 
-/** Budgets and bounds. Every field has a default in {@link catalogueDefaults}. */
+/** The limits on the size of the catalogue and on its traffic. `registryDefaults.limits` has the defaults. */
 export interface CatalogueLimits {
-  /** Bytes of the catalogue's packets in a second; beyond this, pushes wait, digests do not. */
+  /** The UDP traffic that the registry sends per second; further changes wait. */
   readonly bytesPerSecondMax: number;
-  /** Bytes of these packets that can be sent at once after a quiet time. */
+  /** The UDP traffic that the registry may send at once after an idle period. */
   readonly burstBytesMax: number;
-  /** How often in a second own changes are pushed to others; further changes wait for the next push. */
+  /** How many times per second the node pushes its own changes; further changes wait for the next push. */
   readonly changeSetsPerSecondMax: number;
-  /** How many such pushes can follow one another after a quiet time. */
+  /** How many such pushes may be sent at once after an idle period. */
   readonly changeSetsBurstMax: number;
-  /** Bytes of an encoded record. */
+  /** The size of one encoded service record. */
   readonly recordBytesMax: number;
-  /** Services of one node. */
+  /** The number of services of one node. */
   readonly servicesPerNodeMax: number;
-  /** Bytes of the encoded records of one node. */
+  /** The total size of the service records of one node. */
   readonly nodeBytesMax: number;
-  /** Bytes of the encoded records of all nodes; further ones are left out. */
+  /** The total size of the service records of all nodes. */
   readonly catalogueBytesMax: number;
-  /** Deletions of one node that are remembered. */
+  /** How many deleted services are remembered for each node. */
   readonly tombstonesMax: number;
-  /** How long deletions are remembered; a node that missed older ones gets the complete state. */
+  /** How long a deletion is remembered; a node that has missed an older deletion fetches the complete state. */
   readonly tombstoneTimeoutMs: number;
 }
 
-/** How a node's catalogue begins. */
+/** The settings with which a node opens its catalogue. */
 export interface CatalogueStart {
   readonly limits: CatalogueLimits;
-  /** The limits that nodes of releases before 0.3.0 have, if they are not their defaults. */
+  /** The limits of nodes older than 0.3.0, if they differ from the defaults of those releases. */
   readonly narrow?: NarrowLimits;
-  /**
-   * The epoch of this process as an owner, above all earlier ones; raised if the cluster knows a
-   * later one.
-   */
+  /** The epoch of this process. The engine raises it if the cluster knows a later epoch of this node. */
   readonly epoch: number;
-  /** After the engine was lost: what the main thread knew, this node's own services included. */
+  /** After a restart of the engine, the catalogue as the main thread knew it, including this node's services. */
   readonly resume?: readonly OwnerDelta[];
 }
 

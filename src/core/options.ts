@@ -7,110 +7,109 @@ import type { LamportTime } from '../model/lamport.ts';
 import type { ConsulPool } from './consul-pool.ts';
 import type { DelegateSettings } from './delegate-request.ts';
 
-/** The timing and fan-out of the protocol: what a profile (lan, wan, local) sets. */
+/** The timing of the protocol, as the option `profile` sets it. In the formulas, `n` is the number of members. */
 export interface ProtocolTiming {
-  /** How often a random member is probed, scaled by local health. */
+  /** The time between two probes of random members, which grows while this node is unhealthy. */
   readonly probeIntervalMs: number;
-  /** How long a probe waits for the answer before it asks others. */
+  /** How long a probe waits for an ack before it asks other members to probe indirectly. */
   readonly probeTimeoutMs: number;
   /** How many other members are asked to probe indirectly. */
   readonly indirectChecks: number;
-  /** How often broadcasts are gossiped. */
+  /** The time between two rounds of gossip. */
   readonly gossipIntervalMs: number;
-  /** To how many members at a time. */
+  /** How many members get each round of gossip. */
   readonly gossipNodes: number;
-  /** How long failed members still receive gossip, and are remembered by SWIM. */
+  /** How long a failed member still receives gossip, so that it can refute its failure. */
   readonly gossipToTheDeadMs: number;
   /** A broadcast is sent `retransmitMult × ceil(log10(n + 1))` times. */
   readonly retransmitMult: number;
   /** A suspicion lasts at least `suspicionMult × max(1, log10 n) × probeIntervalMs`. */
   readonly suspicionMult: number;
-  /** A suspicion that nobody confirms lasts this many times as long; confirmations shorten it. */
+  /** A suspicion that no other member confirms lasts this many times its minimum duration. */
   readonly suspicionMaxTimeoutMult: number;
-  /** How often the whole state is exchanged with a random member, less often among more than 32; 0: never. */
+  /**
+   * The time between two exchanges of the full state with a random member, or 0 for none; it grows above 32 members.
+   */
   readonly pushPullIntervalMs: number;
-  /** How long dialling, and each exchange on a stream, may take. */
+  /** The timeout for opening a TCP connection, and for each exchange on it. */
   readonly streamTimeoutMs: number;
 }
 
-/** Limits and switches beside the timing. Every field has a default in `profiles`. */
+/** The sizes, timeouts and features that the option `limits` sets. `defaultLimits` has the default of each field. */
 export interface ProtocolLimits {
-  /** Local health is 0 to one less than this; the probe interval is multiplied by it plus 1. */
+  /** The largest factor by which an unhealthy node lengthens its probe interval (Lifeguard). */
   readonly awarenessMax: number;
   /** Whether broadcasts are sent at once instead of at the next gossip interval. */
   readonly gossipAtOnce: boolean;
-  /**
-   * Whether an unanswered probe is also tried on a stream, for networks that only lose UDP packets.
-   */
+  /** Whether an unanswered probe is also tried over TCP, for networks that lose only UDP packets. */
   readonly streamProbes: boolean;
   /**
-   * After this long, a failed member's name may come back at another address without a look at the
-   * old one; 0: never.
+   * How long after its failure a member may return at a new address without a check of the old address; 0 always
+   * checks.
    */
   readonly deadNodeReclaimMs: number;
-  /** Networks that members may belong to; empty: all. */
+  /** The networks in which members may be. An empty array allows all networks. */
   readonly allowedCidrs: readonly Cidr[];
-  /** Bytes of a packet, with what label and keys add; what does not fit goes into the next one. */
+  /** The size of a UDP packet, including the label and the encryption overhead. */
   readonly packetBytesMax: number;
-  /** Bytes that label and encryption add to a packet. */
+  /** The number of bytes that the label and encryption add to a packet. */
   readonly packetOverheadBytes: number;
   /**
-   * How long leave, force-leave and changes of tags wait for their broadcast; then a leave goes on,
-   * and the others are `ERR_TIMEOUT`.
+   * How long `leave`, `forceLeave` and `setTags` wait for their broadcast; then `leave` continues, and the other two
+   * reject with `ERR_TIMEOUT`.
    */
   readonly broadcastTimeoutMs: number;
-  /** How long a leaving node still answers others after its broadcast. */
+  /** How long `leave` waits after its broadcast, so that the message can spread. */
   readonly leavePropagateDelayMs: number;
-  /** How often members and intents that are too old are looked for. */
+  /** How often the node removes expired members and intents. */
   readonly reapIntervalMs: number;
-  /** How often a failed member is tried again. */
+  /** How often the node tries to reconnect to a failed member. */
   readonly reconnectIntervalMs: number;
-  /** How long a failed member is kept. */
+  /** How long a failed member stays in the member list. */
   readonly reconnectTimeoutMs: number;
-  /** How long a member that left is kept. */
+  /** How long a member that has left stays in the member list. */
   readonly tombstoneTimeoutMs: number;
-  /** How long an intent for an unknown member is kept. */
+  /** How long the node keeps a join or leave intent for a member that it does not know yet. */
   readonly recentIntentTimeoutMs: number;
-  /** Lamport times of user events that are remembered; older events count as seen. */
+  /** For how many Lamport times the node remembers user events; it drops older events. */
   readonly eventSlots: number;
-  /** Lamport times of queries that are remembered; older queries count as seen. */
+  /** For how many Lamport times the node remembers queries; it drops older queries. */
   readonly querySlots: number;
-  /** A query lasts `gossipIntervalMs × queryTimeoutMult × ceil(log10(n + 1))` by default. */
+  /** The default timeout of a query is `gossipIntervalMs × queryTimeoutMult × ceil(log10(n + 1))`. */
   readonly queryTimeoutMult: number;
-  /** Bytes of an encoded user event; a larger one is `ERR_EVENT_SIZE`. */
+  /** The size of an encoded user event (`ERR_EVENT_SIZE`). */
   readonly userEventBytesMax: number;
-  /** Bytes of an encoded query (`ERR_QUERY_SIZE`). */
+  /** The size of an encoded query (`ERR_QUERY_SIZE`). */
   readonly queryBytesMax: number;
-  /** Bytes of an encoded response (`ERR_RESPONSE_SIZE`). */
+  /** The size of an encoded answer to a query (`ERR_RESPONSE_SIZE`). */
   readonly queryResponseBytesMax: number;
   /**
-   * Messages in each of the four gossip queues; beyond this, the most-sent one is dropped, as in
-   * Serf.
+   * The number of messages in each of the four gossip queues; a full queue drops the message that was sent most often.
    */
   readonly broadcastQueueMax: number;
-  /** Members known at once, dead ones included; more are dropped and counted (`overload`). */
+  /** The number of known members, including failed and left members; further members are dropped (`overload`). */
   readonly membersMax: number;
-  /** Whether nodes exchange network coordinates in acks. */
+  /** Whether nodes exchange network coordinates, which `rtt`, `nearest` and the option `near` need. */
   readonly coordinates: boolean;
-  /** Whether a conflict between two nodes of one name is resolved by a vote. */
+  /** Whether the members vote when two nodes use the same name; the loser shuts down. */
   readonly nameConflictResolution: boolean;
-  /** Whether idle connections to other Folkmoot nodes reveal a dead process at once. */
+  /** Whether the node keeps idle TCP connections to other Folkmoot nodes, to notice at once when a process dies. */
   readonly tethers: boolean;
   /** Which decisions are left to the user's delegates. */
   readonly consults: DelegateSettings;
 }
 
-/** The Lamport clocks of a node: of intents, of user events, of queries. */
+/** The three Lamport clocks of a node: for intents, user events and queries. */
 export interface Clocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;
   readonly queryTime: LamportTime;
 }
 
-/** The state from which an engine resumes the work of another one. */
+/** The state from which a restarted engine resumes. */
 export interface Checkpoint extends Clocks {
   readonly members: readonly Member[];
-  /** Whether the whole cluster has this state, so that nothing is announced or fetched. Only a simulation knows that. */
+  /** Set by the simulator if all members already have this state. The engine then announces and fetches nothing. */
   readonly isCurrent?: boolean;
 }
 
@@ -119,15 +118,15 @@ export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
   /** Where others reach this node. */
   readonly advertise: Address;
   readonly tags: Tags;
-  /** The pool of Consul in which this node is; only its members are joined. */
+  /** The Consul pool that this node belongs to. The node joins only members of this pool. */
   readonly consulPool?: ConsulPool;
   /**
    * The last known state, after a crash of the driver. The engine then starts with a higher
    * incarnation.
    */
   readonly resume?: Checkpoint;
-  /** Opens the catalogue of services from the start; `tags` must have the capability already. */
+  /** Opens the catalogue of services at the start. `tags` must already contain the registry's tag. */
   readonly catalogue?: CatalogueStart;
-  /** The clocks of an earlier process of this node; the new ones start there or later. */
+  /** The clocks of an earlier process of this node. The new clocks start no lower. */
   readonly startClocks?: Clocks;
 }

@@ -1,18 +1,19 @@
-/** Addresses as the protocol compares them: an IP in canonical text and a port. */
+/** Network addresses in the form in which the protocol compares them: a canonical IP string and a port. */
 
 import ipaddr from 'ipaddr.js';
 
-/** Where a node listens. `ip` is canonical text (`127.0.0.1`, `::1`, `::ffff:10.0.0.1`), `port` 0…65535. */
+/** The IP address and port of a node. */
 export interface Address {
+  /** The IP address in canonical form, such as `127.0.0.1`, `::1` or `::ffff:10.0.0.1`. */
   readonly ip: string;
   readonly port: number;
 }
 
 /**
- * The text of 4 or 16 address bytes, or `undefined` for any other length.
+ * Formats 4 or 16 bytes as an IP address. Returns `undefined` for any other length.
  *
- * An IPv4 address in its 16-byte mapped form keeps a text of its own: Go compares addresses as
- * bytes, so the two forms are different addresses on the wire and must be preserved.
+ * An IPv4 address in its 16-byte mapped form keeps the prefix `::ffff:`. Go compares addresses as bytes, so the two
+ * forms are different addresses on the wire.
  */
 export function ipFromBytes(bytes: Uint8Array): string | undefined {
   if (bytes.length === 4) return `${bytes[0]}.${bytes[1]}.${bytes[2]}.${bytes[3]}`;
@@ -23,22 +24,19 @@ export function ipFromBytes(bytes: Uint8Array): string | undefined {
     : ip.toRFC5952String();
 }
 
-/** The bytes of a canonical IP text: 4 for IPv4, 16 for IPv6. */
+/** Converts a canonical IP address to bytes: 4 for IPv4, 16 for IPv6. */
 export function ipToBytes(ip: string): Uint8Array {
   return Uint8Array.from(ipaddr.parse(ip).toByteArray());
 }
 
-/** Canonical text of an IP literal, or `undefined` if `text` is not one. Zones (`%eth0`) are dropped. */
+/** Returns an IP address in canonical form, without its zone (`%eth0`). Returns `undefined` for any other string. */
 export function parseIp(text: string): string | undefined {
   const bare = text.replace(/%.*$/, '');
   if (ipaddr.IPv4.isValidFourPartDecimal(bare)) return ipFromBytes(ipToBytes(bare));
   return ipaddr.IPv6.isValid(bare) ? ipFromBytes(ipToBytes(bare)) : undefined;
 }
 
-/**
- * The IPv4 address inside a mapped IPv6 address; any other text unchanged. For sockets and for
- * display.
- */
+/** Turns `::ffff:10.0.0.1` into `10.0.0.1`, for sockets and for display. Other addresses stay unchanged. */
 export function unmapIp(ip: string): string {
   return ip.startsWith('::ffff:') && ip.includes('.') ? ip.slice('::ffff:'.length) : ip;
 }
@@ -49,13 +47,13 @@ export function isLoopback(host: string): boolean {
   return ipaddr.isValid(host) && ipaddr.process(host).range() === 'loopback';
 }
 
-/** `127.0.0.1:7946` or `[::1]:7946`. */
+/** Formats an address as `127.0.0.1:7946` or `[::1]:7946`. */
 export function formatAddress(address: Address): string {
   const ip = unmapIp(address.ip);
   return ip.includes(':') ? `[${ip}]:${address.port}` : `${ip}:${address.port}`;
 }
 
-/** Whether two addresses are the same as Go would compare them. */
+/** Compares addresses as Go does: an IPv4 address differs from its IPv6-mapped form. */
 export function sameAddress(a: Address, b: Address): boolean {
   return a.port === b.port && a.ip === b.ip;
 }
@@ -70,7 +68,7 @@ export function parseCidr(text: string): Cidr | undefined {
   return [ip.toString(), prefixLength];
 }
 
-/** Whether `ip` lies in one of the blocks; no blocks allow everything (as memberlist does). */
+/** Whether `ip` is in one of the blocks. An empty array allows every address, as in memberlist. */
 export function isIpAllowed(ip: string, blocks: readonly Cidr[]): boolean {
   if (blocks.length === 0) return true;
   const address = ipaddr.process(ip);

@@ -10,8 +10,8 @@ export interface BackOff {
 }
 
 /**
- * The delay after `failures` (1 or more) failures in a row. It doubles each time. With `random` it is drawn from the
- * upper half of that range, so that processes which failed together do not try again together.
+ * The delay after `failures` failures in a row, counted from 1. It doubles with each failure. With `random`, the result
+ * is between half the delay and the full delay, so that processes that failed together do not retry together.
  */
 export function backOffMs(failures: number, { firstMs, maxMs }: BackOff, random?: Random): number {
   const ms = Math.min(maxMs, firstMs * 2 ** (failures - 1));

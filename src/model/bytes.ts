@@ -1,6 +1,6 @@
 /** Compares byte strings. */
 
-/** Whether two byte strings are equal; nil and empty count as the same. */
+/** Whether two byte strings are equal. `null` counts as empty. */
 export function sameBytes(a: Uint8Array | null, b: Uint8Array | null): boolean {
   if (a === b) return true;
   const length = a?.length ?? 0;

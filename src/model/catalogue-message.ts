@@ -1,15 +1,16 @@
 /**
- * The messages between Folkmoot nodes about their services, on a side channel that Go agents
- * neither forward nor see (docs/internals/REGISTRY-PROTOCOL.md). Only the owner changes its own services. Its
- * changes are ordered by `(epoch, version)`: the epoch stands for one process of the owner, the
- * version counts its changes. Records are opaque bytes, so that fields added by a newer node pass
- * through an older one unchanged.
+ * The messages by which Folkmoot nodes exchange their services (docs/internals/REGISTRY-PROTOCOL.md). Serf agents never
+ * get them.
+ *
+ * Only the node that offers a service, its owner, can change it. An owner's changes are ordered by `(epoch, version)`:
+ * the epoch identifies one process of the owner, and the version counts its changes. Records are opaque bytes, so an
+ * older node forwards fields that it does not know.
  */
 
 import type { LamportTime } from './lamport.ts';
 import type { Bytes } from './message.ts';
 
-/** The hard limits of these messages, whatever the options say. */
+/** The fixed limits of these messages. No option can raise them. */
 export const catalogueBounds = {
   /** Bytes of an owner's name or an instance's id. */
   nameBytesMax: 255,
@@ -30,8 +31,8 @@ export const catalogueBounds = {
 } as const;
 
 /**
- * An owner continues above this version when it gets its first wide entry. So a reader can tell that a
- * delta may lack some, even after an older release has passed it on without them.
+ * An owner's version jumps above this number when the owner gets its first wide entry (see `isWide`). A reader can then
+ * tell that a delta may lack wide entries, even if an older release has forwarded it.
  */
 export const wideVersion = 2 ** 40;
 
@@ -39,18 +40,15 @@ export const wideVersion = 2 ** 40;
 export interface OwnerHead {
   /** The owner's member name. */
   readonly owner: string;
-  /**
-   * Identifies one process of the owner: the milliseconds since the Unix epoch at its start, or
-   * more. A higher one wins.
-   */
+  /** Identifies one process of the owner. It is at least the start time in Unix milliseconds. A higher epoch wins. */
   readonly epoch: number;
-  /** Counts the owner's changes in this epoch; 0: none yet. */
+  /** The number of changes that the owner has made in this epoch. */
   readonly version: number;
 }
 
 /** The latest change of one service instance. */
 export interface CatalogueEntry {
-  /** The instance's id at its owner. */
+  /** The id of the instance, unique on its owner. */
   readonly id: string;
   /** The version that this change created; unique in an owner's epoch. */
   readonly version: number;
@@ -58,14 +56,13 @@ export interface CatalogueEntry {
   readonly time: LamportTime;
   /** The encoded record; `null`: deleted. */
   readonly body: Bytes | null;
-  /** Whether it is beyond the limits of releases before 0.3.0, which therefore do not get it. */
+  /** Whether the entry exceeds the limits of releases before 0.3.0. Those releases do not receive it. */
   readonly isWide?: boolean;
 }
 
 /**
- * All changes of an owner after version `from` up to `to`. A node that knows `from` knows exactly
- * `to` after applying them. If `from` is 0, this is the complete state, which replaces the known
- * one.
+ * All changes of an owner between the versions `from` and `to`. Applying them to the state at `from` gives exactly the
+ * state at `to`. If `from` is 0, the delta is the complete state, and replaces what the receiver knew.
  */
 export interface OwnerDelta {
   readonly owner: string;
@@ -74,25 +71,19 @@ export interface OwnerDelta {
   readonly to: number;
   /** At most one per id, in order of version. No deletions if `from` is 0. */
   readonly entries: readonly CatalogueEntry[];
-  /** Whether a release before 0.3.0 has passed it on, so that it lacks the wide entries. */
+  /** Whether the delta lacks its wide entries, because a release before 0.3.0 has forwarded it. */
   readonly isNarrowed?: boolean;
 }
 
-/**
- * "These are changes": pushed to a few peers in packets, or sent on a stream as the answer to a
- * pull.
- */
+/** Carries changes of services. It is pushed to a few peers in packets, or sent on a stream to answer a pull. */
 export interface CatalogueDeltas {
   readonly kind: 'catalogue-deltas';
   readonly deltas: readonly OwnerDelta[];
-  /**
-   * In the answer to a complete pull, since 0.3.0: the owners of the pull whose services the answer may
-   * lack.
-   */
+  /** The owners whose services this answer may lack. Only answers to a complete pull have it, since 0.3.0. */
   readonly unsure?: readonly string[];
 }
 
-/** "Do we know the same versions?" A hash of 8 bytes for each of 16 buckets of owners. */
+/** Lets two nodes check that they know the same versions. It has an 8-byte hash for each of 16 buckets of owners. */
 export interface CatalogueDigest {
   readonly kind: 'catalogue-digest';
   /** 128 bytes. */
@@ -100,8 +91,8 @@ export interface CatalogueDigest {
 }
 
 /**
- * "These are the versions that I know": a receiver that knows less pulls; one that knows more
- * answers, unless `isReply`.
+ * Lists the versions that the sender knows. A receiver that knows less sends a pull. A receiver that knows more sends
+ * deltas, unless `isReply` is set.
  */
 export interface CatalogueNotice {
   readonly kind: 'catalogue-notice';
@@ -110,9 +101,8 @@ export interface CatalogueNotice {
 }
 
 /**
- * "These are the versions that I know: send me what is newer", on a stream; answered by deltas.
- * `isComplete`: the sender knows nothing of owners that are not listed, and wants them too;
- * otherwise only the listed ones are meant.
+ * Asks on a stream for all changes that are newer than `heads`. With `isComplete`, the sender also wants the services
+ * of all owners that are not listed.
  */
 export interface CataloguePull {
   readonly kind: 'catalogue-pull';
@@ -120,13 +110,13 @@ export interface CataloguePull {
   readonly heads: readonly OwnerHead[];
 }
 
-/** "What did the checks of your instance `id` last say?", on a stream. */
+/** Asks an owner, on a stream, for the latest check outputs of its instance `id`. */
 export interface CheckOutputsRequest {
   readonly kind: 'check-outputs-request';
   readonly id: string;
 }
 
-/** The answer: encoded outputs, `null` if there is no such instance. */
+/** The encoded check outputs. `body` is `null` if the owner has no such instance. */
 export interface CheckOutputsReply {
   readonly kind: 'check-outputs-reply';
   readonly body: Bytes | null;

@@ -7,12 +7,9 @@ export type CheckResult =
   /** `true` or nothing: passing. `false`: critical. */
   | boolean
   | void
-  /**
-   * A status, or a word for one such as `ok` and `down`. Any other text is critical and describes
-   * the problem.
-   */
+  /** A status, or a synonym such as `ok` or `down`. Any other string means critical, and describes the problem. */
   | CheckStatus
-  // Allows any text, but keeps the names above in the suggestions of editors.
+  // Allows any string, while editors still suggest the statuses above.
   | (string & {})
   | { readonly status: CheckStatus | (string & {}) | boolean; readonly output?: string };
 
@@ -31,13 +28,13 @@ export function checkStatusOf(said: unknown): CheckStatus | undefined {
   return typeof said === 'string' ? words.get(said.trim().toLowerCase()) : undefined;
 }
 
-/** The result of a check: its status, and a text for humans. */
+/** The result of a check: its status, and a message for people. */
 export interface CheckJudgement {
   readonly status: CheckStatus;
   readonly output: string;
 }
 
-/** Interprets a {@link CheckResult}. An invalid one is critical, and the output explains why. */
+/** Interprets a {@link CheckResult}. An invalid result is critical, and the output explains why. */
 export function judgeResult(said: unknown): CheckJudgement {
   if (said === undefined) return { status: 'passing', output: '' };
   if (said instanceof Error) return { status: 'critical', output: reasonOf(said) };
@@ -51,7 +48,7 @@ function judgeWord(said: unknown): CheckJudgement {
   const status = checkStatusOf(said);
   if (status === 'passing' || status === 'warning') return { status, output: '' };
   if (said === false) return { status: 'critical', output: '' };
-  // The text describes the problem.
+  // Any other string describes the problem.
   if (typeof said === 'string' && said !== '') return { status: 'critical', output: said };
   const what = said === '' ? 'an empty text' : shown(said);
   const remedy =
@@ -63,16 +60,14 @@ function judgeWord(said: unknown): CheckJudgement {
 }
 
 /**
- * Removes user names and passwords from URLs: many programs name the URL that they could not reach,
- * and all members can read the outputs of checks.
+ * Removes user names and passwords from URLs. Error messages often contain a URL, and every member can read the outputs
+ * of checks.
  */
 export function withoutCredentials(text: string): string {
   return text.replaceAll(/:\/\/[^\s/"'<>]*@/g, '://');
 }
 
-/**
- * The reason of an error in one line, including the causes behind a message such as `fetch failed`.
- */
+/** Describes an error in one line. It includes the causes, because a message such as `fetch failed` says little. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return shown(error);
   if (error instanceof AggregateError && error.message === '') {
@@ -90,7 +85,7 @@ function shown(value: unknown): string {
   return typeof value === 'function' ? 'a function' : String(value);
 }
 
-/** Converts any value to a text. */
+/** Converts any value to a string. */
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
   try {

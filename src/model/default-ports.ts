@@ -1,4 +1,4 @@
-/** The ports of Serf's and Consul's agents, which are also the defaults here. */
+/** The default ports of Serf and Consul, which Folkmoot uses too. */
 
 /** The highest port number. */
 export const portMax = 65_535;

@@ -1,4 +1,4 @@
-/** Where an instance is reached, as the page and the command line show it. */
+/** Formats the address of a service instance for the web page and the command line. */
 
 import { formatAddress } from './address.ts';
 import type { TaggedAddress } from './service.ts';

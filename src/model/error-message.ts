@@ -1,4 +1,4 @@
-/** Reads whatever was thrown, which need not be an `Error`. */
+/** Reads the message and the code of a thrown value, which need not be an `Error`. */
 
 export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);

@@ -1,25 +1,25 @@
-/**
- * The errors that callers can get, as a closed set of codes. Invalid data from the network never
- * causes one.
- */
+/** The error class of Folkmoot, and all its codes. Invalid data from the network never causes an error. */
 
-/** The codes of a {@link FolkmootError}; the message of each error names the remedy. */
+/** The codes of a {@link FolkmootError}. */
 export type ErrorCode =
-  /** An option or argument is not valid; the message says what would be. `details`: `{ option, value }`. */
+  /** An option or argument is invalid. The message says how to correct it. `details`: `{ option, value }`. */
   | 'ERR_OPTION'
   /**
-   * The node cannot listen on the address (in use, not of this machine, not permitted). `details`:
-   * `{ address, reason }`.
+   * The node cannot listen on the address: it is in use, belongs to another machine, or is not permitted. `details`: `{
+   * address, reason }`.
    */
   | 'ERR_BIND'
   /**
-   * None of the given addresses could be joined. `details`: `{ failures }`, each with its reason and
-   * the usual remedy.
+   * None of the given addresses could be joined. `details`: `{ failures }`, with a reason and a remedy for each
+   * address.
    */
   | 'ERR_JOIN'
-  /** The node is leaving, has left or is shut down. `details`: `{ state }`. */
+  /**
+   * The call is not possible in the current state, for example because the node has left or the registry is closed.
+   * `details`: `{ state }`.
+   */
   | 'ERR_STATE'
-  /** The encoded tags do not fit. `details`: `{ bytes, bytesMax }`. */
+  /** The encoded tags of the node are larger than 512 bytes. `details`: `{ bytes, bytesMax }`. */
   | 'ERR_TAGS_SIZE'
   /** The event is too large to be gossiped; nothing was sent. `details`: `{ bytes, bytesMax }`. */
   | 'ERR_EVENT_SIZE'
@@ -27,15 +27,18 @@ export type ErrorCode =
   | 'ERR_QUERY_SIZE'
   /** The response to a query is too large. `details`: `{ bytes, bytesMax }`. */
   | 'ERR_RESPONSE_SIZE'
-  /** The query was answered before, or its deadline is past. `details`: `{ id }`. */
+  /** The query has already been answered, or its deadline has passed. `details`: `{ id }`. */
   | 'ERR_QUERY_CLOSED'
-  /** A key operation did not succeed on every member. `details`: the report. */
+  /** A key operation did not succeed on every member. `details`: the `KeyReport`. */
   | 'ERR_KEYS'
-  /** A limit of the registry would be passed. `details`: `{ limit, value, max }`. */
+  /** A service would exceed a limit of the registry. `details`: `{ limit, value, max }`. */
   | 'ERR_SERVICE_LIMIT'
-  /** Nobody offers the service now. `details`: `{ service, known }`. */
+  /** The service has no usable instance. `details`: `{ service, known }`. */
   | 'ERR_NO_INSTANCE'
-  /** An instance fell silent during a request, and its node has failed. `details`: `{ service, id, node, address }`. */
+  /**
+   * An instance stopped answering during a request, and its node has failed. `details`: `{ service, id, node, address
+   * }`.
+   */
   | 'ERR_INSTANCE_LOST'
   /** An agent answered an RPC command with an error. `details`: `{ command, error }`. */
   | 'ERR_RPC'
@@ -43,18 +46,20 @@ export type ErrorCode =
   | 'ERR_RPC_CONNECTION'
   /** Consul, etcd or ZooKeeper refused a request. `details`: `{ server, request, reason }`. */
   | 'ERR_BACKEND'
-  /** No such server can be reached. `details`: `{ server, reason }`. */
+  /** The Consul, etcd or ZooKeeper server cannot be reached. `details`: `{ server, reason }`. */
   | 'ERR_BACKEND_CONNECTION'
-  /** A bound on how much runs at once is reached. `details` names it. */
+  /** Too many operations are running or waiting. `details`: the name of the limit. */
   | 'ERR_OVERLOAD'
-  /** Something was not finished in time. `details`: `{ timeoutMs }`. */
+  /** An operation did not finish in time. `details`: `{ timeoutMs }`. */
   | 'ERR_TIMEOUT'
-  /** Another node has this name, and the members voted for it. `details`: `{ name, matching, responses }`. */
+  /**
+   * Another node has the same name, and the members voted for that node. `details`: `{ name, matching, responses }`.
+   */
   | 'ERR_NAME_CONFLICT'
-  /** The worker thread could not be kept running. `details`: `{ restarts }`. */
+  /** The node's worker thread did not start, or has died. `details`: `{ restarts }`. */
   | 'ERR_WORKER';
 
-/** An error as plain data, the form in which it crosses threads. */
+/** A {@link FolkmootError} as plain data, so that it can be sent between threads. */
 export interface ErrorRecord {
   readonly code: ErrorCode;
   readonly message: string;
@@ -63,10 +68,11 @@ export interface ErrorRecord {
 
 const brand = Symbol.for('folkmoot.error');
 
-/** The one error class. Branch on `code`; `details` has the values that the message names. */
+/** The class of all errors that Folkmoot throws. Branch on `code`. */
 export class FolkmootError extends Error {
   override readonly name = 'FolkmootError';
   readonly code: ErrorCode;
+  /** The values that the message mentions. {@link ErrorCode} lists them for each code. */
   readonly details: Readonly<Record<string, unknown>>;
   readonly [brand] = true;
 
@@ -81,17 +87,17 @@ export class FolkmootError extends Error {
     this.details = details;
   }
 
-  /** Whether `value` is a `FolkmootError`, also one from another copy of this package. */
+  /** Whether `value` is a `FolkmootError`. Unlike `instanceof`, this also works across copies of the package. */
   static is(value: unknown): value is FolkmootError {
     return typeof value === 'object' && value !== null && brand in value;
   }
 
-  /** Rebuilds an error that crossed a thread. */
+  /** Creates an error from the result of {@link toRecord}. */
   static from(record: ErrorRecord): FolkmootError {
     return new FolkmootError(record.code, record.message, record.details);
   }
 
-  /** The form that crosses threads. */
+  /** Converts the error to plain data, which can be sent between threads. */
   toRecord(): ErrorRecord {
     return { code: this.code, message: this.message, details: this.details };
   }

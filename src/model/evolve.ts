@@ -1,9 +1,6 @@
 /**
- * Applies facts to the known members. The engine (write model) and the main thread (read model)
- * both use this module, so that they always agree.
- *
- * Reconsider if a checkpoint stalls the main thread of a very large cluster, or if subscribers need
- * what happened within a gap.
+ * Applies facts to the known members. The engine and the main thread both use this module, so their member lists always
+ * agree.
  */
 
 import type { Fact, NodeDescription } from './fact.ts';
@@ -11,12 +8,10 @@ import { memberStatus } from './member.ts';
 import type { LamportTime } from './lamport.ts';
 import type { Member, MemberState, NodeState } from './member.ts';
 
-/**
- * All known nodes by name. Only its owner changes the map; records are replaced, never modified.
- */
+/** All known nodes by name. A change replaces a record, and never modifies it. */
 export type Members = Map<string, Member>;
 
-/** Applies a fact. One about an unknown node has no effect, except for `node-joined`. */
+/** Applies a fact. A fact about an unknown node has no effect, unless it is `node-joined`. */
 export function evolve(members: Members, fact: Fact): void {
   const before = members.get(fact.name);
   if (before === undefined) {
@@ -54,9 +49,8 @@ function newMember(name: string, description: NodeDescription, at: number): Memb
 }
 
 /**
- * Copies a record field by field, so that all records have the same object shape in V8. Reading
- * records, which is most of an engine's work, then costs a fraction of what it does with copies by
- * spread, which have several shapes.
+ * Copies a record field by field, so that all records have the same object shape in V8. Spread copies would have
+ * several shapes. That would slow down reading records, which is most of the engine's work.
  */
 function draftOf(member: Member): Draft {
   return {
@@ -77,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact changes the record. Confirmations and name conflicts are not part of it, and the tags of
- * `member-updated` came with an earlier fact.
+ * Whether a fact changes the record. The record stores neither confirmations nor name conflicts. For `member-updated`,
+ * an earlier fact has already stored the new tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -114,7 +108,7 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // A forced leave keeps the time of the failure, so that the member is not kept for longer.
+      // A forced leave keeps the time of the failure, so that it does not delay the reaping.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

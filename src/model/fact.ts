@@ -1,41 +1,39 @@
 /**
- * Facts: completed events in the life of the cluster's members. The engine creates them, `evolve`
- * applies them (in the worker and again on the main thread), and the journal keeps them.
+ * Facts: the changes in what a node knows about its cluster. The engine creates them, `evolve` applies them, and the
+ * journal stores them.
  */
 
 import type { Address } from './address.ts';
 import type { LamportTime } from './lamport.ts';
 import type { NodeState, Tags, Versions } from './member.ts';
 
-/** What one relay of an indirect probe reported before the probe ended. */
+/** The result from one member that was asked to probe a node indirectly. */
 export interface RelayReport {
   readonly name: string;
+  /** `nack` if the member reported that it got no ack either. `silent` if the member itself did not answer. */
   readonly outcome: 'silent' | 'nack';
 }
 
-/** The evidence behind a failed probe. */
+/** The details of a probe that got no ack. */
 export interface ProbeReport {
   readonly sequence: number;
   readonly startedAt: number;
   readonly timeoutMs: number;
+  /** The members that were asked to probe indirectly. */
   readonly relays: readonly RelayReport[];
+  /** Whether the fallback ping over TCP was tried. */
   readonly stream: 'failed' | 'not-tried';
-  /** Lifeguard's local health at the time: 0 is healthy. */
+  /** This node's local health score (Lifeguard) during the probe. 0 means healthy. */
   readonly awareness: number;
 }
 
-/** Earlier events that led to a fact. Users get them with every kind of cause. */
+/** The earlier events that led to a fact. Every kind of {@link Cause} can have these fields. */
 export interface Grounds {
-  /**
-   * The nodes that suspected the member: the first accuser, then those that confirmed the
-   * suspicion.
-   */
+  /** The names of the nodes that suspected the member: first the accuser, then the nodes that confirmed it. */
   readonly accusers?: readonly string[];
   /** The node that suspects the member or declared it failed. */
   readonly by?: string;
-  /**
-   * The leave intent received before: its Lamport time, and the node that forwarded it (`ip:port`).
-   */
+  /** The member's earlier leave intent: its Lamport time, and the `ip:port` of the node that forwarded it. */
   readonly intent?: { readonly time: LamportTime; readonly via: string | undefined };
   /** Whether a force-leave made the member leave or removed its record. */
   readonly forced?: boolean;
@@ -45,15 +43,12 @@ export interface Grounds {
 export type Cause = Grounds & CauseKind;
 
 type CauseKind =
-  /** A packet or stream message; `via` is the sender's `ip:port`. */
+  /** This node learnt of it by gossip. `via` is the `ip:port` of the sender. */
   | { readonly kind: 'gossip'; readonly via: string }
   | { readonly kind: 'push-pull'; readonly via: string }
   /** A probe of this node was not answered. */
   | { readonly kind: 'probe'; readonly report: ProbeReport }
-  /**
-   * A suspicion by these accusers timed out; `wanted` confirmations would have shortened it to its
-   * minimum.
-   */
+  /** A suspicion has timed out. `wanted` is the number of confirmations that gives the shortest timeout. */
   | {
       readonly kind: 'suspicion-timeout';
       readonly accusers: readonly string[];
@@ -63,43 +58,37 @@ type CauseKind =
       readonly awareness: number;
     }
   /**
-   * The process is gone: it answered no ping, and its port refused connections twice within
-   * `checkedForMs`, for each of the witnesses. The first witness is this node.
+   * The member's process is gone. For each witness, the member answered no ping and refused two connections within
+   * `checkedForMs`. The first witness is this node.
    */
   | {
       readonly kind: 'process-gone';
       readonly witnesses: readonly string[];
       readonly checkedForMs: number;
     }
-  /** A command of this node's user. */
+  /** The program called a method of this node. */
   | {
       readonly kind: 'command';
       readonly command: 'create' | 'join' | 'leave' | 'force-leave' | 'set-tags';
     }
-  /**
-   * An intent, received by gossip or push/pull from the node at `via`, or buffered until the member
-   * appeared.
-   */
+  /** A join or leave intent arrived from the node at `via`, by gossip or push/pull. */
   | { readonly kind: 'intent'; readonly time: LamportTime; readonly via: string }
   /** This node refuted a false message about itself. */
   | { readonly kind: 'refutation'; readonly accuser: string; readonly claim: NodeState }
-  /** A record was kept for its full time and then removed. */
+  /** The record of a failed or left member was removed after `afterMs`. */
   | { readonly kind: 'expiry'; readonly afterMs: number }
-  /**
-   * The original fact was missed; this one was derived from the difference between a checkpoint and
-   * the known state.
-   */
+  /** The main thread missed the original fact, and derived this one by comparing two member lists. */
   | { readonly kind: 'checkpoint' }
   /**
-   * Another fact of the same step, about the same node. Only occurs inside the engine: `member$`,
-   * `status$` and the journal give the cause of that other fact instead.
+   * The fact follows from another fact about the same node. This cause occurs only inside the engine: `member$`,
+   * `status$` and the journal report the cause of the other fact.
    */
   | { readonly kind: 'consequence' };
 
 interface FactAbout {
   /** The node that the fact is about. */
   readonly name: string;
-  /** When, in milliseconds of the node's clock (Unix epoch). */
+  /** When the change happened, in Unix milliseconds by this node's clock. */
   readonly at: number;
   readonly cause: Cause;
 }
@@ -113,7 +102,7 @@ export interface NodeDescription {
   readonly versions: Versions;
 }
 
-/** SWIM: a node came up (new, or back from failed or left). */
+/** SWIM: a node is new, or has returned after it failed or left. */
 export interface NodeJoined extends FactAbout, NodeDescription {
   readonly kind: 'node-joined';
 }
@@ -155,7 +144,7 @@ export interface NodeLeft extends FactAbout {
   readonly incarnation: number;
 }
 
-/** SWIM: a node that had been gone for long was removed from the list. */
+/** SWIM: the record of a node that had failed or left long ago was removed. */
 export interface NodeForgotten extends FactAbout {
   readonly kind: 'node-forgotten';
 }
@@ -192,7 +181,7 @@ export interface MemberStayed extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a newer intent changed nothing, but older intents no longer count. */
+/** Serf: a newer intent did not change the status, but intents older than `statusTime` are ignored from now on. */
 export interface MemberTimeAdvanced extends FactAbout {
   readonly kind: 'member-time-advanced';
   readonly statusTime: LamportTime;
@@ -210,7 +199,7 @@ export interface MemberFailed extends FactAbout {
   readonly kind: 'member-failed';
 }
 
-/** Serf: the record of a gone member was removed. */
+/** Serf: the record of a member that had failed or left was removed. */
 export interface MemberReaped extends FactAbout {
   readonly kind: 'member-reaped';
   readonly reason: 'failed-timeout' | 'tombstone-timeout' | 'prune';
@@ -239,7 +228,9 @@ export type MemberFact =
   | MemberFailed
   | MemberReaped;
 
+/** One change in what a node knows about another node. The journal stores facts, each with its time and cause. */
 export type Fact = NodeFact | MemberFact;
 export type NodeFactKind = NodeFact['kind'];
 export type MemberFactKind = MemberFact['kind'];
+/** The `kind` of a {@link Fact}, such as `'member-failed'`. */
 export type FactKind = Fact['kind'];

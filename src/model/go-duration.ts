@@ -15,7 +15,7 @@ const units: ReadonlyMap<string, number> = new Map([
 const wholePattern = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/;
 const partPattern = /(?<number>\d+(?:\.\d*)?|\.\d+)(?<unit>ns|us|µs|μs|ms|s|m|h)/g;
 
-/** The duration in milliseconds; `undefined` for an invalid text. `0` needs no unit. */
+/** Returns the duration in milliseconds, or `undefined` if the string is invalid. `0` needs no unit. */
 export function parseGoDuration(text: string): number | undefined {
   if (/^[+-]?0$/.test(text)) return 0;
   if (!wholePattern.test(text)) return undefined;
@@ -26,7 +26,7 @@ export function parseGoDuration(text: string): number | undefined {
   return text.startsWith('-') ? -total : total;
 }
 
-/** The text of a duration, in whole milliseconds, as Go would write it. */
+/** Formats a whole number of milliseconds as Go does, such as `1m30s`. */
 export function formatGoDuration(milliseconds: number): string {
   if (milliseconds < 1_000) return milliseconds === 0 ? '0s' : `${milliseconds}ms`;
   const hours = Math.floor(milliseconds / 3_600_000);

@@ -1,10 +1,10 @@
-/** Repeated measurements, counted in buckets. Unlike samples, none is missed by a reader that comes late. */
+/** Counts measurements in buckets. Unlike a `Sampler`, a histogram loses nothing if it is read rarely. */
 
-/** Plain data. */
+/** The state of a histogram, as plain data. */
 export interface HistogramCounts {
-  /** The upper limits of the buckets, ascending. The last bucket, for all higher values, has none. */
+  /** The upper limits of the buckets, in ascending order. One extra bucket takes all higher values. */
   readonly limits: readonly number[];
-  /** The number of values in each bucket: one more than there are limits. */
+  /** The number of values in each bucket. This array is one longer than `limits`. */
   readonly counts: readonly number[];
   readonly sum: number;
 }
@@ -21,7 +21,7 @@ export class Histogram {
 
   add(value: number): void {
     let bucket = 0;
-    // A value that equals a limit belongs below it. The last bucket takes what is above all limits.
+    // The upper limit of a bucket is inclusive.
     while (value > (this.#limits[bucket] ?? Infinity)) bucket += 1;
     this.#counts[bucket] = (this.#counts[bucket] ?? 0) + 1;
     this.#sum += value;
@@ -32,7 +32,7 @@ export class Histogram {
   }
 }
 
-/** The counts of two histograms with the same limits, together. */
+/** Adds two histograms that have the same limits. */
 export function sumOfHistograms(one: HistogramCounts, other: HistogramCounts): HistogramCounts {
   return {
     limits: one.limits,

@@ -1,26 +1,25 @@
-/** Reads `host:port` texts in the forms that Serf accepts, for options and for join addresses. */
+/** Parses `host:port` strings in the forms that Serf accepts. */
 
 import { parseIp } from './address.ts';
 import { portMax } from './default-ports.ts';
 
-/** The parts of a `host:port` text; `host` is `''` for `:7946`. */
+/** The parts of a `host:port` string. For `:7946`, `host` is empty. */
 export interface HostPort {
   readonly host: string;
   readonly port: number | undefined;
 }
 
 /**
- * Whether a host is an incomplete IPv4 address, such as `7946` (a port without its colon) or `10.0.1` (a
- * number is missing). Resolvers would turn these into 0.0.31.10 and 10.0.0.1, which nobody meant. `127.1` is
- * not counted, as a usual short form of the loopback address.
+ * Whether a host is an incomplete IPv4 address, such as `7946` (a port without its colon) or `10.0.1`. Resolvers would
+ * silently read these as 0.0.31.10 and 10.0.0.1. `127.1` is allowed, because it is a common short form.
  */
 export function isPartOfAddress(host: string | undefined): boolean {
   return host !== undefined && /^(?!127\.)\d{1,10}(?:\.\d+){0,2}$/.test(host);
 }
 
 /**
- * Reads `host`, `host:port`, `:port`, `[v6]`, `[v6]:port` or a bare IPv6 address; `undefined` for
- * anything else, a port above 65,535 included.
+ * Parses `host`, `host:port`, `:port`, `[v6]`, `[v6]:port` or a bare IPv6 address. Returns `undefined` for any other
+ * string, and for a port above 65,535.
  */
 export function parseHostPort(text: string): HostPort | undefined {
   if (parseIp(text) !== undefined) return { host: text, port: undefined };

@@ -2,10 +2,7 @@
 
 import { FolkmootError } from './error.ts';
 
-/**
- * Throws an `ERR_OPTION` for an unknown name: a mistyped option would otherwise silently have its
- * default.
- */
+/** Throws `ERR_OPTION` for an unknown option name. Otherwise a typo would silently leave the default in effect. */
 export function refuseUnknown(group: string, input: object, known: readonly string[]): void {
   for (const key of Object.keys(input)) {
     if (known.includes(key)) continue;
@@ -19,8 +16,8 @@ export function refuseUnknown(group: string, input: object, known: readonly stri
 }
 
 /**
- * Only throws for names that are almost one of the known ones. It is for options that are passed on to other
- * software, and for calls that took anything in the first release, such as `leave` as a signal handler.
+ * Throws `ERR_OPTION` only for names that look like a typo of a known option. Use it where other names must stay
+ * allowed: for options that go to another library, and for methods that accepted any argument in 0.1.0.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
   if (typeof input !== 'object') return;
@@ -29,7 +26,7 @@ export function refuseMistyped(input: object, known: readonly string[], group = 
   }
 }
 
-/** The known text closest to a mistyped one, if any is close. */
+/** Returns the known name that is most similar to `text`, or `undefined` if none is similar. */
 export function nearestText(text: string, known: readonly string[]): string | undefined {
   const distances = known.map((other) => ({
     other,

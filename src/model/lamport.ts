@@ -3,19 +3,19 @@
 declare const lamportTime: unique symbol;
 
 /**
- * A logical time: a safe integer ≥ 0. Serf sends unsigned 64-bit numbers, of which only those that
- * {@link LamportClock.accepts} lets through are used, so a time never leaves the safe integers.
+ * A logical time, as a safe integer of at least 0. Serf sends 64-bit times, but {@link LamportClock.accepts} refuses
+ * those that are too large.
  */
 export type LamportTime = number & { readonly [lamportTime]?: never };
 
 /**
- * How far a time from the network may be ahead of this node's clock. Otherwise one hostile packet
- * with a time near 2^63 would make every clock useless for good. A cluster may count further than
- * this in its life, so a join takes over its time whatever the distance.
+ * How far a time from the network may be ahead of this node's clock. Without this limit, one malicious packet with a
+ * time near 2^63 would break every clock permanently. A join ignores the limit, because an old cluster may really be
+ * that far ahead.
  */
 export const lamportJumpMax = 2 ** 32;
 
-/** Later times are never accepted, so that a clock has room to count on within the safe integers. */
+/** The highest time that is accepted. It leaves a clock room to keep counting within the safe integers. */
 export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
 /** A clock that only moves forward. Starts at 0, like Serf's. */

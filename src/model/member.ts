@@ -3,19 +3,16 @@
 import type { Address } from './address.ts';
 import type { LamportTime } from './lamport.ts';
 
-/** SWIM's view of a node, ordered by incarnation. `unknown`: memberlist has forgotten it. */
+/** The state of a node in SWIM, the failure detector. `unknown` means that SWIM has forgotten the node. */
 export type NodeState = 'unknown' | 'alive' | 'suspect' | 'failed' | 'left';
 
-/** Serf's view of a member, ordered by Lamport time. `none`: Serf does not know it. */
+/** The state of a member in Serf, which tracks joins and leaves. `none` means that Serf does not list the node. */
 export type MemberState = 'none' | 'alive' | 'leaving' | 'left' | 'failed';
 
-/** The status that users see, which combines the two views. */
+/** The status of a member. It combines {@link NodeState} and {@link MemberState}. */
 export type MemberStatus = 'alive' | 'suspect' | 'leaving' | 'left' | 'failed';
 
-/**
- * The protocol versions that a node understands and speaks: memberlist's, and Serf's (the
- * delegate's).
- */
+/** The protocol versions that a node supports. `protocol…` are memberlist's versions, and `delegate…` are Serf's. */
 export interface Versions {
   readonly protocolMin: number;
   readonly protocolMax: number;
@@ -25,36 +22,35 @@ export interface Versions {
   readonly delegateCurrent: number;
 }
 
-/** Tags of a member. A `Map`, because the keys come from the network (`__proto__` is a valid tag). */
+/** The tags of a member. They are a `Map`, because any key can arrive from the network, even `__proto__`. */
 export type Tags = ReadonlyMap<string, string>;
 
 /** A server of the cluster. Immutable: each change creates a new record. */
 export interface Member extends Address {
+  /** The name of the member, unique in the cluster. */
   readonly name: string;
   readonly tags: Tags;
+  /** The status to use in most programs. It combines `nodeState` and `memberState`. */
   readonly status: MemberStatus;
   readonly nodeState: NodeState;
   readonly memberState: MemberState;
-  /** Orders SWIM's messages about this node; only the node itself raises it. */
+  /** A counter that orders SWIM's messages about this node. Only the node itself increases it. */
   readonly incarnation: number;
-  /** Lamport time of the last accepted intent. */
+  /** The Lamport time of the member's last accepted join or leave intent. */
   readonly statusTime: LamportTime;
   readonly versions: Versions;
-  /** When `nodeState` last changed, in milliseconds of the node's clock (Unix epoch). */
+  /** When `nodeState` last changed, in Unix milliseconds by the local node's clock. */
   readonly nodeStateSince: number;
-  /** When the member failed or left, else `undefined`. Reaping counts from here. */
+  /** When the member failed or left, in Unix milliseconds. `undefined` for a live member. */
   readonly goneSince: number | undefined;
-  /** The encoded tags as received, at most 512 bytes from well-behaved nodes. */
+  /** The tags in encoded form, as they were received. */
   readonly meta: Uint8Array;
 }
 
 /** memberlist's wire numbers for {@link NodeState}. */
 export const nodeStateNumbers = { alive: 0, suspect: 1, failed: 2, left: 3 } as const;
 
-/**
- * The status that users see, from the two views. A leaving member stays `leaving` while it is
- * suspected.
- */
+/** Combines the states of SWIM and Serf into one status. A leaving member stays `leaving` while it is suspected. */
 export function memberStatus(node: NodeState, member: MemberState): MemberStatus {
   switch (member) {
     case 'none':

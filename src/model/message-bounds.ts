@@ -6,8 +6,8 @@ export const userEventBytesHardMax = 9216;
 /** How many members can relay a copy of an answer; the number is encoded in one byte. */
 export const relayFactorMax = 255;
 
-/** Parts of one compound message; their number is encoded in one byte. */
+/** Maximum number of parts in a compound message. The count is encoded in one byte. */
 export const compoundPartsMax = 255;
 
-/** Largest encoded tags that memberlist lets a node have, the leading magic byte included. */
+/** Maximum size of a node's encoded tags in memberlist, including the leading magic byte. */
 export const metaBytesMax = 512;

@@ -1,4 +1,4 @@
-/** The refusal of a node that does not know its cluster yet. Clients recognise it by its text. */
+/** The error of an agent that does not know its cluster yet. RPC clients recognise this error by its message. */
 
 import { FolkmootError } from './error.ts';
 

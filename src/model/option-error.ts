@@ -3,15 +3,15 @@
 import { FolkmootError } from './error.ts';
 
 /**
- * An `ERR_OPTION` that names the option, its value and the remedy. Callers pass `'(hidden)'` as the
- * value of a secret.
+ * Creates an `ERR_OPTION` that names the option, its value and the remedy. For a secret, pass `'(hidden)'` as the
+ * value.
  */
 export function optionError(option: string, value: unknown, remedy: string): FolkmootError {
   const message = `Option ${option} is not valid: ${show(value)}. ${remedy}`;
   return new FolkmootError('ERR_OPTION', message, { option, value });
 }
 
-/** Characters of a value that an error shows. */
+/** Maximum number of characters of a value in an error message. */
 const shownMax = 200;
 
 function clipped(text: string): string {

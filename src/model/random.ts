@@ -1,7 +1,4 @@
-/**
- * Random numbers from a source that is passed as an argument: protocol logic has no source of its
- * own.
- */
+/** Random choices. The random source is an argument, so that the simulator can make the protocol deterministic. */
 
 /** A source of uniform numbers in [0, 1), like `Math.random`. */
 export type Random = () => number;
@@ -23,11 +20,10 @@ export function shuffle<T>(items: T[], random: Random): T[] {
 }
 
 /**
- * Up to `count` distinct items that `accept` lets through, each choice equally likely.
+ * Chooses up to `count` distinct items that `accept` allows, each with the same probability.
  *
- * Draws at random first and only scans the list if too few draws were accepted, so picking 3 of
- * 10,000 does not cost 10,000 steps. This is memberlist's kRandomNodes, except that it finds all
- * accepted items in any list.
+ * It draws at random first, and scans the array only if too few draws were accepted. So choosing 3 of 10,000 items does
+ * not take 10,000 steps. Unlike memberlist's kRandomNodes, it returns fewer items only if no more exist.
  */
 export function sample<T>(
   items: readonly T[],

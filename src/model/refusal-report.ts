@@ -1,17 +1,11 @@
-/**
- * The message between Folkmoot nodes about a process that seems to have died. It is never sent to
- * Go agents.
- */
+/** The message by which a Folkmoot node reports that a process seems to have died. Serf agents never get it. */
 
-/**
- * "`node` refused my connections": the receivers check it too, and two nodes with the same result
- * declare it failed.
- */
+/** Reports that `node` has refused connections. The receivers check this too. If two nodes agree, `node` has failed. */
 export interface RefusalReport {
   readonly kind: 'refusal-report';
   /** The reporting node. */
   readonly from: string;
   readonly node: string;
-  /** Refused connections so far, one after the other. Two or more count as evidence. */
+  /** The number of refused connections in a row. Two or more count as evidence. */
   readonly refusals: number;
 }

@@ -1,12 +1,12 @@
 /** Repeated measurements: their total number and the latest values. Reading does not reset them. */
 
-/** Values kept per measurement; a reader that comes too late misses the older ones. */
+/** Maximum number of values that a sampler keeps. A reader that polls too rarely misses older values. */
 export const samplesKeptMax = 128;
 
 export interface Samples {
   /** Total number of values so far. */
   readonly count: number;
-  /** The latest, oldest first; at most {@link samplesKeptMax}. */
+  /** The latest values, oldest first. There are at most {@link samplesKeptMax}. */
   readonly latest: readonly number[];
 }
 
@@ -28,10 +28,7 @@ export class Sampler {
   }
 }
 
-/**
- * The values added since `before` was read, as far as they are still kept; all of them if the count
- * has restarted.
- */
+/** The values that were added since `before` was read and are still kept. After a restart of the count, all values. */
 export function samplesSince(before: Samples | undefined, now: Samples): readonly number[] {
   const known = before !== undefined && before.count <= now.count ? before.count : 0;
   const fresh = now.count - known;

@@ -4,14 +4,14 @@ import type { CatalogueMessage } from './catalogue-message.ts';
 import type { Bytes, Uint64 } from './message.ts';
 import type { RefusalReport } from './refusal-report.ts';
 
-/** "`node` has joined" (or: is not leaving), at `time` of the member clock. */
+/** Announces that `node` has joined, or is not leaving after all. `time` is from the Lamport clock for members. */
 export interface JoinIntent {
   readonly kind: 'join-intent';
   readonly time: Uint64;
   readonly node: string;
 }
 
-/** "`node` is leaving", or was force-left; `prune`: forget it as well. */
+/** Announces that `node` is leaving, or was forced to leave. With `prune`, receivers also remove its record. */
 export interface LeaveIntent {
   readonly kind: 'leave-intent';
   readonly time: Uint64;
@@ -110,7 +110,7 @@ export interface KeyResponse {
   readonly primaryKey: string;
 }
 
-/** "Forward this message": `message` is a whole Serf message, forwarded unchanged. */
+/** Asks the receiver to forward `message`, a complete Serf message, unchanged to the destination. */
 export interface Relay {
   readonly kind: 'relay';
   readonly destinationAddress: Bytes | null;

@@ -1,31 +1,31 @@
 /**
- * `nodeHealth` is stored and sent as one more check of each service, so that readers that do not know it,
- * such as releases before 0.3.0, also take a service out whose node is critical.
+ * Encodes `nodeHealth` as one extra check of each service. Releases before 0.3.0 do not know that field, but this way
+ * they too stop using a service whose node is critical.
  */
 
 import type { CheckSummary, ServiceRecord } from './service.ts';
 
-/** The name and the kind of that check. */
+/** The name and the kind of the extra check. */
 const nodeCheck = 'node';
 
-/** The checks of a record as they are written. */
+/** The checks to encode for a record, including the extra check for `nodeHealth`. */
 export function writtenChecks({
   checks,
   nodeHealth,
 }: Pick<ServiceRecord, 'checks' | 'nodeHealth'>): readonly CheckSummary[] {
   if (nodeHealth === undefined) return checks;
-  // A service may have a check of this name itself.
+  // The service may already have a check with this name.
   let name: string = nodeCheck;
   while (checks.some((check) => check.name === name)) name = `_${name}`;
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];
 }
 
-/** Whether a check that was read is the one that stands for `nodeHealth`. */
+/** Whether a decoded check is the extra check for `nodeHealth`. */
 export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
   return kind === nodeCheck;
 }
 
-/** The record that was written with these checks. */
+/** Turns the extra check of a decoded record back into `nodeHealth`. */
 export function withNodeHealth(read: ServiceRecord): ServiceRecord {
   const ofNode = read.checks.find(isOfNode);
   if (ofNode === undefined || ofNode.status === 'passing') return read;

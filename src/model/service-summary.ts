@@ -1,8 +1,8 @@
-/** How a service is, in one line for people: what the page and `folkmoot top` say of it. */
+/** Summarises the health of a service in one line, for the web page and `folkmoot top`. */
 
 import type { ServiceRecord } from './service.ts';
 
-/** What is looked at of an instance. */
+/** The fields of an instance that the summary uses. */
 export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
   readonly node: string;
   readonly nodeStatus: string;
@@ -12,7 +12,7 @@ export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
   readonly isStale?: boolean;
 }
 
-/** From worst to best. `down`: no instance can be used. `degraded`: some cannot. */
+/** The levels from worst to best. `down` means that no instance is usable, and `degraded` that only some are. */
 export const serviceLevels = ['down', 'degraded', 'warning', 'passing'] as const;
 export type ServiceLevel = (typeof serviceLevels)[number];
 
@@ -21,14 +21,14 @@ export interface ServiceCondition {
   readonly level: ServiceLevel;
   readonly usable: number;
   readonly total: number;
-  /** What is wrong; empty if nothing is. */
+  /** Describes the problems of the instances. Empty if there are none. */
   readonly trouble: string;
 }
 
-/** Number of instances whose trouble is named. */
+/** Maximum number of instances whose problems a summary names. */
 const namedMax = 2;
 
-/** `usable`: the number of instances that `resolve` returns. */
+/** Summarises a service. `usable` is the number of instances that `resolve` returns. */
 export function conditionOf(
   service: string,
   instances: readonly Summarised[],
@@ -39,13 +39,13 @@ export function conditionOf(
   return { service, level: levelOf(usable, total, trouble), usable, total, trouble };
 }
 
-/** The worst first. */
+/** Sorts services so that the worst level comes first, and then by name. */
 export function byCondition(a: ServiceCondition, b: ServiceCondition): number {
   const byLevel = serviceLevels.indexOf(a.level) - serviceLevels.indexOf(b.level);
   return byLevel || (a.service < b.service ? -1 : 1);
 }
 
-/** Why an instance is not as it should be; empty if it is. */
+/** Describes the problem of an instance. Returns an empty string if the instance is healthy. */
 export function troubleOf(instance: Summarised): string {
   const { nodeStatus, mode, checks, nodeHealth } = instance;
   const reason = instance.maintenanceReason || instance.nodeMaintenanceReason;
@@ -59,7 +59,7 @@ export function troubleOf(instance: Summarised): string {
   return nodeStatus === 'alive' ? '' : `node ${nodeStatus}`;
 }
 
-/** The troubles of some instances, each after the name of what it is about. */
+/** Lists the first few problems as `name: problem`, followed by the number of further problems. */
 export function troublesText<T extends Summarised>(
   instances: readonly T[],
   nameOf: (instance: T) => string,

@@ -1,96 +1,96 @@
-/** One instance of a service, as its owner announces it to the other servers. */
+/** The record of a service instance, which the node that offers it announces to the cluster. */
 
 /** The status of a health check. The order is Consul's: from best to worst. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
-/**
- * The part of a check that is announced: what it is, and its status. The output stays with the owner
- * and is fetched on demand.
- */
+/** The description and the status of a check, as all nodes see them. For its output, call `registry.outputs`. */
 export interface CheckSummary {
-  /** Unique among the checks of one service instance. */
+  /** The name of the check, unique within its service instance. */
   readonly name: string;
   readonly status: CheckStatus;
-  /** What kind of check it is, such as `http` or `ttl`. Nodes before 0.3.0 do not say. */
+  /** The kind of check, such as `http` or `ttl`. Absent if the check's node is older than 0.3.0. */
   readonly kind?: string;
-  /** Unique among the checks of its node. Absent if it equals the name. */
+  /** The id of the check, unique on its node. Absent if it equals the name. */
   readonly id?: string;
-  /** A name for people. */
+  /** A display name. */
   readonly title?: string;
+  /** A description for people. */
   readonly notes?: string;
 }
 
 /**
- * Whether the owner wants the instance to be used: `draining` and `maintenance` instances are not
- * resolved, whatever their checks say.
+ * Whether an instance wants requests. By default, `resolve` skips instances that are `draining` or in `maintenance`,
+ * even if their checks pass.
  */
 export type ServiceMode = 'serving' | 'draining' | 'maintenance';
 
-/** A further address of an instance, such as the one for another network or protocol. */
+/** An additional address of an instance, for example for another network or protocol. */
 export interface TaggedAddress {
-  /** Any string: some clients put a URL here. */
+  /** The address. It may be any string, because some clients store a URL here. */
   readonly address: string;
   readonly port: number;
 }
 
 /** One instance of a service. Immutable: each change creates a new record. */
 export interface ServiceRecord {
-  /** The service's name as it was written. It is found in any letter case. */
+  /** The name of the service, as it was registered. Look-ups ignore letter case. */
   readonly service: string;
-  /** Unique among the services of one node. */
+  /** The id of the instance, unique on its node. */
   readonly id: string;
-  /** An IP address or host name; empty: the address of the node itself. */
+  /** An IP address or host name. Empty if the instance uses the address of its node. */
   readonly address: string;
-  /** 0: it has no port. */
+  /** The port, or 0 if the instance has no port. */
   readonly port: number;
+  /** Strings by which clients can filter instances. */
   readonly tags: readonly string[];
-  /** A `Map`, because the keys come from the network. */
+  /** The metadata. It is a `Map`, because any key can arrive from the network, even `__proto__`. */
   readonly meta: ReadonlyMap<string, string>;
-  /** The share of the load for this instance, relative to the others; 0 … 65,535. */
+  /** The share of the load for this instance, relative to other instances. From 0 to 65,535. */
   readonly weight: number;
-  /** The zone of the instance, for a choice that prefers the same zone; empty: unknown. */
+  /** The zone of the instance, for the strategy `zone-first`. Empty if it is not set. */
   readonly zone: string;
   readonly mode: ServiceMode;
+  /** The health checks of the instance, with their current statuses. */
   readonly checks: readonly CheckSummary[];
-  /** Further addresses by name. */
+  /** Additional addresses by name. */
   readonly taggedAddresses?: ReadonlyMap<string, TaggedAddress>;
-  /** The weight while its status is `warning`. Absent: the same as `weight`. */
+  /** The weight while the status is `warning`. If absent, `weight` applies. */
   readonly warningWeight?: number;
-  /** Consul's field of this name. It is only shown. */
+  /** Consul's `EnableTagOverride`. Folkmoot stores the value, but does not act on it. */
   readonly enableTagOverride?: boolean;
-  /** How long it is kept while the process of its node restarts. Absent: it ends with that process. */
+  /** How long other nodes keep the instance while its node restarts, in milliseconds. Absent means 0. */
   readonly restartGraceMs?: number;
-  /** Present while this service is in maintenance; empty if no reason was given. */
+  /** The reason why this instance is in maintenance, which may be empty. Absent outside of maintenance. */
   readonly maintenanceReason?: string;
-  /** Present while its whole node is in maintenance; empty if no reason was given. */
+  /** The reason why the instance's whole node is in maintenance, which may be empty. Absent outside of maintenance. */
   readonly nodeMaintenanceReason?: string;
   /** The worst status among the checks of its node. Absent while they all pass. */
   readonly nodeHealth?: Exclude<CheckStatus, 'passing'>;
 }
 
-/** What the ids of Folkmoot's own entries in the catalogue begin with. */
+/** The prefix of the ids that Folkmoot reserves for its own entries in the catalogue. */
 export const reservedIdPrefix = '_folkmoot-';
 
 /**
- * The checks and the maintenance of a node travel as one more record, with this service name and this
- * id. It is not a service: nothing resolves or lists it.
+ * The service name and the id of the "node record". This extra record carries the checks and the maintenance state of
+ * the node itself. It is not a service, so it is never resolved or listed.
  */
 export const nodeRecordService = '';
 export const nodeRecordId = `${reservedIdPrefix}node`;
 
-/** The latest result of a check, kept at its owner. */
+/** The latest result of a check, as `registry.outputs` returns it. */
 export interface CheckOutput extends Pick<CheckSummary, 'name' | 'status'> {
-  /** What kind of check: `http`, `tcp`, `grpc`, `script`, `ttl`, `function`, `event-loop`. */
+  /** The kind of check, such as `http`, `tcp`, `grpc`, `script`, `ttl`, `function` or `event-loop`. */
   readonly kind: string;
-  /** Its latest output, truncated to `checkOutputBytesMax`. */
+  /** The latest output, truncated to the check's `outputBytesMax`. */
   readonly output: string;
-  /** When it last ran, in milliseconds of the owner's clock; `undefined`: not yet. */
+  /** When the check last ran, in Unix milliseconds by its node's clock. `undefined` if it has not run yet. */
   readonly ranAt: number | undefined;
   /** The duration of that run in milliseconds. */
   readonly tookMs: number;
 }
 
-/** The status of an instance: the worst of its checks; without any it is passing. */
+/** The worst status among the checks. Without checks, the status is `passing`. */
 export function serviceStatus(checks: readonly CheckSummary[]): CheckStatus {
   if (checks.some(({ status }) => status === 'critical')) return 'critical';
   return checks.some(({ status }) => status === 'warning') ? 'warning' : 'passing';
@@ -113,12 +113,12 @@ export function weightOf(
   return status === 'warning' ? warningWeight : weight;
 }
 
-/** What names of services, tags and nodes are compared by, so that their letter case does not matter. */
+/** The key by which names of services, tags and nodes are compared, so that letter case is ignored. */
 export function nameKey(name: string): string {
   return name.toLowerCase();
 }
 
-/** A name as it is written among the keys of a map; the name itself if it is not there in any letter case. */
+/** Finds the key of `named` that equals `name` if letter case is ignored. Returns `name` if there is no such key. */
 export function spellingIn(named: ReadonlyMap<string, unknown>, name: string): string {
   if (named.has(name)) return name;
   const key = nameKey(name);
@@ -129,21 +129,20 @@ export function spellingIn(named: ReadonlyMap<string, unknown>, name: string): s
 /** Maximum number of characters in the name of a service. */
 export const serviceNameLengthMax = 255;
 const serviceName = new RegExp(String.raw`^[^\p{Cc}\p{Cs}]{1,${serviceNameLengthMax}}$`, 'u');
-/** What the weight of a DNS record can say. */
+/** Maximum weight of an instance. It is the largest weight that a DNS SRV record can carry. */
 export const weightMax = 65_535;
 /** Maximum length of a host name in DNS. */
 export const serviceAddressBytesMax = 253;
 const serviceAddress = new RegExp(String.raw`^[\w.:%-]{0,${serviceAddressBytesMax}}$`);
 
-/** Whether a string can name a service: as in Consul nearly any can, but none with a control character. */
+/** Whether a string is a valid service name: 1 to 255 characters, without control characters. */
 export function isServiceName(text: string): boolean {
   return serviceName.test(text);
 }
 
 /**
- * Whether a text can be the address of an instance: an IP address (also with a zone), a host name
- * in ASCII, or empty. Characters with a meaning in URLs are refused, because users build URLs from
- * the address.
+ * Whether a string is a valid instance address: an IP address, an ASCII host name, or empty. Characters with a special
+ * meaning in URLs are refused, because users build URLs from the address.
  */
 export function isServiceAddress(text: string): boolean {
   return serviceAddress.test(text);

@@ -3,21 +3,21 @@
 import type { Cause } from './fact.ts';
 import type { Member, MemberStatus } from './member.ts';
 
-/** The lifecycle state of a server. `none`: it is not a member: not seen yet, reaped or pruned. */
+/** The status of a member, or `none` for a node that is not a member: it is unknown, reaped or pruned. */
 export type LifecycleState = MemberStatus | 'none';
 
 /** What `status$` emits: a member went from one status to another. */
 export interface StatusChange {
-  /** The member after the change; its last record if it is no longer a member. */
+  /** The member after the change. If `to` is `none`, this is its last record. */
   readonly member: Member;
   readonly from: LifecycleState;
   readonly to: LifecycleState;
-  /** When, in milliseconds of the node's clock (Unix epoch). */
+  /** When the status changed, in Unix milliseconds by this node's clock. */
   readonly at: number;
   readonly cause: Cause;
 }
 
-/** The lifecycle state of a record. It is `none` for no record, or one that Serf does not know. */
+/** The status of a record. It is `none` if there is no record, or if Serf does not list the node. */
 export function lifecycleStateOf(member: Member | undefined): LifecycleState {
   return member === undefined || member.memberState === 'none' ? 'none' : member.status;
 }

@@ -3,10 +3,7 @@
 import { sameBytes } from './bytes.ts';
 import type { Versions } from './member.ts';
 
-/**
- * The versions that Folkmoot understands and speaks: memberlist 1…5 (speaks 2, as Serf always
- * does), Serf 2…5.
- */
+/** The versions that Folkmoot supports. Like Serf, it understands memberlist 1 to 5, and speaks version 2. */
 export const ownVersions: Versions = {
   protocolMin: 1,
   protocolMax: 5,
@@ -18,10 +15,7 @@ export const ownVersions: Versions = {
 
 const ownBytes = write(ownVersions);
 
-/**
- * Reads a vector; missing bytes count as 0, as in memberlist. Folkmoot's own vector always gives
- * the same object.
- */
+/** Decodes a version vector. Missing bytes count as 0, as in memberlist. Folkmoot's own vector is never copied. */
 export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   if (sameBytes(bytes, ownBytes)) return ownVersions;
   const at = (index: number): number => bytes?.[index] ?? 0;
@@ -35,9 +29,7 @@ export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   };
 }
 
-/**
- * Writes a vector. Folkmoot's own versions always give the same array, which must not be modified.
- */
+/** Encodes a version vector. For Folkmoot's own versions the result is shared, so do not modify it. */
 export function versionsToBytes(versions: Versions): Uint8Array {
   return versions === ownVersions ? ownBytes : write(versions);
 }

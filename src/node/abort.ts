@@ -1,18 +1,17 @@
-/** Waits that the caller can abort with an `AbortSignal`. */
+/** Makes waits abortable with an `AbortSignal`. */
 
 import { optionError } from '../model/option-error.ts';
 
-/** Options of calls whose result the caller may stop awaiting. */
+/** The options of calls that wait for something. */
 export interface WaitOptions {
-  /** Rejects the call with the signal's reason. The operation that was started continues in the background. */
+  /** Aborts the wait: the call rejects with the signal's reason. An operation that has started keeps running. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Checks a signal before a wait; `null` means no signal, as for `fetch`.
+ * Validates a signal before a wait. As in `fetch`, `null` means no signal.
  *
- * @throws FolkmootError `ERR_OPTION` for anything that is not a signal; the signal's reason if it is already
- *   aborted.
+ * @throws FolkmootError `ERR_OPTION` if the value is not a signal. If the signal is already aborted, its reason.
  */
 export function admitSignal(signal: AbortSignal | null | undefined): void {
   if (signal === undefined || signal === null) return;

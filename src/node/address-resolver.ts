@@ -10,7 +10,7 @@ import { abortable } from './abort.ts';
 import { parseHostPort } from '../model/host-port.ts';
 import { optionError } from './option-values.ts';
 
-/** An address to join, and the text that it came from. */
+/** An IP address to join, and the string that it was resolved from. */
 export interface ResolvedTarget {
   readonly address: string;
   readonly target: JoinTarget;
@@ -20,7 +20,7 @@ export interface ResolvedTarget {
 export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
-  /** Set if the look-up itself has failed, so that the name may well exist. */
+  /** Set if the look-up itself failed, so the name may still exist. */
   readonly isInDoubt?: true;
 }
 
@@ -31,13 +31,13 @@ export interface Resolution {
 }
 
 export interface AddressOptions {
-  /** The port for addresses without one: this node's own bound port, as in memberlist. */
+  /** The port for addresses that do not name a port. */
   readonly portDefault: number;
   readonly signal?: AbortSignal | undefined;
   readonly resolver: NameResolver;
-  /** Looks up the target of an SRV record. Default: as any host. */
+  /** Looks up the target of an SRV record. By default it is resolved like any other host name. */
   readonly lookUpTarget?: (host: string, port: number) => Promise<readonly string[]>;
-  /** The most addresses that one name may give. Default {@link hostAddressesMax}. */
+  /** Maximum number of addresses for one name. Default {@link hostAddressesMax}. */
   readonly ipsMax?: number;
 }
 
@@ -50,18 +50,18 @@ const joinAddressesMax = 1_024;
  */
 export const hostAddressesMax = 64;
 
-/** How long the addresses that are known wait for the names that are still being looked up. */
+/** How long resolved addresses wait for slower look-ups, so that they can be joined in one batch. */
 const batchMs = 100;
 
-/** `_service._tcp.domain`. A host name has no underscores in these places. */
+/** Matches `_service._tcp.domain`. Ordinary host names do not contain such underscores. */
 const srvName = /^_[^.]+\._(?:tcp|udp)(?:\.|$)/i;
 
 /**
- * Resolves `host`, `host:port`, `[v6]:port`, a bare IPv6 address or an SRV name, each optionally after
- * `nodename/`. Names are looked up all at once, and each of their addresses becomes a target. Usually there is one
- * batch, in the order given; a look-up that is slow comes in a later one.
+ * Resolves `host`, `host:port`, `[v6]:port`, a bare IPv6 address or an SRV name, each with an optional prefix
+ * `nodename/`. All names are looked up in parallel, and each IP address becomes a target. Usually there is one batch,
+ * in the order of `addresses`. The result of a slow look-up comes in a later batch.
  *
- * @throws FolkmootError `ERR_OPTION` for a text that is not an address; the signal's reason when aborted.
+ * @throws FolkmootError `ERR_OPTION` for an invalid address. If the signal is aborted, its reason.
  */
 export async function* resolveInBatches(
   addresses: readonly string[],
@@ -90,7 +90,7 @@ function merged(parts: readonly Resolution[]): Resolution {
   };
 }
 
-/** Never rejects. */
+/** Resolves one address. Never rejects: a failed look-up is reported in `unknown`. */
 async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promise<Resolution> {
   const { resolver, portDefault, lookUpTarget = resolver.ips, ipsMax = hostAddressesMax } = options;
   const { host, port = portDefault } = wanted;
@@ -107,7 +107,7 @@ async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promi
     records.length === 0
       ? [targetsOf({ ...wanted, port }, own)]
       : records.map((record) =>
-          // The final dot keeps the search domains away from a name that is complete.
+          // The final dot marks the name as complete, so that no search domain is appended.
           targetsOf({ ...wanted, host: record.name, port: record.port }, () =>
             lookUpTarget(`${record.name}.`, record.port),
           ),
@@ -147,7 +147,7 @@ interface WantedAddress {
   readonly name: string | undefined;
 }
 
-/** @throws FolkmootError `ERR_OPTION` unless `join` takes this list. */
+/** @throws FolkmootError `ERR_OPTION` unless this is a valid array of addresses for `join`. */
 export function checkAddresses(addresses: readonly string[]): void {
   if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > joinAddressesMax) {
     const remedy = `Give a list of 1 to ${joinAddressesMax} addresses, such as ['127.0.0.1:7946'].`;
@@ -171,20 +171,19 @@ function readAddress(address: string): WantedAddress | undefined {
   return host === '' || name === '' ? undefined : { address, host, port, name };
 }
 
-/** The host of an address to join; `undefined` if the text is none. */
+/** The host of an address to join, or `undefined` if the address is invalid. */
 export function hostOf(text: string): string | undefined {
   return readAddress(text)?.host;
 }
 
-/** Whether a text has the form of an address to join. */
+/** Whether a string is a valid address for `join`. */
 export function isJoinable(text: string): boolean {
   return readAddress(text) !== undefined;
 }
 
 /**
- * Keeps the texts that are valid addresses, for callers that join a list written by others: as in Serf's
- * agent, an invalid entry does not keep the others from being joined. If no entry is valid, returns all of
- * them, so that `join` reports the error.
+ * Filters out invalid addresses, so that one bad entry does not prevent a join, as in Serf's agent. If no entry is
+ * valid, it returns all of them, so that `join` reports the error.
  */
 export function joinable(texts: readonly string[]): readonly string[] {
   const addresses = texts.filter(isJoinable);

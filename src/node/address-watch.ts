@@ -1,4 +1,4 @@
-/** Notices when the machine loses the IP address that the node advertises, as by DHCP or a new network. */
+/** Notices when the machine loses the IP address that the node advertises, for example after a DHCP change. */
 
 import { isLoopback, unmapIp } from '../model/address.ts';
 import type { Interfaces } from './advertise.ts';
@@ -11,13 +11,13 @@ export class AddressWatch {
   #isGone = false;
   readonly #timer: NodeJS.Timeout | undefined;
 
-  /** An address that the machine does not have at the start, such as that of a NAT, is not watched. */
+  /** Does nothing if the machine does not have the address at the start, as with the public address of a NAT. */
   constructor(advertised: string, interfaces: () => Interfaces, log: NodeLogger) {
     const ip = unmapIp(advertised);
     if (isLoopback(ip) || !ipsOf(interfaces).has(ip)) return;
     this.#timer = setInterval(() => {
       const ips = ipsOf(interfaces);
-      // Without any address, not even loopback's, the list could not be read.
+      // An empty set means that the interfaces could not be read, because every machine has a loopback address.
       if (ips.size === 0 || ips.has(ip) !== this.#isGone) return;
       this.#isGone = !this.#isGone;
       if (!this.#isGone) return log.info({ address: ip }, 'the advertised address is back');

@@ -18,8 +18,8 @@ export type Interfaces = NodeJS.Dict<readonly NetworkInterfaceInfo[]>;
 const privateRanges: readonly string[] = ['private', 'carrierGradeNat', 'uniqueLocal'];
 
 /**
- * Other ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Pod networks
- * use them where private addresses have run out. VPNs and proxies do too, so they are the second choice.
+ * Other ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Pod networks use
+ * them when private addresses run out. They are only the second choice, because VPNs and proxies use them too.
  */
 const reservedRanges: readonly string[] = ['reserved', 'benchmarking', 'deprecatedSiteLocal'];
 
@@ -33,9 +33,9 @@ const unroutedRanges: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The address to advertise when the node is bound to a wildcard and `advertise` is not set: a private address
- * of an interface, as memberlist picks it. A public address is never chosen automatically: without
- * encryption, that would open the cluster to the world.
+ * Chooses the address to advertise if the node is bound to a wildcard and `advertise` is not set. Like memberlist, it
+ * takes a private address of an interface. It never takes a public address, because that would open an unencrypted
+ * cluster to the internet.
  *
  * @throws FolkmootError `ERR_OPTION` if no interface has a private address.
  */
@@ -75,10 +75,7 @@ function remedyFor(publicIps: readonly string[]): string {
   );
 }
 
-/**
- * The machine's interfaces, starting with that of the default route: others are often virtual and cannot be
- * reached.
- */
+/** The machine's interfaces. The interface of the default route comes first, because others are often virtual. */
 function systemInterfaces(): Interfaces {
   const interfaces = networkInterfaces();
   const name = defaultInterface();
@@ -95,7 +92,7 @@ function defaultInterface(): string | undefined {
   }
 }
 
-/** The interface of the default route with the lowest metric, in the format of Linux's `/proc/net/route`. */
+/** Parses Linux's `/proc/net/route`, and returns the interface of the default route with the lowest metric. */
 export function defaultRoute(table: string): string | undefined {
   const routes = table.split('\n').map((line) => line.trim().split(/\s+/));
   const defaults = routes.filter(
@@ -105,7 +102,7 @@ export function defaultRoute(table: string): string | undefined {
   return defaults[0]?.[0];
 }
 
-/** Whether the internet may reach this address, so that a cluster without keys is open to anybody. */
+/** Whether this address may be reachable from the internet. */
 export function isPublic(ip: string): boolean {
   return !unroutedRanges.has(rangeOf(ip));
 }

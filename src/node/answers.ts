@@ -1,4 +1,4 @@
-/** Incoming queries: emitted with their raw payloads, and answered by handlers, on the main thread. */
+/** Emits incoming queries, and runs their handlers on the main thread. */
 
 import { map } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -16,18 +16,18 @@ import { optionError } from './option-values.ts';
 import { encodeFor, payloadBytes } from './payload-codec.ts';
 import type { PayloadInput } from './payload-codec.ts';
 
-/** Maximum number of queries that handlers process at one time; further ones are counted, but not answered. */
+/** Maximum number of handlers that run at once. Further queries are counted, but not answered. */
 export const answersRunningMax = 1_024;
 
 /** A query that this node has received. */
 export interface IncomingQuery<T = Uint8Array> extends Omit<ReceivedQuery, 'id' | 'payload'> {
   readonly payload: T;
   /**
-   * Sends the answer. A query can be answered once.
+   * Sends the answer. A query can be answered only once.
    *
-   * @throws FolkmootError `ERR_QUERY_CLOSED` if it was answered before or its deadline has passed;
-   *   `ERR_RESPONSE_SIZE` if the encoded answer is larger than `queryResponseBytesMax`: a shorter one may be
-   *   tried.
+   * @throws FolkmootError `ERR_QUERY_CLOSED` if the query has been answered, or its deadline has passed.
+   * `ERR_RESPONSE_SIZE` if the encoded answer is larger than `limits.queryResponseBytesMax`; you can then try a shorter
+   * answer.
    */
   respond(payload: PayloadInput): Promise<void>;
 }
@@ -38,19 +38,18 @@ export interface AnswerHandle extends Disposable {
   unsubscribe(): void;
 }
 
-/** The part of a node that answers queries. Guarantees: docs/MESSAGING.md. */
+/** The methods of a node for answering queries. See docs/MESSAGING.md for the guarantees. */
 export interface AnswerApi {
-  /** Every query from now on that is addressed to this node, including its own queries. Completes at shutdown. */
+  /** Emits each query that is addressed to this node, including the node's own queries. Completes at shutdown. */
   readonly query$: Observable<IncomingQuery>;
   /**
-   * Registers the handler for the queries of one name. What it returns, or its promise resolves to, is sent
-   * as the answer; for `undefined`, no answer is sent. If it throws, the error is logged and counted, and no
-   * answer is sent.
+   * Registers the handler for the queries with one name. The handler's result, or the value of its promise, is sent as
+   * the answer. No answer is sent if the result is `undefined`. If the handler throws, the error is logged and counted,
+   * and no answer is sent.
    *
-   * The handler runs on the main thread: while that is blocked, answers are late or missing. Acks do not wait
-   * for the handler.
+   * The handler runs on the main thread, so a blocked main thread delays answers. Acks do not wait for the handler.
    *
-   * @throws FolkmootError `ERR_OPTION` if the name has a handler already: a query has one answer.
+   * @throws FolkmootError `ERR_OPTION` if this name already has a handler.
    */
   answer<RequestOut, ResponseIn>(
     query: QueryDefinition<never, RequestOut, ResponseIn, unknown>,

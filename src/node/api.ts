@@ -19,48 +19,48 @@ import type { Messaging } from './messaging.ts';
 import type { ObservingApi } from './observing.ts';
 import type { TagsInput } from './option-values.ts';
 
-/** Why a node is shut down. */
+/** Why a node has shut down. */
 export type CloseReason =
-  /** By `shutdown()` or disposal; `hasLeft`: whether the node had left the cluster before. */
+  /** The program stopped the node. `hasLeft` tells whether the node left the cluster first. */
   | { readonly kind: 'shutdown'; readonly hasLeft: boolean }
-  /** By a fatal error: `ERR_NAME_CONFLICT` or `ERR_WORKER`. */
+  /** A fatal error ended the node: `ERR_NAME_CONFLICT` or `ERR_WORKER`. */
   | { readonly kind: 'failed'; readonly error: FolkmootError };
 
 export type { FailedAddress, SeedStats, WaitOptions };
 
+/** The options of `node.join`. */
 export interface JoinOptions extends WaitOptions {
-  /** Ignore user events from before the join. Default false, as in Serf. */
+  /** Whether to skip the user events that were sent before the join. Default `false`, as in Serf. */
   readonly ignoreOld?: boolean | undefined;
 }
 
+/** The options of `node.forceLeave`. */
 export interface ForceLeaveOptions extends WaitOptions {
-  /** Remove the member at once, instead of listing it as left for a day. Default false. */
+  /** Whether to remove the member at once, instead of listing it as `left` for a day. Default `false`. */
   readonly prune?: boolean | undefined;
 }
 
+/** The options of `stop` on a node, a registry or a served service. */
 export interface StopOptions {
-  /** The longest time that the whole stop may take. Default 25,000. */
+  /** The maximum duration of the whole stop, in milliseconds. Default 25,000. */
   readonly timeoutMs?: number | undefined;
 }
 
+/** The result of `node.join`. */
 export interface JoinResult {
-  /**
-   * The addresses of the other nodes that answered, in the order of their answers; several are tried at once.
-   * Empty if no node but this one was reached.
-   */
+  /** The addresses of the other nodes that answered, in the order of their answers. Empty if no other node answered. */
   readonly joined: readonly Address[];
+  /** The addresses that could not be resolved or joined. */
   readonly failures: readonly FailedAddress[];
 }
 
-/**
- * The result of a leave. `complete`: whether the leave message was retransmitted as often as planned, and not
- * cut short by `broadcastTimeoutMs`.
- */
+/** The result of `node.leave`. */
 export interface LeaveResult {
+  /** `false` if `broadcastTimeoutMs` passed before the leave message was sent as often as planned. */
   readonly complete: boolean;
 }
 
-/** A read-only view of the journal: the latest facts, and the members as they were before them (`base`). */
+/** A read-only view of the journal. It has the latest facts, and in `base` the members before the oldest fact. */
 export type JournalView = Pick<
   Journal,
   'lastIndex' | 'base' | 'entries' | 'since' | 'about' | 'replay'
@@ -69,131 +69,136 @@ export type JournalView = Pick<
 /** Statistics of the running node. Counters never decrease. */
 export interface NodeStats extends RuntimeStats, MessageStats {
   readonly state: LocalNodeState;
+  /** Whether the node has an encryption key. */
   readonly encrypted: boolean;
   readonly isReady: boolean;
   /** Whether the machine has lost the IP address that the node advertises. */
   readonly isAddressGone: boolean;
+  /** One entry for each source of seeds. */
   readonly seeds: readonly SeedStats[];
 }
 
 /**
- * A node of the cluster. All commands but `shutdown` reject with `ERR_STATE` once the node is leaving, has
- * left or is shut down, and with `ERR_NAME_CONFLICT` or `ERR_WORKER` if one of these errors ended it.
+ * A running node of the cluster, as `createNode` returns it.
+ *
+ * Once the node is leaving, has left or is shut down, its commands reject with `ERR_STATE`. If `ERR_NAME_CONFLICT` or
+ * `ERR_WORKER` ended the node, they reject with that error. `stop` and `shutdown` can be called in any state.
  */
 export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
+  /** The name of this node. */
   readonly name: string;
   /** The advertised address, at which other members reach this node. */
   readonly address: Address;
   /** The address on which this node listens, with the actual port if port 0 was requested. */
   readonly bound: Address;
   /**
-   * Every member by name, in any status, including this node. Always current: it is updated synchronously,
-   * just before `member$` emits. Members are immutable; a change creates a new object.
+   * All members by name, in any status, including this node. The map is live: it changes just before `member$` emits.
+   * Each member is immutable, so a change creates a new object.
    */
   readonly members: ReadonlyMap<string, Member>;
   /**
-   * The same as an observable state: each subscriber gets the current members at once, then each new state,
-   * once per batch of changes. The value is a frozen array in the order of `members`. A member that did not
-   * change remains the same object, and so does the array while nothing changes. Completes at shutdown.
+   * Emits all members on subscription, and again after each batch of changes. The value is a frozen array in the order
+   * of `members`. An unchanged member stays the same object. Completes at shutdown.
    *
-   * React: `useSyncExternalStore(members$.onChange, members$.getSnapshot, members$.getSnapshot)`.
+   * In React: `useSyncExternalStore(members$.onChange, members$.getSnapshot, members$.getSnapshot)`.
    */
   readonly members$: StateObservable<readonly Member[]>;
   /** The member record of this node. */
   readonly local: Member;
   /**
-   * Changes of the membership from now on: Serf's member-join, member-leave, member-failed, member-update and
-   * member-reap. To start from the current state, read `members` first: both are updated synchronously, so no
-   * change is missed in between. Completes at shutdown.
+   * Emits Serf's member events: `member-join`, `member-leave`, `member-failed`, `member-update` and `member-reap`. It
+   * does not replay past events. If you read `members` and subscribe in the same tick, you miss no change. Completes at
+   * shutdown.
    */
   readonly member$: Observable<MemberEvent>;
   /**
-   * Every change of a member's status from now on: alive, suspect, leaving, left, failed, and `none` for a
-   * node that is not a member yet, or no longer. Emits right before `member$`. Completes at shutdown.
+   * Emits each change of a member's status, just before `member$` emits. The status `none` means that the node is not a
+   * member yet, or no longer. Completes at shutdown.
    */
   readonly status$: Observable<StatusChange>;
-  /** Suspicions of members, and their refutations. Most suspicions are refuted. */
+  /** Emits when a member is suspected of having failed, and when it refutes this. Most suspicions are refuted. */
   readonly suspicion$: Observable<SuspicionEvent>;
-  /** The latest facts, each with its cause. At most `journalEntriesMax`. */
+  /**
+   * The latest changes of the membership ("facts"), each with its cause. It keeps at most `journalEntriesMax` facts.
+   */
   readonly journal: JournalView;
-  /** The lifecycle state of this node: the current one first, then each change. Completes after `'shutdown'`. */
+  /** Emits the state of this node on subscription, and after each change. Completes after `'shutdown'`. */
   readonly state$: Observable<LocalNodeState>;
+  /** The current state of this node. */
   readonly state: LocalNodeState;
   /** Resolves when the node is shut down, for whatever reason. Never rejects. */
   readonly closed: Promise<CloseReason>;
   /**
-   * Whether this node knows its cluster: it has joined, or its seeds and its snapshot were tried and it is the
-   * first, and there are `minMembers`. Until then, a member that is missing in `members` may well exist. A node
-   * without these options is ready at once. It stays ready when it leaves: see `state` for that.
+   * Whether this node knows its cluster. Until then, a member may exist even though `members` lacks it.
+   *
+   * A node is ready when it has joined a cluster, or has tried all seeds and found that it is the first member. It must
+   * also know `minMembers` live members. A node without seeds, a snapshot and `minMembers` is ready at once. The value
+   * stays `true` after the node has left; `state` tells you about that.
    */
   readonly isReady: boolean;
 
   /**
-   * Resolves when the node is ready ({@link isReady}).
+   * Resolves when {@link isReady} becomes `true`.
    *
-   * @throws FolkmootError `ERR_STATE` if the node is shut down before that.
+   * @throws FolkmootError `ERR_STATE` if the node shuts down first.
    */
   ready(options?: WaitOptions): Promise<void>;
   /**
-   * Joins the cluster of the nodes at `addresses`: `host`, `host:port`, `[v6]:port`, a bare IPv6 address or
-   * an SRV name, each optionally prefixed by `nodename/`; the default port is this node's own, or Consul's with the option `consul`. All addresses are tried,
-   * including every address of a host name, except this node's own, so that all machines can use the same
-   * list. Resolves if at least one node answered. If the list contains this node and no other node answered,
-   * it resolves with an empty `joined`, because this may be the first node of its cluster. It tries once:
-   * the option `seeds` goes on trying. With an open registry, it also waits for the cluster's services.
+   * Tries once to join the cluster of the nodes at `addresses`. To keep trying, use the option `seeds` instead.
    *
-   * @throws FolkmootError `ERR_JOIN` if no node answered and this node is not on the list: `details.failures`
-   *   has a {@link FailedAddress} for each address. `ERR_OPTION` for a text that is not an address; then none
-   *   was tried.
+   * An address is `host`, `host:port`, `[v6]:port`, a bare IPv6 address or an SRV name, with an optional prefix
+   * `nodename/`. The default port is this node's own port, or 8301 with the option `consul`. The node tries every IP
+   * address of every name. It skips its own addresses, so all machines can use the same list.
+   *
+   * Resolves if at least one node answered. If the list contains this node and no other node answered, it resolves with
+   * an empty `joined`, because this node may be the first. With an open registry, it also waits for the cluster's
+   * services.
+   *
+   * @throws FolkmootError `ERR_JOIN` if no node answered and the list does not contain this node; `details.failures`
+   * has a {@link FailedAddress} for each address. `ERR_OPTION` if an address is invalid; then no address is tried.
    */
   join(addresses: readonly string[], options?: JoinOptions): Promise<JoinResult>;
   /**
-   * Calls `follower` once for each other member, now and whenever one joins. Its signal is aborted when that member
-   * has failed or left, and when this node leaves. It is called again when the member's address changes, and with
-   * back-off after it has thrown.
+   * Calls `follower` once for each other member: for the current members, and for each member that joins later. The
+   * follower's signal is aborted when that member fails or leaves, and when this node leaves. `follower` is called
+   * again if the member's address changes. If `follower` throws, it is retried with back-off.
    */
   follow(follower: Follower<Member>, options?: FollowOptions): Following<Member>;
   /**
-   * Leaves the cluster gracefully, by broadcasting a leave message. The node still answers until it is shut
-   * down. Resolves when the message has spread, at the latest after twice `broadcastTimeoutMs` plus
-   * `leavePropagateDelayMs`. Further calls wait for the same leave.
+   * Leaves the cluster gracefully by broadcasting a leave message. The node keeps running until `shutdown` is called.
+   * Resolves when the message has been broadcast, at the latest after `2 × broadcastTimeoutMs + leavePropagateDelayMs`.
+   * Further calls wait for the same leave.
    */
   leave(options?: WaitOptions): Promise<LeaveResult>;
   /**
-   * Stops gracefully and quickly: drains and closes what `registry.serve` serves, leaves the cluster, and shuts
-   * down. Unlike `leave`, it does not stay for the gossip after it has told every member directly. Further calls
-   * wait for the same stop. A step that fails or takes too long is logged, and the stop goes on.
+   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. It is
+   * faster than `leave`, because it does not wait for gossip once it has told every member directly. If a step fails or
+   * takes too long, it is logged and the stop continues. Further calls wait for the same stop.
    */
   stop(options?: StopOptions): Promise<void>;
-  /** Stops at once, without leaving the cluster: to the other members it looks like a crash. Idempotent. */
+  /** Stops at once, without leaving the cluster. The other members see a crash. It is safe to call this twice. */
   shutdown(): Promise<void>;
   /**
-   * Changes the status of a failed member to left. A member that is alive refutes this by itself. `known`:
-   * whether there is a member of this name; if not, the leave message is broadcast all the same, as in Serf.
+   * Changes the status of a failed member to `left`. If the member is in fact alive, it refutes this and stays. As in
+   * Serf, the leave message is broadcast even for an unknown name; `known` is then `false`.
    *
    * @throws FolkmootError `ERR_TIMEOUT` if the message was not sent within `broadcastTimeoutMs`.
    */
   forceLeave(name: string, options?: ForceLeaveOptions): Promise<{ readonly known: boolean }>;
   /**
-   * Replaces all tags, and resolves when the update has been broadcast. On a node with a registry, the tag
-   * `rg` belongs to the registry and cannot be changed here; with the option `consul`, its tags stay.
+   * Replaces all tags of this node, and resolves when the update has been broadcast. The registry's tag `rg` and the
+   * tags from the option `consul` cannot be changed or removed.
    *
-   * @throws FolkmootError `ERR_TAGS_SIZE` if the tags take more than 512 bytes encoded: nothing was changed.
-   *   `ERR_TIMEOUT` if the update was not sent within `broadcastTimeoutMs`: the tags are changed all the
-   *   same.
+   * @throws FolkmootError `ERR_TAGS_SIZE` if the encoded tags are larger than 512 bytes; then nothing changes.
+   * `ERR_TIMEOUT` if the update was not sent within `broadcastTimeoutMs`; the tags have still changed.
    */
   setTags(tags: TagsInput, options?: WaitOptions): Promise<void>;
-  /** Statistics of the protocol, the sockets and the codec. */
+  /** Returns the counters of the protocol, the sockets, the seeds and dropped input. */
   stats(): Promise<NodeStats>;
-  /**
-   * Lets the node keep the process alive, which is the default; `unref` turns this off. A running command
-   * always keeps the process alive.
-   */
+  /** Makes the node keep the process alive. This is the default, so call it only to undo `unref`. */
   ref(): void;
+  /** Lets the process exit while the node is running. A pending command still keeps the process alive. */
   unref(): void;
-  /**
-   * As `stop`, but stays as long as `leave` does. Idempotent; concurrent calls share one promise. Does not reject
-   * if the leave fails.
-   */
+  /** Like `stop`, but also waits while gossip repeats the leave message. It does not reject if the leave fails. */
   [Symbol.asyncDispose](): Promise<void>;
 }

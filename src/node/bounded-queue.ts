@@ -1,6 +1,6 @@
 /** A bounded queue between a producer and a consumer that iterates asynchronously. */
 
-/** An async iterator for one consumer: all iterators of a queue take from the same items. */
+/** An async iterator for a single consumer. All iterators of a queue share the same items. */
 export class BoundedQueue<T> implements AsyncIterableIterator<T> {
   readonly #itemsMax: number;
   readonly #abandoned: () => void;
@@ -18,10 +18,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
     this.#abandoned = abandoned;
   }
 
-  /**
-   * Adds an item. Returns false if the queue was full and dropped it; after the end, items are ignored and it
-   * returns true.
-   */
+  /** Adds an item. Returns `false` if the queue is full and drops the item. After the end, it ignores items. */
   push(item: T): boolean {
     if (this.#end !== undefined) return true;
     const waiting = this.#waiting.shift();

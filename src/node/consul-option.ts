@@ -6,21 +6,22 @@ import type { ConsulPool } from '../core/consul-pool.ts';
 import type { Tags } from '../model/member.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
+/** The type of the option `consul`. */
 export interface ConsulMemberInput {
-  /** The datacenter, as the configuration of Consul's agents names it. */
+  /** The name of the datacenter, as in the configuration of the Consul agents. */
   readonly datacenter: string;
-  /** The network segment, which only Consul Enterprise has. Default: the default one. */
+  /** The network segment, a feature of Consul Enterprise. Default: the default segment. */
   readonly segment?: string | undefined;
   /**
-   * The UUID by which Consul's catalog knows this node. Default: one that follows from the datacenter and the
-   * name, so that a node has the same after each start, without a file.
+   * The UUID of this node in Consul's catalog. Default: a UUID derived from the datacenter and the node's name, so it
+   * stays the same across restarts.
    */
   readonly nodeId?: string | undefined;
 }
 
 export interface ConsulMembership {
   readonly pool: ConsulPool;
-  /** The tags by which Consul's servers know a client agent. */
+  /** The tags by which Consul's servers recognise a client agent. */
   readonly tags: Tags;
 }
 
@@ -47,7 +48,7 @@ export function parseConsul(input: unknown, nodeName: string): ConsulMembership 
 
 const fixedTags = {
   role: 'node',
-  // The versions of the RPC between Consul's agents, as those of 1.8 announce them.
+  // The versions of Consul's internal RPC protocol, as agents of Consul 1.8 announce them.
   vsn: '2',
   vsn_min: '2',
   vsn_max: '3',
@@ -57,7 +58,7 @@ const fixedTags = {
 
 const tagNames: ReadonlySet<string> = new Set([...Object.keys(fixedTags), 'dc', 'segment', 'id']);
 
-/** Consul writes the names of datacenters in lower case, whatever its configuration has. */
+/** Consul converts the names of datacenters to lower case, so this function does too. */
 function parseDatacenter(input: unknown): string {
   const datacenter = typeof input === 'string' ? input.toLowerCase() : '';
   if (/^[a-z0-9_-]+$/.test(datacenter)) return datacenter;
@@ -73,8 +74,8 @@ function parseNodeId(input: unknown): string {
 }
 
 /**
- * A UUID of version 8 (RFC 9562) from a digest. Names are unique in a pool, so these are too: Consul's agents
- * refuse to join a pool in which two members have the same.
+ * Derives a version 8 UUID (RFC 9562) from the node's name. Names are unique in a pool, so the UUIDs are too. This
+ * matters because Consul agents refuse to join a pool in which two members have the same id.
  */
 function nodeIdOf(datacenter: string, nodeName: string): string {
   const digest = createHash('sha256').update(`${datacenter}\0${nodeName}`).digest();
@@ -85,9 +86,9 @@ function nodeIdOf(datacenter: string, nodeName: string): string {
 }
 
 /**
- * Adds Consul's tags to the user's own.
+ * Adds Consul's tags to the user's tags.
  *
- * @throws FolkmootError `ERR_OPTION` if one of the user's has the name of one of Consul's, and another value.
+ * @throws FolkmootError `ERR_OPTION` if a user's tag has the name of a Consul tag, but a different value.
  */
 export function withConsulTags(own: Tags, consul: ConsulMembership | undefined): Tags {
   if (consul === undefined) return own;
@@ -100,7 +101,7 @@ export function withConsulTags(own: Tags, consul: ConsulMembership | undefined):
   return new Map([...own, ...consul.tags]);
 }
 
-/** The user's own tags among those of a node. */
+/** Removes Consul's tags from a node's tags, which leaves the user's tags. */
 export function withoutConsulTags(tags: Tags, consul: ConsulMemberInput | undefined): Tags {
   return consul === undefined ? tags : new Map([...tags].filter(([name]) => !tagNames.has(name)));
 }

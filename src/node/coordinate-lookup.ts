@@ -17,28 +17,31 @@ export interface NearMember {
   readonly rttMs: number | undefined;
 }
 
+/** The options of `node.nearest`. */
 export interface NearestOptions {
   /** The member from which round-trip times are measured. Default: this node. */
   readonly from?: string | undefined;
 }
 
 /**
- * The part of a node that estimates round-trip times. It uses Vivaldi network coordinates, as Serf does:
- * members derive them from the regular probes, so that the round-trip time between two members can be
- * estimated even if they have never communicated. After some minutes, the estimates are accurate to about ten
- * per cent.
+ * The methods of a node for estimating round-trip times. Like Serf, members compute Vivaldi network coordinates from
+ * the regular probes. The coordinates give an estimate for any two members, even if they have never communicated. After
+ * a few minutes, the estimates are accurate to about 10 %.
  *
- * @throws FolkmootError `ERR_OPTION` if coordinates are turned off (`limits.coordinates`).
+ * @throws FolkmootError `ERR_OPTION` from each method if `limits.coordinates` is `false`.
  */
 export interface CoordinateApi {
-  /** The estimated round-trip time between two members in milliseconds; `b` is by default this node. */
+  /**
+   * Estimates the round-trip time between the members `a` and `b`, in milliseconds. `b` defaults to this node. Resolves
+   * to `undefined` if the coordinate of either member is unknown.
+   */
   rtt(a: string, b?: string): Promise<number | undefined>;
   /**
-   * The given members (default: all that are alive, except `from`), nearest first; those of unknown distance
-   * come last.
+   * Sorts the named members by round-trip time, nearest first. Members at an unknown distance come last. Without
+   * `names`, it sorts all alive members except `options.from`.
    */
   nearest(names?: Iterable<string>, options?: NearestOptions): Promise<readonly NearMember[]>;
-  /** The coordinate that a member (default: this node) last reported, in seconds. */
+  /** The coordinate that a member last reported, in seconds. `name` defaults to this node. */
   coordinate(name?: string): Promise<Coordinate | undefined>;
 }
 
@@ -73,7 +76,7 @@ export class CoordinateLookup implements CoordinateApi {
   ): Promise<readonly NearMember[]> {
     checkLeniently('nearest', options, ['from'], this.#options.log);
     const { from = this.#options.name } = options;
-    // A text is an iterable too: of its characters.
+    // A string is iterable too, and would be read as one name per character.
     if (typeof names === 'string') throw optionError('names', names, 'Give a list of names.');
     const wanted = names === undefined ? this.#others(from) : [...names];
     const view = await this.#view([from, ...wanted]);

@@ -4,13 +4,13 @@ import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from './option-values.ts';
 
-/** The definition of a user event, to be shared by all nodes of a program. It has no state: any node may use it. */
+/** The name and the payload type of a user event, as `defineEvent` returns them. It works with any node. */
 export interface EventDefinition<In, Out = In> extends ResolvedCodec<In, Out> {
   readonly kind: 'event';
   readonly name: string;
 }
 
-/** The definition of a query, to be shared by all nodes of a program: the types of its requests and its responses. */
+/** The name and the payload types of a query, as `defineQuery` returns them. It works with any node. */
 export interface QueryDefinition<
   RequestIn,
   RequestOut = RequestIn,
@@ -23,21 +23,21 @@ export interface QueryDefinition<
   readonly response: ResolvedCodec<ResponseIn, ResponseOut>;
 }
 
-/** The payloads of a query. One that is left out may be any JSON value. */
+/** The payload types of a query. An omitted payload type allows any JSON value. */
 export interface QueryPayloads<RequestIn, RequestOut, ResponseIn, ResponseOut> {
   readonly request?: Payloads<RequestIn, RequestOut>;
   readonly response?: Payloads<ResponseIn, ResponseOut>;
 }
 
 /**
- * Declares a user event. Without `payloads` it carries any JSON value, of type `unknown`.
+ * Defines a user event. `payloads` is a Standard Schema or a codec. Without it, the payload is any JSON value.
  *
  * ```ts
  * const deploy = defineEvent('deploy', z.object({ version: z.string() }));
  * const raw = defineEvent('blob', { encode: (bytes: Uint8Array) => bytes, decode: (bytes) => bytes });
  * ```
  *
- * @throws FolkmootError `ERR_OPTION` for a name that is not a string.
+ * @throws FolkmootError `ERR_OPTION` if the name is not a string.
  */
 export function defineEvent(name: string): EventDefinition<unknown>;
 export function defineEvent<In, Out = In>(
@@ -51,9 +51,9 @@ export function defineEvent(name: string, payloads?: Payloads<unknown>): EventDe
 }
 
 /**
- * Declares a query: the payloads of its requests and of its responses.
+ * Defines a query, with the payload types of its request and its response.
  *
- * @throws FolkmootError `ERR_OPTION` for a name that is not a string, or is reserved (`_serf_…`).
+ * @throws FolkmootError `ERR_OPTION` if the name is not a string, or begins with the reserved prefix `_serf_`.
  */
 export function defineQuery<
   RequestIn = unknown,

@@ -1,7 +1,4 @@
-/**
- * Delegates, by which a program takes decisions for its node: their types, their defaults, and how they are
- * called.
- */
+/** Delegates are functions by which a program makes decisions for its node. This file validates and calls them. */
 
 import type {
   Candidate,
@@ -18,33 +15,32 @@ import { optionError, parseChoice, refuseUnknown } from './option-values.ts';
 import { defaultLimits } from './profiles.ts';
 
 /**
- * A delegate's decision on a candidate: a boolean, or a refusal with its reason. An error that it throws is a
- * refusal with the error's message.
+ * The result of `merge` or `alive`: a boolean, or an object that gives the reason for a refusal. If the delegate
+ * throws, that counts as a refusal, and the error's message is the reason.
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** Where candidates come from. */
+/** Tells a delegate where the information about its candidates came from. */
 export interface CandidateOrigin {
   /** `ip:port` of the node that sent the message about the candidates. */
   readonly via: string;
 }
 
 /**
- * Functions by which a program takes decisions for its node. All are called on the main thread.
+ * Functions by which a program makes decisions for its node. They all run on the main thread.
  *
- * `merge` and `alive` are called on behalf of the engine's thread: the member or join in question waits for
- * the verdict, the rest of the protocol does not. If there is no verdict within `timeoutMs`, for example
- * because the main thread is blocked, `onTimeout` applies. The other delegates have no deadline, since
- * nothing waits for them.
+ * `merge` and `alive` may be async. Only the join or the member in question waits for the result, and the rest of the
+ * protocol continues. If there is no result within `timeoutMs`, `onTimeout` decides.
  */
 export interface Delegates {
   /**
-   * Decides whether the member list of another node may be merged with that of this node. Called when this
-   * node joins, and when others join through it, with all nodes that are alive in the other list (this node
-   * may be among them); not called for the regular push/pulls between members. If it refuses a join of this
-   * node, `join` rejects with the reason; a node that tried to join this one is not notified, as in Serf.
-   * Also as in Serf, it is called for single nodes, unless `alive` is set: refused nodes know this node's
-   * address, and may still arrive by gossip.
+   * Decides whether this node may merge another node's member list with its own. It is called when this node joins
+   * another node, and when another node joins this one. It is not called for the regular push/pulls.
+   *
+   * `candidates` are the alive nodes in the other list, which may include this node. After a refusal, this node's
+   * `join` rejects with the reason. A refused remote node is not notified, as in Serf.
+   *
+   * If `alive` is not set, `merge` is also called for single nodes, because a refused node can still arrive by gossip.
    */
   readonly merge?:
     | ((
@@ -53,9 +49,9 @@ export interface Delegates {
       ) => DelegateVerdict | Promise<DelegateVerdict>)
     | undefined;
   /**
-   * Decides whether a node may be a member here. Called when the node is new, has returned, has moved to
-   * another address or has changed its tags. A refused node is not listed, and its alive message is not
-   * passed on; the delegate is called again at its next alive message.
+   * Decides whether a node may be a member. It is called when the node is new, has returned, has moved to another
+   * address or has changed its tags. This node does not list a refused node, and does not forward its alive message.
+   * The delegate is called again at the refused node's next alive message.
    */
   readonly alive?:
     | ((
@@ -68,19 +64,19 @@ export interface Delegates {
   /** The verdict if `merge` or `alive` does not answer in time. Default `'refuse'`: a refused node tries again. */
   readonly onTimeout?: 'accept' | 'refuse' | undefined;
   /**
-   * Returns how long to keep a member that has failed or left, in milliseconds. `defaultMs` is the usual time
-   * (`reconnectTimeoutMs` or `tombstoneTimeoutMs`). Called once when the member fails or leaves, and again if
-   * the node's thread is restarted. The usual time applies until the engine has the result, and if the
-   * function throws or returns no such number.
+   * Returns how long to keep a member that has failed or left, in milliseconds. `defaultMs` is the value of
+   * `limits.reconnectTimeoutMs` or `limits.tombstoneTimeoutMs`. That default applies if the function throws or returns
+   * an invalid value. The function is called when the member fails or leaves, and again after a restart of the worker
+   * thread.
    */
   readonly reconnectTimeoutMs?: ((member: Member, defaultMs: number) => number) | undefined;
   /**
-   * Decides whether a user event, query or answer is delivered on this node. Called just before the delivery.
-   * If it returns `false` or throws, this node's subscribers and handlers do not get the message, and
-   * `invalid$` emits it. The message is gossiped, and a query is acknowledged, all the same.
+   * Decides whether a user event, query or answer is delivered to this program. If it returns `false` or throws, the
+   * message goes to `invalid$` instead of to subscribers and handlers. The node still gossips the message, and still
+   * acknowledges a query.
    */
   readonly validateMessage?: ((message: MessageToValidate) => boolean) | undefined;
-  /** Called when another node uses a name that is already taken. For information only; `conflict$` emits the same. */
+  /** Called when two nodes use the same name. It decides nothing, and gets the same reports as `conflict$`. */
   readonly nameConflict?: ((conflict: NameConflict) => void) | undefined;
 }
 
@@ -106,7 +102,7 @@ const functions = [
 const verdictMsMax = 60 * 60 * 1_000;
 
 /**
- * Checks the delegates, and derives which of them the engine has to ask.
+ * Validates the delegates, and works out which of them the engine has to call.
  *
  * @throws FolkmootError `ERR_OPTION`
  */
@@ -141,7 +137,7 @@ export function resolveDelegates(input: unknown): {
   };
 }
 
-/** Calls the delegate in question. Never rejects: an error that it throws is a refusal. */
+/** Calls the delegate that the request is for. Never rejects: if the delegate throws, that counts as a refusal. */
 export async function judge(
   delegates: Delegates,
   request: DelegateRequest,

@@ -18,11 +18,9 @@ import { optionError, refuseUnknown } from './option-values.ts';
 import { encodeFor, payloadBytes } from './payload-codec.ts';
 import type { PayloadInput } from './payload-codec.ts';
 
+/** The options of `node.emit`. */
 export interface EmitOptions extends WaitOptions {
-  /**
-   * Whether receivers that coalesce may deliver only the latest of a burst of events of this name. Default
-   * false: they deliver every event.
-   */
+  /** Whether receivers may keep only the latest event of a burst with this name. Default `false`. */
   readonly coalesce?: boolean | undefined;
 }
 
@@ -32,14 +30,14 @@ export interface EmitResult {
   readonly time: LamportTime;
 }
 
-/** The part of a node that emits and receives user events. Guarantees: docs/MESSAGING.md. */
+/** The methods of a node for user events. See docs/MESSAGING.md for the guarantees. */
 export interface EventApi {
   /**
-   * Emits a user event to all members, including this node. Resolves when the event has been delivered
-   * locally and queued for gossip.
+   * Sends a user event to all members, including this node. Resolves when the event has been delivered locally and
+   * queued for gossip. In a busy cluster, it waits until the queue has room.
    *
-   * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event is larger than `userEventBytesMax`, or than a
-   *   packet: nothing was sent. `ERR_OPTION` for a payload that does not fit the definition.
+   * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event is larger than `limits.userEventBytesMax` or a packet.
+   * `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if 512 calls are already waiting.
    */
   emit<In>(
     event: EventDefinition<In, unknown>,
@@ -47,16 +45,18 @@ export interface EventApi {
     options?: EmitOptions,
   ): Promise<EmitResult>;
   emit(event: string, payload?: PayloadInput, options?: EmitOptions): Promise<EmitResult>;
-  /**
-   * Every user event from now on, each at most once, in the order in which this node received them. Completes
-   * at shutdown.
-   */
+  /** Emits each user event at most once, in the order of arrival, with its payload as bytes. Completes at shutdown. */
   readonly event$: Observable<UserEvent>;
-  /** The events of one definition, decoded. Those that cannot be decoded are emitted on `invalid$`. */
+  /**
+   * Emits the events with one name. A definition decodes their payloads, and events that it cannot decode go to
+   * `invalid$`. With a plain name, the payloads are bytes.
+   *
+   * @throws FolkmootError `ERR_OPTION` if `event` is neither a name nor a result of `defineEvent`.
+   */
   on<Out>(event: EventDefinition<never, Out>): Observable<UserEvent<Out>>;
   /**
-   * Messages that were not delivered, because a definition could not decode them or the delegate
-   * `validateMessage` refused them. They are also counted in `stats()`. Completes at shutdown.
+   * Emits the messages that were not delivered, because a definition could not decode them or the delegate
+   * `validateMessage` refused them. `stats()` counts them too. Completes at shutdown.
    */
   readonly invalid$: Observable<InvalidMessage>;
 }

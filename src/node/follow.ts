@@ -1,4 +1,4 @@
-/** Runs a function of the program once for each peer, for as long as that peer is there. */
+/** Runs a user's function once for each peer, and aborts it when the peer goes away. */
 
 import { backOffMs } from '../model/back-off.ts';
 import { optionError } from '../model/option-error.ts';
@@ -6,37 +6,40 @@ import { admitSignal } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
 /**
- * What `follow` runs for each peer. `signal` is aborted when the peer is gone or has moved, and when following
- * ends. After an error it is aborted too, and the call is repeated with back-off.
+ * What `follow` runs for each peer: a function, or a {@link PeerHandler}. `signal` is aborted when the peer goes away
+ * or moves, and when the following stops. If the function throws, `signal` is aborted, and the call is retried with
+ * back-off.
  */
 export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | PeerHandler<Peer>;
 
+/** A follower with separate functions for the arrival and the departure of a peer. */
 export interface PeerHandler<Peer> {
-  /** Called as a function that is given to `follow` is. */
+  /** Called for each peer, in the same way as a function that is passed to `follow`. */
   join(peer: Peer, signal: AbortSignal): unknown;
-  /** Called once for each `join` that has not failed. The next `join` of this peer waits for it. */
+  /** Called once for each `join` that did not throw, when its peer goes away. The peer's next `join` waits for it. */
   leave(peer: Peer): unknown;
 }
 
+/** The options of `node.follow`. */
 export interface FollowOptions {
-  /** Ends the following, as `stop` does. */
+  /** Stops the following when it is aborted. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What `follow` returns. Disposal stops it. */
+/** The handle that `follow` returns. Disposing of it calls `stop`. */
 export interface Following<Peer> extends AsyncDisposable {
-  /** The peers that are followed now. */
+  /** The peers that are currently followed. */
   readonly peers: readonly Peer[];
-  /** Aborts all signals, and resolves when each `leave` has ended. Idempotent; never rejects. */
+  /** Aborts the signals of all peers, and resolves when every `leave` has finished. It never rejects. */
   stop(): Promise<void>;
 }
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** A call that has run for this long had worked, so the back-off starts anew. */
+/** A call that ran for this long before it failed counts as a success, so the back-off starts again. */
 const workedAfterMs = 10_000;
 
-/** A peer that stops breaks its connections just before it is known to be gone, which is worth no warning. */
+/** The first failures are not warnings, because a peer that stops closes its connections before it is reported gone. */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
 
@@ -45,7 +48,7 @@ interface Run<Peer> {
   peer: Peer;
   readonly place: string;
   failures: number;
-  /** The call that runs or has returned; `undefined` before the first and after a failure. */
+  /** The call that is running or has returned. `undefined` before the first call and after a failure. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
   retry: NodeJS.Timeout | undefined;
 }
@@ -57,7 +60,7 @@ export class Followers<Peer> implements Following<Peer> {
   readonly #leaves = new Map<string, Promise<void>>();
   readonly #stopped = new AbortController();
 
-  /** @throws FolkmootError `ERR_OPTION`; the reason of a signal that is aborted already. */
+  /** @throws FolkmootError `ERR_OPTION`. If the signal is already aborted, its reason. */
   constructor(follower: Follower<Peer>, { signal }: FollowOptions, log: NodeLogger) {
     this.#handler = handlerOf(follower);
     this.#log = log;
@@ -69,14 +72,14 @@ export class Followers<Peer> implements Following<Peer> {
     return Array.from(this.#runs.values(), ({ peer }) => peer);
   }
 
-  /** Calls `cleanUp` when following ends, or at once if it has. */
+  /** Calls `cleanUp` when the following stops, or at once if it has already stopped. */
   onStop(cleanUp: () => void): void {
     const { signal } = this.#stopped;
     if (signal.aborted) cleanUp();
     else signal.addEventListener('abort', cleanUp);
   }
 
-  /** The peer `key` is there. If its `place` differs from the one before, it is followed anew. */
+  /** Reports that the peer `key` exists. If its `location` has changed, the follower is aborted and called again. */
   present(key: string, place: string, peer: Peer): void {
     if (this.#stopped.signal.aborted) return;
     const known = this.#runs.get(key);

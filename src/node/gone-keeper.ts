@@ -1,7 +1,4 @@
-/**
- * Sends the results of the delegate `reconnectTimeoutMs` to the engine: how long it is to keep each failed or
- * left member.
- */
+/** Calls the delegate `reconnectTimeoutMs`, and tells the engine how long to keep each failed or left member. */
 
 import type { Observable } from 'rxjs';
 
@@ -12,7 +9,7 @@ import type { Commander } from './pending-commands.ts';
 import type { Delegates } from './delegates.ts';
 import type { NodeLogger } from './logger.ts';
 
-/** Maximum number of members whose results are being sent to the engine at one time. */
+/** Maximum number of results that are being sent to the engine at once. */
 const sendingMax = 32;
 
 export interface GoneKeeperOptions {
@@ -76,8 +73,7 @@ export class GoneKeeper {
   }
 
   /**
-   * The result of the delegate. It is sent even if it is the default, because the engine may have another
-   * value from before.
+   * Calls the delegate. Its result is sent even if it equals the default, because the engine may have an older value.
    */
   #keepMs(member: Member | undefined): number | undefined {
     const { defaults, reconnectTimeoutMs, log } = this.#options;

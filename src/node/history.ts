@@ -1,4 +1,4 @@
-/** What users can read from the journal: past facts, and the members as this node knew them at an earlier time. */
+/** Queries of the journal: past facts, and the member list at an earlier time. */
 
 import type { Journal, JournalEntry } from '../diagnostics/journal/journal.ts';
 import { timeText } from '../diagnostics/journal/time-text.ts';
@@ -8,9 +8,9 @@ import type { Member } from '../model/member.ts';
 import { shownMap } from '../streams/json.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
-/** Selects facts of the journal; all conditions must hold. */
+/** The filters of `node.history`. A fact must match all of them. */
 export interface HistoryOptions {
-  /** Only facts about the node of this name. */
+  /** Only facts about the node with this name. */
   readonly name?: string | undefined;
   /** Only facts from this time on: a `Date`, or milliseconds since the Unix epoch. */
   readonly since?: Date | number | undefined;
@@ -35,11 +35,10 @@ export function historyOf(journal: Journal, options: HistoryOptions = {}): reado
 }
 
 /**
- * The members as they were at a given time, according to what is known now. Returns a new map, which the
- * caller may change.
+ * Reconstructs the member list at a given time. Returns a new map, which the caller may change.
  *
- * @throws FolkmootError `ERR_OPTION` for an invalid time, and for one that the journal no longer covers;
- *   `details.reachesBackTo` is the earliest time that it does.
+ * @throws FolkmootError `ERR_OPTION` if the time is invalid or older than the journal. `details.reachesBackTo` is the
+ * earliest time that the journal covers.
  */
 export function membersAt(journal: Journal, time: Date | number): ReadonlyMap<string, Member> {
   const at = parseTime('time', time);
@@ -63,7 +62,7 @@ function parseTime(option: string, time: unknown): number {
   throw optionError(option, time, 'Give a Date, or milliseconds since the Unix epoch.');
 }
 
-// Written as the keys of an object, so that the compiler reports a kind that is missing here.
+// The kinds are written as object keys, so that the compiler reports a missing kind.
 const factKinds: ReadonlySet<string> = new Set(
   Object.keys({
     'node-joined': 0,

@@ -13,50 +13,45 @@ import { shownRecord } from '../streams/json.ts';
 import type { UserEvent } from '../streams/user-events.ts';
 import type { NodeLogger } from './logger.ts';
 
-/** A message that was not delivered. */
+/** A message that was not delivered because it is invalid, as `invalid$` emits it. */
 export interface InvalidMessage {
   readonly kind: 'user-event' | 'query' | 'query-response';
   readonly name: string;
   readonly payload: Uint8Array;
-  /** The sender; `undefined` for user events, which do not contain it. */
+  /** The name of the sender. It is `undefined` for user events, which do not carry their sender. */
   readonly from: string | undefined;
-  /**
-   * `undecodable`: the definition of this name could not decode it; `refused`: the delegate `validateMessage`
-   * refused it.
-   */
+  /** `undecodable` if the definition could not decode the payload, or `refused` if `validateMessage` refused it. */
   readonly reason: 'undecodable' | 'refused';
   /** The error that the codec or the delegate threw, if any. */
   readonly error: unknown;
 }
 
-/** A message as `validateMessage` gets it. */
+/** The argument of the delegate `validateMessage`. */
 export type MessageToValidate = Pick<InvalidMessage, 'kind' | 'name' | 'payload' | 'from'>;
 
-/**
- * A conflict of two nodes with the same name: an alive message for the name came from another address, and
- * was ignored.
- */
+/** A report that two nodes use the same name. This node has ignored the alive message of the second node. */
 export interface NameConflict {
   readonly name: string;
-  /** Whether it is this node's name: then the members vote, and the loser is shut down. */
+  /** Whether the name is this node's own. If so, the members vote, and the node that loses shuts down. */
   readonly isLocal: boolean;
-  /** The address of the member that this node knows by the name. */
+  /** The address that this node has stored for the name. */
   readonly existing: Address;
+  /** The address of the second node. */
   readonly other: Address;
   readonly at: number;
 }
 
 /** Statistics of messages on the main thread. Counters never decrease. */
 export interface MessageStats {
-  /** Payloads that a definition could not decode. */
+  /** The number of payloads that a definition could not decode. */
   readonly messagesInvalid: number;
-  /** Messages that `validateMessage` refused. */
+  /** The number of messages that `validateMessage` refused. */
   readonly messagesRefused: number;
-  /** Answers that could not be given, because the handler threw or its answer could not be sent. */
+  /** The number of queries whose handler threw, or whose answer could not be sent. */
   readonly answersFailed: number;
-  /** Queries not answered because their deadline had passed before the handler was called, or before it was done. */
+  /** The number of queries whose deadline passed before their handler had finished. */
   readonly answersLate: number;
-  /** Queries not answered because too many were being answered already. */
+  /** The number of queries that got no answer because too many handlers were running. */
   readonly answersDropped: number;
 }
 
@@ -95,8 +90,8 @@ export class Inbox {
   }
 
   /**
-   * The number of engines that were lost so far. It tells queries of different engines apart, because each
-   * engine numbers them anew.
+   * How often the engine has been restarted. Each engine numbers its queries from the start, so an id is only valid
+   * while this count stays the same.
    */
   get enginesLost(): number {
     return this.#enginesLost;

@@ -1,4 +1,4 @@
-/** What users are told about the addresses that a join, or a source of seeds, has tried. */
+/** The reports that users get about the addresses that a join or a seed source has tried. */
 
 import type { ExchangeFailure } from '../core/input.ts';
 import type { Address } from '../model/address.ts';
@@ -9,27 +9,32 @@ export interface FailedAddress {
   readonly address: string;
   /** The IP address and port that were dialled; `undefined` if the host name could not be resolved. */
   readonly dialled: Address | undefined;
+  /** The kind of failure, such as `'refused'`, `'timeout'` or `'undecryptable'`. */
   readonly reason: Exclude<ExchangeFailure['reason'], 'itself'> | 'address-unknown';
   /** A description of the failure. */
   readonly text: string;
-  /** The most frequent cause, and what to do about it. */
+  /** The most likely cause, and how to fix it. */
   readonly remedy: string;
 }
 
-/** What one source of seeds has given, and what became of it. */
+/** The statistics of one source of seeds, as `node.stats()` lists them. */
 export interface SeedStats {
-  /** The host name, `provider=k8s`, `exec=PROGRAM`, `function NAME`, `snapshot`, or `addresses` for all IP addresses. */
+  /**
+   * The name of the source: a host name, `provider=k8s`, `exec=PROGRAM`, `function NAME` or `snapshot`. All seeds that
+   * are IP addresses form one source, named `addresses`.
+   */
   readonly source: string;
   readonly lookUps: number;
   readonly lookUpFailures: number;
-  /** Dials that a member has answered. Addresses of live members are not dialled. */
+  /** The number of dials that a member answered. Addresses of live members are never dialled. */
   readonly joins: number;
   readonly joinFailures: number;
-  /** How many addresses the last look-up gave, and the first 16 of them. */
+  /** The number of addresses that the last look-up returned. */
   readonly addressCount: number;
+  /** The first 16 addresses from the last look-up. */
   readonly addresses: readonly string[];
   /** Why the last look-up failed, if it did. */
   readonly error?: string;
-  /** Up to 16 of its present seeds that could not be resolved or joined. */
+  /** Up to 16 current seeds of this source that could not be resolved or joined. */
   readonly failures: readonly FailedAddress[];
 }

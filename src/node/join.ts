@@ -1,4 +1,4 @@
-/** The result of a join, as users get it: which addresses answered, which did not, and what to do about it. */
+/** Turns the failures of a join into reports for users, each with a remedy. */
 
 import type { JoinTarget } from '../core/input.ts';
 import type { JoinFailure } from '../core/output.ts';
@@ -16,12 +16,15 @@ export function unknownAddress({ address, text }: UnresolvedAddress): FailedAddr
   return { address, dialled: undefined, reason, text, remedy: remedies[reason] };
 }
 
-/** The port for an address without one. Beside Consul it is not the node's own, since an agent may have taken that. */
+/**
+ * The default port of addresses to join. In a Consul pool it is 8301, because this node may listen on another port to
+ * avoid a local Consul agent.
+ */
 export function portToJoin({ consul }: Pick<ResolvedOptions, 'consul'>, bound: Address): number {
   return consul === undefined ? bound.port : consulGossipPort;
 }
 
-/** An `ERR_JOIN` whose message has a line for each address. */
+/** Creates an `ERR_JOIN` whose message has one line for each address. */
 export function joinError(failures: readonly FailedAddress[]): FolkmootError {
   const lines = failures.map((failure) => `  ${describeFailure(failure)}`);
   const message = `None of the addresses could be joined:\n${lines.join('\n')}`;
@@ -35,7 +38,7 @@ export function describeFailure({ address, dialled, text, remedy }: FailedAddres
   return `${where}: ${text}. ${remedy}`;
 }
 
-/** Converts one failure. Returns `undefined` if this node had only reached itself, which is not a failure. */
+/** Converts a failure from the engine into a report. Returns `undefined` if the node only reached itself. */
 export function failedAddress(
   { target, reason, text }: JoinFailure,
   targets: readonly ResolvedTarget[],

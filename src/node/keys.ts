@@ -1,4 +1,4 @@
-/** The encryption keys of the whole cluster: installed, used, removed and listed on every member. */
+/** Installs, uses, removes and lists encryption keys on all members. */
 
 import type { KeyOperation, KeyReport } from '../core/keyring.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -10,37 +10,35 @@ import { parseKey, refuseUnknown } from './option-values.ts';
 import type { KeyInput } from './option-values.ts';
 import { parseRelayFactor } from './query-options.ts';
 
-/** Maximum number of key operations of one node at a time, including those that wait for the previous one. */
+/** Maximum number of key operations that are running or waiting on one node. */
 export const keyOperationsMax = 64;
 
+/** The options of the methods of `node.keys`. */
 export interface KeyOptions extends WaitOptions {
-  /** How many other members relay a copy of each answer. 0 to 255, default 0. */
+  /** How many other members relay a copy of each answer, from 0 to 255. Default 0. */
   readonly relayFactor?: number | undefined;
-  /**
-   * Resolve with the report even if the operation failed on a member, or a list was truncated. Default false:
-   * reject with `ERR_KEYS`.
-   */
+  /** Whether to resolve with the report instead of rejecting with `ERR_KEYS` if some members fail. Default `false`. */
   readonly allowPartial?: boolean | undefined;
 }
 
 /**
- * Key operations, as in `serf keys`. Each operation is sent to every member, and resolves when all have
- * completed it; operations run one after the other. To rotate the keys: install the new key, use it, then
- * remove the old one, each step after the previous one has succeeded. Keys are given as bytes or base64;
- * reports contain them in base64.
+ * Key operations, as in `serf keys`. Each operation goes to every member, and resolves when all have completed it.
+ * Operations run one after the other. Pass keys as bytes or base64; reports contain them in base64.
  *
- * @throws FolkmootError `ERR_KEYS` if a member failed or did not answer, or its list was truncated, with the
- *   {@link KeyReport} as `details`; what was done on other members stays done. `ERR_OPTION` for an invalid
- *   key.
+ * To rotate a key, install the new key, use it, and remove the old key. Start each step only after the previous step
+ * has succeeded.
+ *
+ * @throws FolkmootError `ERR_KEYS` if a member failed, did not answer or truncated its list. `details` is the {@link
+ * KeyReport}, and the other members keep the change. `ERR_OPTION` for an invalid key.
  */
 export interface NodeKeys {
   /** Adds a key to every keyring, so that members accept messages encrypted with it. */
   install(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
-  /** Makes an installed key the primary one, which encrypts everything that is sent. */
+  /** Makes an installed key the primary key, with which members encrypt all messages. */
   use(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
-  /** Removes a key other than the primary one. */
+  /** Removes a key from every keyring. The primary key cannot be removed. */
   remove(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
-  /** Lists the keys, with the number of members on which each is installed, and is primary. */
+  /** Lists the keys. For each key, the report counts the members that have it, and those that use it as primary. */
   list(options?: KeyOptions): Promise<KeyReport>;
 }
 
@@ -50,7 +48,7 @@ export class Keys implements NodeKeys {
   #last: Promise<unknown> = Promise.resolve();
   #waiting = 0;
 
-  /** `isStaged`: whether the key is still being turned on. */
+  /** `isStaged` is `true` while `encryptVerify` still allows unencrypted messages. */
   constructor(commander: Commander, isStaged = false) {
     this.#isStaged = isStaged;
     this.#commander = commander;

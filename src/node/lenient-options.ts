@@ -1,12 +1,12 @@
-/** Checks the options of the calls that took anything in the first release, such as `leave` as a signal handler. */
+/** Checks the options of methods that accepted any argument in 0.1.0, as in `process.on('SIGTERM', node.leave)`. */
 
 import { refuseMistyped } from '../model/known-options.ts';
 import type { NodeLogger } from './logger.ts';
 
 /**
- * Warns of options that have no effect.
+ * Logs a warning for unknown options.
  *
- * @throws FolkmootError `ERR_OPTION` for a name that is almost a known one.
+ * @throws FolkmootError `ERR_OPTION` for a name that looks like a typo of a known option.
  */
 export function checkLeniently(
   call: string,

@@ -36,7 +36,7 @@ export class Lifecycle {
     return this.#hasLeft;
   }
 
-  /** The error that ended the node; `undefined` if it still runs, or was shut down by its user. */
+  /** The error that ended the node. It is `undefined` while the node runs, and after a normal shutdown. */
   get error(): FolkmootError | undefined {
     return this.#error;
   }
@@ -53,7 +53,7 @@ export class Lifecycle {
     this.#actor.send({ type, detail: error.message });
   }
 
-  /** Resolves when the thread is not being restarted (any more); the node may be shut down by then. */
+  /** Waits until a restart of the worker thread is over. The node may have shut down by then. */
   async settled(): Promise<void> {
     await firstValueFrom(
       this.#state.pipe(filter((state) => state !== 'restarting')),
@@ -63,7 +63,7 @@ export class Lifecycle {
   }
 
   /**
-   * Throws unless the node is in a state in which it takes commands.
+   * Throws unless the node accepts commands in its current state.
    *
    * @throws FolkmootError the error that ended the node, or `ERR_STATE`.
    */

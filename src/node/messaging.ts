@@ -18,17 +18,17 @@ import type { CoordinateApi } from './coordinate-lookup.ts';
 import { QuerySender } from './queries.ts';
 import type { QueryApi } from './queries.ts';
 
-/** The messaging interface of a node. */
+/** The methods and streams of a node for communicating with other members. */
 export interface Messaging extends EventApi, QueryApi, AnswerApi, PingApi, CoordinateApi {
-  /** Conflicts of nodes with the same name, including conflicts about this node's own name. Completes at shutdown. */
+  /** Emits a report whenever two nodes use the same name, which may be this node's name. Completes at shutdown. */
   readonly conflict$: Observable<NameConflict>;
-  /** The encryption keys of the whole cluster. */
+  /** The operations on the encryption keys of the whole cluster. */
   readonly keys: NodeKeys;
 }
 
 type QueryArguments<T> = Parameters<typeof QuerySender.prototype.query<T>>;
 
-/** The functions can be used without their node, as in `const { emit } = node`. */
+/** Builds the messaging methods. They do not depend on `this`, so `const { emit } = node` works. */
 export function messagingOf(parts: NodeParts): Messaging {
   const { options, inbox, commands } = parts;
   const events = new Events(commands, inbox);
@@ -67,10 +67,7 @@ function coordinatesIn({ options, projection, runtime, commands }: NodeParts): C
   });
 }
 
-/**
- * Connects the delegates that are called on events, and not on requests of the engine: `reconnectTimeoutMs`
- * and `nameConflict`.
- */
+/** Subscribes the delegates `reconnectTimeoutMs` and `nameConflict` to the events that trigger them. */
 export function obeyDelegates({ options, projection, inbox, commands }: NodeParts): void {
   const { logger: log, delegates } = options;
   const { reconnectTimeoutMs, nameConflict } = delegates;

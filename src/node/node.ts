@@ -7,11 +7,11 @@ import { startNode } from './running-node.ts';
 import { runtimeStarter } from './start-runtime.ts';
 
 /**
- * Starts a node. When this resolves, the node listens and is in its own member list; it meets others by
- * `join`.
+ * Starts a node. When the promise resolves, the node is listening and is in its own member list. It then looks for its
+ * cluster at the `seeds` in the background; `node.ready()` waits for the result.
  *
- * @throws FolkmootError `ERR_OPTION`, `ERR_TAGS_SIZE`; `ERR_BIND` if it cannot listen at its address;
- *   `ERR_WORKER` if its thread does not start.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_TAGS_SIZE` if the tags are too large. `ERR_BIND` if
+ * the node cannot listen on its address. `ERR_WORKER` if its worker thread does not start.
  */
 export async function createNode(options: NodeOptions = {}): Promise<FolkmootNode> {
   const resolved = resolveOptions(options);

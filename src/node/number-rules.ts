@@ -6,9 +6,9 @@ import { timerMsMax } from '../model/timer.ts';
 import type { NumberRule } from '../model/parse-option.ts';
 import type { defaultLimits } from './profiles.ts';
 
-/** Maximum of durations that are compared with ages, and not used for timers: ten years. */
+/** Maximum of the durations that are not used for timers, and so may exceed a timer's limit: ten years. */
 const ageMsMax = 10 * 365 * 24 * 60 * 60 * 1_000;
-/** Maximum size of a packet: what fits into a UDP datagram, less the headers around it. */
+/** Maximum size of a packet: the size of the largest UDP datagram, minus room for headers. */
 export const packetBytesHardMax = 65_000;
 
 const timerRule: NumberRule = { min: 1, max: timerMsMax };

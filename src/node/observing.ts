@@ -14,43 +14,43 @@ import type { NodeParts } from './node-parts.ts';
 import { explain } from './why.ts';
 import type { Explanation } from './why.ts';
 
+/** The options of `node.recording`. */
 export interface RecordingOptions {
   /**
-   * `'present'` (default): the recording of the running engine. `'lost'`: that of the last engine that threw
-   * an error and was replaced, up to the input at which it threw.
+   * Which recording to return. `'present'` (default) is that of the running engine. `'lost'` is that of the last engine
+   * that crashed, and ends with the input that made it throw.
    */
   readonly of?: 'present' | 'lost' | undefined;
 }
 
+/** The methods of a node that explain what has happened in the cluster. See docs/OBSERVING.md. */
 export interface ObservingApi {
   /**
-   * The facts that the journal keeps, newest last, each with its cause and its index among all facts.
+   * Returns the facts in the journal, oldest first. Each entry has its cause and its sequence number.
    *
-   * @throws FolkmootError `ERR_OPTION`.
+   * @throws FolkmootError `ERR_OPTION` for an invalid filter.
    */
   history(options?: HistoryOptions): readonly JournalEntry[];
   /**
-   * `members` as they were at a given time (a `Date`, or milliseconds since the Unix epoch), according to
-   * what is known now: a fact that this node learnt late counts from when it happened. Before the start of
-   * the node there were no members.
+   * Returns `members` as they were at a given time: a `Date`, or Unix milliseconds. A fact that this node learnt late
+   * counts from the time at which it happened. For a time before the node started, the map is empty.
    *
-   * @throws FolkmootError `ERR_OPTION` for a time that the journal no longer covers; `details.reachesBackTo`
-   *   is the earliest time that it does. A larger `journalEntriesMax` makes it reach further back.
+   * @throws FolkmootError `ERR_OPTION` if the time is older than the journal. `details.reachesBackTo` is the earliest
+   * time that the journal covers; raise `journalEntriesMax` to cover more.
    */
   at(time: Date | number): ReadonlyMap<string, Member>;
   /**
-   * Explains why a member has its status: which node probed it, what the relays reported, the local health
-   * score, which nodes suspected it, confirmed the suspicion and declared it dead, and which intent or
-   * timeout was involved. `chain` is for programs; `explain()`, or the conversion to a string, gives a text
-   * for people. Never throws: for an unknown name, the result says that it is unknown.
+   * Explains why a member has its status: for example, which probe failed, and which nodes suspected the member. The
+   * result has the steps as data in `chain`, and converts to a string for people. It never throws; for an unknown name,
+   * the result says so.
    */
   why(name: string): Explanation;
   /**
-   * The recording of the flight recorder (option `recorder`), as bytes for `replay` of `folkmoot/testing`.
-   * They contain names, addresses, tags and payloads in plain form, but no encryption keys.
+   * Returns the data of the flight recorder (option `recorder`), as input for `replay` from `folkmoot/testing`. It
+   * contains names, addresses, tags and payloads unencrypted, but no encryption keys.
    *
-   * @throws FolkmootError `ERR_OPTION` if the recorder is off; `ERR_STATE` after shutdown, and for `'lost'`
-   *   if no engine was lost; `ERR_WORKER` while a lost engine is being replaced.
+   * @throws FolkmootError `ERR_OPTION` if the recorder is off. `ERR_STATE` after shutdown, or for `'lost'` if no engine
+   * has crashed. `ERR_WORKER` while the engine is restarting.
    */
   recording(options?: RecordingOptions): Promise<Uint8Array>;
 }

@@ -15,23 +15,23 @@ import { parseHostPort } from '../model/host-port.ts';
 export { refuseUnknown } from '../model/known-options.ts';
 export { optionError };
 
-/** Tags as the user writes them. */
+/** Tags, as a plain object or a `Map` of strings. */
 export type TagsInput = Tags | Readonly<Record<string, string>>;
 
-/** An encryption key as the user writes it: its bytes, or their base64 text as `serf keygen` prints it. */
+/** An encryption key: 16, 24 or 32 bytes, or the base64 string that `folkmoot keygen` prints. */
 export type KeyInput = string | Uint8Array;
 
 const { labelBytesMax } = limits;
 
-/** Serf's limit for names when it validates them. */
+/** Maximum length of a node name. Serf has the same limit if its name validation is on. */
 const nameBytesMax = 128;
 
-/** Maximum number of keys: a packet that no key fits costs one decryption for each. */
+/** Maximum number of keys. A packet that matches no key costs one decryption attempt per key. */
 const keysMax = 64;
 
 const keySizes: readonly number[] = [16, 24, 32];
 
-/** An address to listen on or to advertise. Host names are refused, because they may have several addresses. */
+/** Parses an address to listen on or to advertise. It refuses host names, because a name may have several addresses. */
 export function parseSocketAddress(
   option: string,
   text: unknown,
@@ -46,8 +46,8 @@ export function parseSocketAddress(
 }
 
 /**
- * Checks the name of the local node. Serf accepts any name by default; we refuse an empty one, which no other
- * node could address, and more than 128 bytes, which would take too much room in packets.
+ * Validates the name of this node. Serf accepts any name by default. Folkmoot refuses an empty name, which no other
+ * node could address, and a name above 128 bytes, which would take too much room in packets.
  */
 export function parseName(name: unknown): string {
   if (typeof name !== 'string' || name === '') {
@@ -58,16 +58,16 @@ export function parseName(name: unknown): string {
   throw optionError('name', name, `Give at most ${nameBytesMax} bytes of UTF-8, not ${bytes}.`);
 }
 
-/** A label, `''` for none. */
+/** Validates a label. An empty string means no label. */
 export function parseLabel(label: unknown): string {
   if (typeof label === 'string' && Buffer.byteLength(label) <= labelBytesMax) return label;
   throw optionError('label', label, `Give a text of at most ${labelBytesMax} bytes of UTF-8.`);
 }
 
 /**
- * Tags, copied into a new `Map`.
+ * Validates tags, and copies them into a new `Map`.
  *
- * @throws FolkmootError `ERR_OPTION` for anything but texts, `ERR_TAGS_SIZE` over 512 encoded bytes.
+ * @throws FolkmootError `ERR_OPTION` if a value is not a string. `ERR_TAGS_SIZE` above 512 encoded bytes.
  */
 export function parseTags(input: unknown): Tags {
   const tags = parseTagTexts(input);
@@ -77,7 +77,7 @@ export function parseTags(input: unknown): Tags {
   throw new FolkmootError('ERR_TAGS_SIZE', message, { bytes, bytesMax: metaBytesMax });
 }
 
-/** A text for each tag, copied into a new `Map`: the tags' values, or the expressions that they must match. */
+/** Copies an object or `Map` of strings into a new `Map`. It serves both for tags and for tag filters. */
 export function parseTagTexts(input: unknown): Tags {
   const isObject = typeof input === 'object' && input !== null;
   // The entries of an array would become tags that are named by their index.
@@ -94,7 +94,7 @@ export function parseTagTexts(input: unknown): Tags {
   return tags;
 }
 
-/** Parses all keys: the primary one first, without duplicates. */
+/** Parses all keys, and removes duplicates. The primary key comes first. */
 export function parseKeys(primary: KeyInput | undefined, others: unknown): readonly Uint8Array[] {
   const list = others === undefined ? [] : others;
   if (!Array.isArray(list) || list.length > keysMax) {
@@ -110,7 +110,7 @@ export function parseKeys(primary: KeyInput | undefined, others: unknown): reado
   return [...keys.values()];
 }
 
-/** CIDR blocks. */
+/** Parses the option `allowedCidrs`. */
 export function parseCidrs(texts: unknown): readonly Cidr[] {
   if (!Array.isArray(texts)) {
     throw optionError('allowedCidrs', texts, "Give a list such as ['10.0.0.0/8'].");
@@ -122,7 +122,7 @@ export function parseCidrs(texts: unknown): readonly Cidr[] {
   });
 }
 
-/** One of a few texts. */
+/** Validates that a value is one of `choices`. */
 export function parseChoice<T extends string>(
   option: string,
   value: unknown,
@@ -133,21 +133,21 @@ export function parseChoice<T extends string>(
   throw optionError(option, value, `Give ${choices.map((text) => `'${text}'`).join(' or ')}.`);
 }
 
-/** One key: its bytes, or their base64 text. */
+/** Parses one key, given as bytes or as base64. */
 export function parseKey(option: string, input: unknown): Uint8Array {
   const sizes = `${keySizes.slice(0, -1).join(', ')} or ${keySizes.at(-1)} bytes`;
   const remedy = `Give ${sizes}, or the base64 text of as many.`;
   // A key that was read from a file ends with a line break.
   const text = typeof input === 'string' ? input.trim() : undefined;
   const bytes = text === undefined ? input : Buffer.from(text, 'base64');
-  // Buffer.from skips invalid characters, so the text was valid base64 only if encoding the bytes gives it back.
+  // `Buffer.from` skips invalid characters, so only a round trip shows that the string was valid base64.
   const isText = text === undefined || Buffer.from(text, 'base64').toString('base64') === text;
   if (!(bytes instanceof Uint8Array) || !isText) throw optionError(option, '(hidden)', remedy);
   if (keySizes.includes(bytes.length)) return Uint8Array.from(bytes);
   throw optionError(option, '(hidden)', `${remedy} This one has ${bytes.length}.`);
 }
 
-/** Whether a text is a wildcard address, which stands for all addresses of the machine. */
+/** Whether an IP address is a wildcard, which stands for all addresses of the machine. */
 export function isWildcard(ip: string): boolean {
   return isIP(ip) !== 0 && (ip === '0.0.0.0' || ip === '::');
 }

@@ -1,4 +1,4 @@
-/** The options of a node: their documentation, their checks, and their conversion into the options of the runtime. */
+/** Validates the options of a node, and converts them into the options of the runtime. */
 
 import { hostname, networkInterfaces } from 'node:os';
 
@@ -47,112 +47,114 @@ import type { RecorderInput } from './recorder-option.ts';
 import { parseStages } from './verify-option.ts';
 import type { VerifyInput } from './verify-option.ts';
 
-/** The settings of the option `limits`: Serf's own, and our bounds. */
+/** The type of the option `limits`: any subset of the node's limits. */
 export type LimitsInput = Partial<
   Omit<ProtocolLimits, 'packetOverheadBytes' | 'allowedCidrs' | 'consults'>
 >;
 
-/** How a node is set up. Every field has a default; `{}` is a node as `serf agent` would start it. */
+/** The options of `createNode`. With `{}`, the node has the same settings as a `serf agent` without flags. */
 export interface NodeOptions {
   /**
-   * The name of this node, unique in the cluster. Any text of 1 to 128 bytes of UTF-8 (the limit that Serf
-   * has where it validates names). Default: the host name.
+   * The name of this node, which must be unique in the cluster. It has 1 to 128 bytes of UTF-8. Default: the host name.
    */
   readonly name?: string | undefined;
   /**
-   * The address to listen on, for UDP and TCP. `'127.0.0.1:7946'`, `'[::1]:7946'`, `':7946'`, an IP address
-   * alone (port 7946), or port 0 to let the kernel choose one. `0.0.0.0` and `::` accept both IPv4 and IPv6.
-   * Default `'0.0.0.0:7946'`.
+   * The address to listen on, for UDP and TCP. Examples are `'127.0.0.1:7946'`, `'[::1]:7946'`, `':7946'` and
+   * `'10.0.0.5'`. With port 0, the system chooses a free port. `0.0.0.0` and `::` accept both IPv4 and IPv6. Default
+   * `'0.0.0.0:7946'`.
    */
   readonly bind?: string | undefined;
   /**
-   * The address at which other members reach this node. It has the forms of `bind`; its default port is the
-   * bound one. Default: the bound one, or a private one of this machine.
+   * The address at which other members reach this node. It has the same forms as `bind`, and its port defaults to the
+   * bound port. Default: the `bind` address, or a private IP address if `bind` is a wildcard.
    */
   readonly advertise?: string | undefined;
   /**
-   * Where other members may be: addresses, host names, SRV names, `provider=k8s …`, `provider=mdns …`, `exec=…`
-   * and functions. They are tried in the background, and again for as long as the node runs. Default: none.
-   * More: docs/SEEDS.md.
+   * Where to look for other members: addresses, host names, SRV names, `provider=k8s …`, `provider=mdns …`, `exec=…` or
+   * functions. The node tries them in the background for as long as it runs. Default: none. More: docs/SEEDS.md.
    */
   readonly seeds?: readonly Seed[] | undefined;
   /**
-   * The time between two look-ups of a seed in a settled cluster; 0: none while another member is alive. Default
-   * 60,000. More: docs/SEEDS.md#healing.
+   * The time between two look-ups of the seeds in a stable cluster, in milliseconds. With 0, the node looks them up
+   * only while it is alone. Default 60,000. More: docs/SEEDS.md#healing.
    */
   readonly seedIntervalMs?: number | undefined;
   /**
-   * The node is not ready before it knows this many live members, itself included. Default 1. More:
+   * The number of live members, including this node, that the node must know to be ready. Default 1. More:
    * docs/SEEDS.md#ready.
    */
   readonly minMembers?: number | undefined;
   /**
-   * The timing: `'lan'`, `'wan'`, `'local'` or an object such as `{ ...profiles.lan, probeIntervalMs: 500 }`.
-   * Fields that an object lacks are those of `'lan'`. Use the same in the whole cluster. Fields: {@link
-   * ProtocolTiming}. Default `'lan'`. More: docs/LIMITS.md#timing.
+   * The timing of the protocol: `'lan'`, `'wan'`, `'local'`, or an object such as `{ ...profiles.lan, probeIntervalMs:
+   * 500 }`. An object takes its missing {@link ProtocolTiming} fields from `'lan'`. Use the same timing on all members.
+   * Default `'lan'`. More: docs/LIMITS.md#timing.
    */
   readonly profile?: ProfileName | Partial<ProtocolTiming> | undefined;
-  /** What all members see of this node: at most 512 bytes encoded (`ERR_TAGS_SIZE`). Default: none. */
+  /** String keys and values that all members see for this node, at most 512 bytes when encoded. Default: none. */
   readonly tags?: TagsInput | undefined;
   /**
-   * The key that encrypts all that is sent: 16, 24 or 32 bytes, or their base64. `folkmoot keygen` and `serf
-   * keygen` print one. Default: no encryption.
+   * The key that encrypts all traffic: 16, 24 or 32 bytes, or their base64 string. `folkmoot keygen` prints a new key.
+   * Default: no encryption.
    */
   readonly encryptKey?: KeyInput | undefined;
   /**
-   * Further keys that are accepted, at most 64. The first is the primary one if there is no `encryptKey`.
-   * Default: none. More: docs/MESSAGING.md#keys.
+   * Up to 64 additional keys for decrypting messages. Without `encryptKey`, the first of them encrypts. Default: none.
+   * More: docs/MESSAGING.md#keys.
    */
   readonly keys?: readonly KeyInput[] | undefined;
   /**
-   * The path of a keyring file in Serf's format, instead of these. It is a JSON array of base64 keys, the
-   * primary one first, must exist, and is read at the start. When any member changes the keys (`node.keys`),
-   * the change is written to the file before it is reported as done; without a file, key changes are lost
-   * when the node ends. Default: none. More: docs/MESSAGING.md#keys.
+   * The path of a keyring file in Serf's format, to use instead of `encryptKey` and `keys`. The file must exist, and
+   * contain a JSON array of base64 keys with the primary key first. The node writes key changes to this file, so they
+   * survive a restart. Default: none. More: docs/MESSAGING.md#keys.
    */
   readonly keyringFile?: string | undefined;
   /**
-   * The path of a snapshot file in Serf's format, or its settings: by it, a killed node rejoins. It stores
-   * the members that this node knew and its Lamport times. At the next start, the node rejoins these members
-   * in the background, unless it had left the cluster, and it does not emit events from before again.
-   * Default: none. More: docs/SNAPSHOT.md.
+   * The path of a snapshot file, with which a restarted node rejoins its cluster. The file has Serf's format, and
+   * stores the known members and the Lamport times. After a restart, the node does not emit old events again. It does
+   * not rejoin if it had left the cluster. Pass a {@link SnapshotInput} for more settings. Default: none. More:
+   * docs/SNAPSHOT.md.
    */
   readonly snapshot?: string | SnapshotInput | undefined;
   /**
-   * Makes this node a client of a Consul cluster: `{ datacenter: 'dc1' }`. It takes part in the gossip of
-   * Consul's agents, and is in their catalog. Its `encryptKey` is their `encrypt`; the default port, here and
-   * in `join`, is 8301. Fields: {@link ConsulMemberInput}. Default: none. More:
-   * docs/BACKENDS.md#a-member-of-consuls-pool.
+   * Makes this node a client agent in a Consul cluster, for example `{ datacenter: 'dc1' }`. The node takes part in
+   * Consul's gossip, and appears in its catalog. Set `encryptKey` to Consul's `encrypt`. The default port of `bind` and
+   * `join` becomes 8301. Default: none. More: docs/BACKENDS.md#a-member-of-consuls-pool.
    */
   readonly consul?: ConsulMemberInput | undefined;
   /**
-   * The path of a Unix socket by which all processes that give it are one member. The first runs the protocol,
-   * and another takes over when it ends. Default: none. More: docs/PROCESSES.md.
+   * The path of a Unix socket through which several processes act as one member. The first process runs the protocol,
+   * and another process takes over when it exits. Default: none. More: docs/PROCESSES.md.
    */
   readonly sharedSocket?: string | undefined;
-  /** Separates clusters that share a network: at most 255 bytes. Default: none. */
+  /**
+   * A name of up to 255 bytes that separates clusters on the same network. A node ignores messages with another label.
+   * Default: none.
+   */
   readonly label?: string | undefined;
   /**
-   * `{ incoming, outgoing }`: the stages by which a key is turned on in a running cluster. Fields: {@link
-   * VerifyInput}. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   * Allows unencrypted messages while you add a key to a running cluster: `{ incoming, outgoing }`. Default: both
+   * `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly encryptVerify?: VerifyInput | undefined;
-  /** The same for a label. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label. */
+  /**
+   * Allows messages without a label while you add a label to a running cluster: `{ incoming, outgoing }`. Default: both
+   * `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   */
   readonly labelVerify?: VerifyInput | undefined;
   /**
-   * `true` compresses whatever gets smaller, as Serf; `false` nothing. Compressed messages from others are
-   * always accepted, and compression does not reduce the number of packets. Default: streams of 64 KiB to 2
-   * MiB. More: docs/internals/adr/0014-packets-are-not-compressed.md.
+   * `true` compresses every message that gets smaller, as Serf does, and `false` compresses nothing. The node always
+   * accepts compressed messages. Default: only TCP messages of 64 KiB to 2 MiB. More:
+   * docs/internals/adr/0014-packets-are-not-compressed.md.
    */
   readonly compression?: boolean | undefined;
   /**
-   * Networks that members may be in, such as `'10.0.0.0/8'`; messages about others are dropped and counted
-   * (`not-allowed`). Default: any.
+   * The networks in which members may be, such as `['10.0.0.0/8']`. Messages about other addresses are dropped, and
+   * counted as `not-allowed`. Default: all networks.
    */
   readonly allowedCidrs?: readonly string[] | undefined;
   /**
-   * Sizes, timeouts and switches. Fields: {@link ProtocolLimits}. Default: as Serf. More:
-   * docs/LIMITS.md#limits-of-a-node.
+   * Overrides for sizes, timeouts and protocol features. {@link ProtocolLimits} lists the fields. Default: as in Serf.
+   * More: docs/LIMITS.md#limits-of-a-node.
    */
   readonly limits?: LimitsInput | undefined;
   /**
@@ -161,37 +163,37 @@ export interface NodeOptions {
    */
   readonly delegates?: Delegates | undefined;
   /**
-   * `'worker'`: the protocol runs in a thread of its own; `'inline'`: on the main thread, for tests and small
-   * programs. From a thread of its own, other members do not suspect this node while its main thread is
-   * blocked. Default `'worker'`.
+   * Where the protocol runs: in a worker thread (`'worker'`), or on the main thread (`'inline'`). With `'worker'`, the
+   * node keeps answering probes while your main thread is blocked. `'inline'` suits tests and small programs. Default
+   * `'worker'`.
    */
   readonly runtime?: 'worker' | 'inline' | undefined;
   /**
-   * A function that creates the transport, for tests without sockets. Only with `runtime: 'inline'`, since a
-   * function cannot be passed to a thread. Default: UDP and TCP.
+   * A function that creates the transport, for tests without sockets. It needs `runtime: 'inline'`, because a function
+   * cannot be passed to a thread. Default: UDP and TCP.
    */
   readonly transport?: (() => Transport) | undefined;
   /**
-   * Bytes of the UDP socket's receive buffer; a kernel that grants less is reported by a warning and in
-   * `stats()`. Default 4 MiB.
+   * The size of the UDP receive buffer, in bytes. If the kernel grants less, the node logs a warning, and `stats()`
+   * shows the real size. Default 4 MiB.
    */
   readonly receiveBufferBytes?: number | undefined;
-  /** How many of the latest facts are kept. Default 10,000. More: docs/OBSERVING.md. */
+  /** How many membership changes the journal keeps. Default 10,000. More: docs/OBSERVING.md. */
   readonly journalEntriesMax?: number | undefined;
   /**
-   * `true`, or `{ inputsMax, bytesMax }`: keeps the latest inputs of the engine for a replay. It costs up to
-   * `bytesMax` of memory, and some microseconds per input. Default: off. More:
+   * Records the latest inputs of the protocol, so that you can replay them: `true`, or `{ inputsMax, bytesMax }`. This
+   * costs up to `bytesMax` of memory, and a few microseconds per input. Default: off. More:
    * docs/OBSERVING.md#the-flight-recorder.
    */
   readonly recorder?: RecorderInput | undefined;
   /**
-   * A pino logger, or `false`. Any object with the methods `debug`, `info`, `warn` and `error` will do,
-   * called with fields and a text. Default: warnings and errors as JSON on standard error.
+   * A pino logger, or `false` for no logging. Any object with the methods `debug`, `info`, `warn` and `error` works;
+   * each gets an object of fields and a message. Default: warnings and errors, as JSON on standard error.
    */
   readonly logger?: NodeLogger | false | undefined;
 }
 
-/** Options after resolution: complete and checked. */
+/** The options of a node after validation, with all defaults filled in. */
 export interface ResolvedOptions {
   readonly runtime: RuntimeOptions;
   readonly runtimeKind: 'worker' | 'inline';
@@ -199,17 +201,17 @@ export interface ResolvedOptions {
   readonly journalEntriesMax: number;
   readonly logger: NodeLogger;
   readonly delegates: Delegates;
-  /** `undefined`: not in a pool of Consul. */
+  /** `undefined` unless the node is a member of a Consul pool. */
   readonly consul: ConsulMembership | undefined;
   readonly seeding: SeedPlan;
-  /** What the main thread asks of its machine. The simulator has its own. */
+  /** The main thread's access to DNS and the network interfaces. The simulator replaces it. */
   readonly host: { readonly openResolver: OpenResolver; readonly interfaces: () => Interfaces };
 }
 
 /**
- * Resolves and checks options.
+ * Validates the options, and fills in their defaults.
  *
- * @throws FolkmootError `ERR_OPTION` naming the option, its value and the remedy; `ERR_TAGS_SIZE`.
+ * @throws FolkmootError `ERR_OPTION` or `ERR_TAGS_SIZE`.
  */
 export function resolveOptions(options: NodeOptions, interfaces?: Interfaces): ResolvedOptions {
   refuseUnknown('', options, optionNames);
@@ -290,7 +292,7 @@ function compressedBytesMinOf(compression: boolean | undefined): number {
   return parseBoolean('compression', compression) ? 0 : Infinity;
 }
 
-// Written as the keys of an object, so that the compiler reports a name that is missing here.
+// The names are written as object keys, so that the compiler reports a missing name.
 const optionNames = Object.keys({
   name: 0,
   bind: 0,

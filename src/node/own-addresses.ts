@@ -13,7 +13,7 @@ export interface NodeAddresses {
   readonly advertised: Address;
 }
 
-/** Returns a function that recognises the node's own addresses, in any notation. */
+/** Returns a function that tests whether an address belongs to this node. It also recognises IPv6-mapped forms. */
 export function ownAddresses(
   { bound, advertised }: NodeAddresses,
   interfaces: () => Interfaces = networkInterfaces,
@@ -38,8 +38,8 @@ export function ipsOf(interfaces: () => Interfaces): ReadonlySet<string> {
     const all = Object.values(interfaces()).flatMap((list) => list ?? []);
     return new Set(all.map(({ address }) => parseIp(address) ?? ''));
   } catch {
-    // The system lists no interfaces if the process has no free file descriptors. The engine still notices
-    // that it has reached itself.
+    // Listing the interfaces fails if the process has no free file descriptors. If the node then dials itself, the
+    // engine still notices.
     return new Set();
   }
 }

@@ -3,21 +3,18 @@
 import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 
-/** Encodes and decodes payloads. */
+/** Your own encoding for the payloads of an event or a query. */
 export interface PayloadCodec<In, Out = In> {
   /** Encodes a value; a string is sent as UTF-8. Default: JSON. */
   encode?(value: In): Uint8Array | string;
-  /**
-   * Decodes a payload from the network. Throws if it is invalid; it is then emitted on `invalid$` and not
-   * delivered.
-   */
+  /** Decodes a payload from the network. Throw if the payload is invalid; the message then goes to `invalid$`. */
   decode(payload: Uint8Array): Out;
 }
 
 /**
- * A validator that follows Standard Schema (https://standardschema.dev), such as those of Zod, Valibot and
- * ArkType. The payload is the JSON of the validator's input. The validation must be synchronous, because
- * events are delivered in the order in which they arrived.
+ * A validator that follows Standard Schema (https://standardschema.dev), such as those of Zod, Valibot and ArkType. The
+ * payload on the wire is the validator's input as JSON. The validator must be synchronous, because events are delivered
+ * in their order of arrival.
  */
 export interface StandardSchema<In = unknown, Out = In> {
   readonly '~standard': {
@@ -48,10 +45,10 @@ export interface ResolvedCodec<In, Out = In> {
 
 const toUtf8 = new TextEncoder();
 
-/** A raw payload as users give it: bytes, a text (sent as UTF-8), or nothing. */
+/** A payload without a definition: bytes, a string that is sent as UTF-8, or `undefined` for an empty payload. */
 export type PayloadInput = Uint8Array | string | undefined;
 
-/** The bytes of a raw payload. Throws `ERR_OPTION` for anything else. */
+/** Converts a {@link PayloadInput} to bytes. Throws `ERR_OPTION` for any other value. */
 export function payloadBytes(payload: unknown): Uint8Array {
   if (payload === undefined) return new Uint8Array(0);
   if (typeof payload === 'string') return toUtf8.encode(payload);
@@ -81,10 +78,10 @@ export function resolveCodec<In, Out>(payloads: Payloads<In, Out>): ResolvedCode
 }
 
 /**
- * Encodes a value that this node is about to send, and decodes the payload once as a check: what the sender's
- * own definition cannot decode, no receiver could.
+ * Encodes a value that this node is about to send, and decodes it again as a check. If the sender's own definition
+ * cannot decode the payload, no receiver can.
  *
- * @throws FolkmootError `ERR_OPTION`, with the codec's own error as its cause.
+ * @throws FolkmootError `ERR_OPTION`, with the codec's error as its cause.
  */
 export function encodeFor<In>(
   what: string,
@@ -120,7 +117,7 @@ export function checkedBySchema<Out>(schema: StandardSchema<unknown, Out>, value
 }
 
 function checked<Out>(result: SchemaResult<Out> | Promise<SchemaResult<Out>>): Out {
-  // This also detects promises of other libraries: their missing `issues` would otherwise look like success.
+  // Testing for `then` also detects promises of other libraries. They have no `issues`, and would look like success.
   if ('then' in result) {
     result.then(undefined, () => undefined); // The result comes too late; a rejection must not remain unhandled.
     throw new TypeError('the schema answers by a promise; payloads are checked at once');

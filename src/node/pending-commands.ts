@@ -23,9 +23,9 @@ export class PendingCommands {
   }
 
   /**
-   * Resolves when the node can take a command; waits while its thread is being restarted.
+   * Resolves when the node can accept a command. It waits while the worker thread is restarting.
    *
-   * @throws FolkmootError the error that ended the node, or `ERR_STATE`; the signal's reason.
+   * @throws FolkmootError the error that ended the node, or `ERR_STATE`. If the signal is aborted, its reason.
    */
   async admit(what: string, signal: AbortSignal | undefined): Promise<void> {
     const lifecycle = this.#lifecycle;
@@ -74,7 +74,7 @@ export class PendingCommands {
     else this.#settle();
   }
 
-  /** Keeps the process alive until {@link PendingCommands.release} was called as often. */
+  /** Keeps the process alive until a matching call of `release`. */
   hold(): void {
     this.#holds += 1;
     this.#runtime.ref();

@@ -8,37 +8,38 @@ import { parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 import type { PendingCommands } from './pending-commands.ts';
 
+/** The options of `node.ping`. */
 export interface PingOptions extends WaitOptions {
-  /** `'udp'` (default): by a packet, as in gossip. `'tcp'`: by a stream, as in push/pulls. */
+  /** The transport: `'udp'` (default) as for gossip, or `'tcp'` as for push/pulls. */
   readonly over?: 'udp' | 'tcp' | undefined;
   /**
-   * Size of the packet as it is sent, or of the message in the stream; 1 to 65,000. A packet is never larger
-   * than those of gossip (`packetBytesMax`, 1,400), and never smaller than a ping message. Default:
-   * `packetBytesMax`.
+   * The size of the ping in bytes, from 1 to 65,000. A UDP ping is at most `limits.packetBytesMax` long, and never
+   * shorter than a ping without padding. Default: `limits.packetBytesMax` (1,400).
    */
   readonly bytes?: number | undefined;
   /** How long to wait for the ack, in milliseconds. Default 2,000. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Why there was no ack: `'timeout'`, or the failure of the stream. */
+/** Why a ping got no ack: `reason` is `'timeout'`, or says how the TCP connection failed. */
 export type PingFault = Pick<ExchangeFailure, 'reason' | 'text'>;
 
+/** The result of `node.ping`. */
 export interface PingResult {
-  /** Milliseconds until the ack; `undefined` if there was none. */
+  /** The time until the ack arrived, in milliseconds. `undefined` if no ack arrived. */
   readonly rttMs: number | undefined;
-  /** Why there was no ack; `undefined` if there was one. */
+  /** Why no ack arrived. `undefined` if the ping succeeded. */
   readonly fault: PingFault | undefined;
 }
 
-/** The part of a node that pings. */
+/** The method of a node for pinging a member. */
 export interface PingApi {
   /**
-   * Pings a member, be it a node of Serf or of Folkmoot, as memberlist does. The ack is small, whatever the
-   * size of the ping. The result does not change the member's status, which only the failure detector does.
+   * Pings one member, which may be a Serf agent. The ack is small, however large the ping is. The result never changes
+   * the member's status.
    *
-   * @throws FolkmootError `ERR_OPTION` for a name that is not a member's, or for invalid options;
-   *   `ERR_OVERLOAD` beyond 256 pings at a time.
+   * @throws FolkmootError `ERR_OPTION` for an unknown member or an invalid option. `ERR_OVERLOAD` if 256 pings are
+   * already running.
    */
   ping(name: string, options?: PingOptions): Promise<PingResult>;
 }

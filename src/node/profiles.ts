@@ -44,9 +44,9 @@ const local: ProtocolTiming = {
 };
 
 /**
- * memberlist's profiles: `lan` for machines of one network (the default), `wan` for links with
- * hundreds of milliseconds, `local` for processes of one machine. Every node of a cluster should use
- * the same one: a node that probes faster than the others suspects those that answer more slowly.
+ * The timing profiles of memberlist. `lan` is the default, for machines in one network. `wan` is for latencies of
+ * hundreds of milliseconds, and `local` for processes on one machine. Use the same profile on all members, because a
+ * node with shorter timeouts would suspect the others.
  */
 export const profiles: Readonly<Record<ProfileName, ProtocolTiming>> = Object.freeze({
   lan: Object.freeze(lan),
@@ -56,10 +56,7 @@ export const profiles: Readonly<Record<ProfileName, ProtocolTiming>> = Object.fr
 
 const dayMs = 24 * 60 * 60 * 1_000;
 
-/**
- * The defaults of all settings other than the timing, with Serf's values. `membersMax` is our own, and so is
- * the way in which the broadcast queue is bounded. `packetOverheadBytes` follows from the label and the keys.
- */
+/** The defaults of the option `limits`. Where Serf has the same setting, the value is Serf's. */
 export const defaultLimits: Omit<ProtocolLimits, 'packetOverheadBytes'> = Object.freeze({
   awarenessMax: 8,
   gossipAtOnce: true,
@@ -88,8 +85,5 @@ export const defaultLimits: Omit<ProtocolLimits, 'packetOverheadBytes'> = Object
   consults: Object.freeze({ merge: false, alive: false, timeoutMs: 5_000, acceptOnTimeout: false }),
 });
 
-/**
- * Default size of the UDP receive buffer: 2,000 full packets that arrive during a pause of 2.5 s fit into it
- * (measured).
- */
+/** Default size of the UDP receive buffer. It holds the 2,000 full packets that may arrive during a pause of 2.5 s. */
 export const receiveBufferBytesDefault = 4 * 1024 * 1024;

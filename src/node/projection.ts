@@ -28,7 +28,7 @@ export interface ProjectionOptions {
   readonly log: NodeLogger;
   readonly inbox: Inbox;
   readonly delegates: Delegates;
-  /** Whether several processes share the node, so that the loss of its engine is no fault. */
+  /** Whether several processes share the node. Losing the engine is then normal, and no reason for a warning. */
   readonly isShared: boolean;
 }
 
@@ -62,10 +62,7 @@ export class Projection implements RuntimeListener {
     });
   }
 
-  /**
-   * The last known record of this node, even if it was pruned from the view. `undefined` until `arrived`
-   * resolves.
-   */
+  /** The last known record of this node, even if it was pruned from the view. `undefined` until `arrived` resolves. */
   get local(): Member | undefined {
     return this.view.members.get(this.#name) ?? this.#local;
   }
@@ -144,7 +141,7 @@ export class Projection implements RuntimeListener {
           `the ${this.#isShared ? 'shared node' : 'worker thread'} is back`,
         );
         this.lifecycle.send({ type: 'worker-restored' });
-        // A node that is leaving registers nothing again.
+        // A node that is leaving must not register its services again.
         if (this.lifecycle.state !== 'leaving') this.services.restored();
         return;
       case 'given-up': {

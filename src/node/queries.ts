@@ -14,16 +14,17 @@ import type { QueryOptions } from './query-options.ts';
 import { AskedQuery } from './running-query.ts';
 import type { RunningQuery } from './running-query.ts';
 
-/** The part of a node that sends queries. Guarantees: docs/MESSAGING.md. */
+/** The method of a node for sending queries. See docs/MESSAGING.md for the guarantees. */
 export interface QueryApi {
   /**
-   * Sends a query to all members, or to those selected by `nodes` and `tags`, including this node. The
-   * answers are an async iterable, with one answer per member at most. The query ends as soon as every
-   * selected live member has answered, at the latest after `timeoutMs`. It also ends when the loop over the
-   * answers is left, `end()` is called, or `signal` is aborted.
+   * Sends a query to all members, including this node. The options `nodes` and `tags` select fewer members. The result
+   * is an async iterable with at most one answer per member.
+   *
+   * The query ends when every selected live member has answered, or after `timeoutMs`. It also ends when you leave the
+   * loop, call `end()` or abort `signal`.
    *
    * ```ts
-   * for await (const { from, value } of node.query(load, null, { tags: { role: '^web$' } })) …
+   * for await (const { from, value } of node.query(load, null, { tags: { role: '^web$' } })) console.log(from, value);
    * ```
    */
   query<RequestIn, ResponseOut>(
@@ -46,8 +47,7 @@ export class QuerySender {
   }
 
   /**
-   * `T` is the response type of the definition, or `Uint8Array` without one; the overloads of the interface
-   * ensure this.
+   * `T` is the definition's response type, or `Uint8Array` for a plain name. The overloads of `QueryApi` ensure this.
    */
   query<T>(
     query: AnyQuery<T> | string,
@@ -90,7 +90,8 @@ export class QuerySender {
       const listener: CommandListener = {
         asked: (id) => {
           asked.numbered(id);
-          // The caller ended the query before the engine had its command; it can only be ended after that.
+          // The caller has already ended the query. The engine must get the query's command before the command to end
+          // it.
           if (asked.hasEnded) queueMicrotask(() => void this.#end(id));
         },
         accepted: () => asked.accepted(),

@@ -8,25 +8,23 @@ import type { TagsInput } from './option-values.ts';
 import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, parseTagTexts, refuseUnknown } from './option-values.ts';
 
+/** The options of `node.query`. */
 export interface QueryOptions extends WaitOptions {
   /**
-   * How long answers are accepted, in milliseconds. Default: Serf's formula, 3.2 s in a small LAN
-   * (`queryTimeoutMult`).
+   * How long to accept answers, in milliseconds, up to one hour. The default grows with the cluster: it is 3.2 s in a
+   * small LAN (see `limits.queryTimeoutMult`).
    */
   readonly timeoutMs?: number | undefined;
-  /** Only these members are to answer. Default: all. */
+  /** The names of the members that should answer. The array must not be empty. Default: all members. */
   readonly nodes?: readonly string[] | undefined;
   /**
-   * Only members whose tags match are to answer: for each tag a regular expression in RE2 syntax, which may
-   * match any part of the value. A tag that a member does not have counts as empty. Default: all.
+   * Selects members by their tags. Each value is a regular expression in RE2 syntax, which may match any part of the
+   * tag's value. A missing tag counts as an empty string. Default: all members.
    */
   readonly tags?: TagsInput | undefined;
-  /** Whether members acknowledge the query as soon as they receive it, before they answer. Default false. */
+  /** Whether members send an ack as soon as they receive the query. Default `false`. */
   readonly requestAck?: boolean | undefined;
-  /**
-   * How many other members relay a copy of each answer, for networks that lose packets between two members. 0
-   * to 255, default 0.
-   */
+  /** How many other members relay a copy of each answer, from 0 to 255. This helps in lossy networks. Default 0. */
   readonly relayFactor?: number | undefined;
 }
 
@@ -68,7 +66,7 @@ export function parseRelayFactor(relayFactor: number | undefined): number {
 function nodeFilter(nodes: unknown): readonly QueryFilter[] {
   if (nodes === undefined) return [];
   const isList = Array.isArray(nodes) && nodes.every((name) => typeof name === 'string');
-  // A computed list that is empty means no members, but a query without a filter goes to all members.
+  // An empty array is refused: the caller means "no members", but a query without a filter goes to all members.
   if (isList && nodes.length > 0) return [{ kind: 'nodes', names: nodes }];
   throw optionError('nodes', nodes, 'Give the names of members, one at least; or leave it out.');
 }

@@ -1,4 +1,4 @@
-/** Whether a node knows its cluster yet. Each part that is still looking for it holds the readiness. */
+/** Tracks whether a node knows its cluster yet. Each part that is still searching holds the node in "not ready". */
 
 import { BehaviorSubject, filter, firstValueFrom } from 'rxjs';
 
@@ -9,7 +9,9 @@ export class Readiness {
     return this.#holds.value === 0;
   }
 
-  /** The node is not ready until the returned function is called. Further calls of it do nothing. */
+  /**
+   * Keeps the node from being ready until the returned function is called. Calling that function again does nothing.
+   */
   hold(): () => void {
     let isHeld = true;
     this.#holds.next(this.#holds.value + 1);
@@ -19,7 +21,7 @@ export class Readiness {
     };
   }
 
-  /** Resolves when nothing holds the readiness. */
+  /** Resolves when every hold has been released. */
   async reached(): Promise<void> {
     await firstValueFrom(this.#holds.pipe(filter((holds) => holds === 0)));
   }

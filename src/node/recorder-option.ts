@@ -5,10 +5,10 @@ import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
-/** `true` means the defaults: 100,000 inputs or 16 MiB, whichever is reached first. */
+/** The type of the option `recorder`. With `true`, it keeps up to 100,000 inputs or 16 MiB. */
 export type RecorderInput = boolean | Partial<RecorderBounds>;
 
-/** A single push/pull may need this much. */
+/** The smallest allowed `bytesMax`. A single push/pull may need this much. */
 const bytesMin = 64 * 1024;
 
 /** Parses the option; `undefined` means that the recorder is off. */

@@ -43,7 +43,7 @@ export class RegistryIntake implements RegistryFeed {
     this.#restored.next();
   }
 
-  /** Has the registry run a check function; without a registry, the check is critical. */
+  /** Runs a check function through the registry. Without a registry, the check is critical. */
   async run(run: CheckRun): Promise<CheckRunResult> {
     if (this.runCheck !== undefined) return this.runCheck(run);
     return { run: run.run, status: 'critical', output: 'the node has no registry to run checks' };

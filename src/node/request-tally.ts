@@ -1,11 +1,11 @@
-/** Counts what the HTTP and DNS servers of a node were asked. Only metrics read it. */
+/** Counts the requests to a node's HTTP and DNS servers, for the metrics. */
 
 export class RequestTally {
   /** The number of HTTP responses by status code. */
   readonly http = new Map<string, number>();
   /** The number of DNS responses by response code. */
   readonly dns = new Map<string, number>();
-  /** Functions that return how many HTTP requests wait for a change now, one of each open server. */
+  /** One function for each open HTTP server. It returns the number of blocking queries that are waiting. */
   readonly waiting = new Set<() => number>();
 
   answered(by: 'http' | 'dns', code: string): void {

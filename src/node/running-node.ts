@@ -60,13 +60,10 @@ import { stopTimeoutMsDefault, windDown } from './stopping.ts';
 
 type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 
-/** How long a node may take to appear in its own member view once it listens: far more than it ever needs. */
+/** Timeout for a new node to appear in its own member list. It normally needs only a few milliseconds. */
 const arrivalTimeoutMs = 10_000;
 
-/**
- * Extra time for a leave during disposal, beyond the sum of its timeouts; after that, the node is shut down
- * regardless.
- */
+/** Disposal waits this much longer than the timeouts of a leave add up to. Then it shuts the node down anyway. */
 const disposeSlackMs = 1_000;
 
 /** Starts a node on a runtime, and resolves when the node is in its own member view. */
@@ -105,7 +102,7 @@ export async function startNode(
   return node;
 }
 
-/** The node itself; messaging and observing are separate parts, which are added to it. */
+/** The core of the node. `startNode` adds the methods for messaging and observing. */
 class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof ObservingApi> {
   readonly #parts: NodeParts;
   readonly #addressWatch: AddressWatch;

@@ -1,50 +1,46 @@
-/** A query of this node while it runs: an iterable of its answers, and their summary. */
+/** A query that this node has sent: an iterable of its answers, and their summary. */
 
 import type { QueryOutcome } from '../core/query-summary.ts';
 import { shownRecord } from '../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
-/** Maximum number of answers, and of acks, of one query that wait to be consumed; further ones are dropped. */
+/** Maximum number of unread answers of one query, and also of unread acks. Further ones are dropped. */
 export const answersWaitingMax = 16_384;
 
 /** One member's answer. */
 export interface QueryAnswer<T = Uint8Array> {
   /** The member's name. */
   readonly from: string;
-  /** The answer, decoded by the definition; without a definition, its bytes. */
+  /** The answer, decoded by the query's definition. For a query without a definition, the bytes. */
   readonly value: T;
   /** The bytes of the answer. */
   readonly payload: Uint8Array;
 }
 
-/** The summary of a query that is over. */
+/** The summary of a query that has ended. */
 export interface QuerySummary extends QueryOutcome {
-  /** Members whose answers the definition could not decode; these answers are emitted on `invalid$`. */
+  /** The members whose answers the definition could not decode. `invalid$` emits these answers. */
   readonly invalid: readonly string[];
-  /** Number of answers and acks that were dropped, because the ones before them were not consumed. */
+  /** The number of answers and acks that were dropped because too many were still unread. */
   readonly overflowed: number;
 }
 
 /**
- * A running query. It runs even if its answers are not read. Errors reject the iteration, `asked` and
- * `summary`, but never end the process as unhandled rejections.
+ * A running query, as `node.query` returns it. The query runs even if you do not read its answers. An error rejects the
+ * iteration, `asked` and `summary`, but never becomes an unhandled rejection.
  *
- * @throws FolkmootError (by rejection) `ERR_OPTION`; `ERR_QUERY_SIZE` if the query does not fit into a
- *   packet; `ERR_OVERLOAD` if too many queries run; `ERR_STATE` and the other errors that all commands have;
- *   the signal's reason.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option or payload. `ERR_QUERY_SIZE` if the query is too large.
+ * `ERR_OVERLOAD` if too many queries are running. `ERR_STATE` if the node has left or shut down.
  */
 export interface RunningQuery<T = Uint8Array> extends AsyncIterable<QueryAnswer<T>> {
   /**
-   * The names of the members that acknowledged the query, in the order of their acks; only with `requestAck`.
-   * Leaving the loop over the acks does not end the query.
+   * Yields the name of each member that acknowledges the query. This needs the option `requestAck`. Leaving this loop
+   * does not end the query.
    */
   readonly acks: AsyncIterable<string>;
-  /** Resolves when the engine has accepted the query and sends it; rejects if it refuses the query. */
+  /** Resolves when the node has accepted the query for sending. Rejects if the node refuses it. */
   readonly asked: Promise<void>;
-  /**
-   * Resolves when the query is over: all expected members have answered, the timeout has passed, or `end()`
-   * was called.
-   */
+  /** Resolves when the query has ended: all selected members have answered, the timeout has passed, or you ended it. */
   readonly summary: Promise<QuerySummary>;
   /** Ends the query: no more answers are accepted. Leaving the loop over the answers does the same. */
   end(): void;
@@ -88,7 +84,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    // Callers that only iterate get the error there; it must not also be an unhandled rejection.
+    // A caller that only iterates gets the error from the loop. It must not also be an unhandled rejection.
     this.summary.catch(() => undefined);
   }
 
@@ -123,7 +119,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
     this.#resolveAsked();
   }
 
-  /** Called for each answer, and for each ack, whose `payload` is `undefined`. */
+  /** Called for each answer and each ack. For an ack, `payload` is `undefined`. */
   heard(from: string, payload: Uint8Array | undefined): void {
     if (this.#hasEnded) return;
     if (payload === undefined) this.#count(this.#acks.push(from));

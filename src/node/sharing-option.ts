@@ -1,4 +1,4 @@
-/** The option `sharedSocket`, by which the processes of one machine are one member. */
+/** The option `sharedSocket`, with which the processes of one machine act as one member. */
 
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
@@ -15,7 +15,9 @@ interface SharingInput {
   readonly limits?: { readonly tethers?: boolean } | undefined;
 }
 
-/** @throws FolkmootError `ERR_OPTION`, also for other options that a shared node cannot have. */
+/**
+ * @throws FolkmootError `ERR_OPTION` for an invalid path, or for another option that a shared node does not support.
+ */
 export function withSharing(
   options: RuntimeOptions,
   { sharedSocket, runtime, limits }: SharingInput,
@@ -39,7 +41,7 @@ export function withSharing(
       'Drop limits.tethers: others would take the end of one process for that of the node.',
     );
   }
-  // Process ids repeat, and are the same in all containers.
+  // A random id, because process ids are reused, and are often equal in different containers.
   const sharing = { path, process: randomBytes(4).toString('hex'), successors: [] };
   return { ...options, engine: { ...options.engine, tethers: false }, sharing };
 }

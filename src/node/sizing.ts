@@ -1,6 +1,6 @@
 /**
- * What a member costs in a cluster at rest: the table of docs/COSTS.md, and what `folkmoot doctor` expects. The
- * factors are estimates, which `npm run stress -- sizing` checks against real processes.
+ * Estimates what a member costs in an idle cluster, for the table in docs/COSTS.md and for `folkmoot doctor`. `npm run
+ * stress -- sizing` checks the factors against real processes.
  */
 
 import type { ProtocolTiming } from '../core/options.ts';
@@ -8,7 +8,7 @@ import { pushPullIntervalMs } from '../core/scaling.ts';
 
 export interface ClusterSize {
   readonly members: number;
-  /** Of all services in the whole cluster. */
+  /** The number of service instances in the whole cluster. */
   readonly instances: number;
 }
 
@@ -16,7 +16,7 @@ export interface RestingCost {
   /** Resident memory of a process that runs nothing else. */
   readonly memoryMb: number;
   readonly cpuMsPerMinute: number;
-  /** Sent, without IP headers and compression; as many are received. */
+  /** Bytes sent per second, without IP headers and compression. The node receives the same amount. */
   readonly bytesPerSecond: number;
 }
 

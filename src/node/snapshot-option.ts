@@ -7,19 +7,22 @@ import type { SnapshotSettings } from '../workers/snapshot-keeper.ts';
 import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
+/** The option `snapshot` in its long form. */
 export interface SnapshotInput {
-  /** The path of the file. Each node needs its own; it is created if it does not exist. */
+  /** The path of the file, which is created if it does not exist. Each node needs its own file. */
   readonly path: string;
-  /** Rejoin, and keep the Lamport times, even after a graceful leave, as after a crash. Default false, as in Serf. */
+  /**
+   * Whether to rejoin the cluster and keep the Lamport times even after a graceful leave. Default `false`, as in Serf.
+   */
   readonly rejoinAfterLeave?: boolean | undefined;
   /**
-   * Longest delay in milliseconds until a change is written, and so the most that a `kill -9` may lose. 10 ms
-   * to an hour; default 500 ms, as in Serf.
+   * The longest delay until a change is written, in milliseconds. A `kill -9` loses at most the changes of this period.
+   * From 10 ms to one hour. Default 500, as in Serf.
    */
   readonly flushIntervalMs?: number | undefined;
 }
 
-/** A shorter interval would write each change on its own, and block the thread. */
+/** The range of `flushIntervalMs`. Shorter intervals would write each change separately, and block the thread. */
 const flushRule = { min: 10, max: 60 * 60 * 1_000 };
 
 /** Parses the option; a string is the path. */

@@ -7,7 +7,7 @@ import { stopTimeoutMsDefault } from './stopping.ts';
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // As a signal handler, `stop` gets the name of the signal.
+  // Other names are allowed: as a signal handler, `stop` is called with the name of the signal.
   refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });

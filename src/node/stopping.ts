@@ -1,15 +1,15 @@
-/** Stops a node in order: what it serves first, then the leave, then its sockets. */
+/** Stops a node in order: first its servers and followers, then it leaves the cluster. */
 
 import { abortable } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
-/** Work that has to end before the node leaves. `deadline` is aborted when its time is over. */
+/** Work that must finish before the node leaves. `deadline` is aborted when its time is up. */
 export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
 
 /** The default of `timeoutMs`. Kubernetes kills a pod 30 s after SIGTERM. */
 export const stopTimeoutMsDefault = 25_000;
 
-/** The most of the timeout that is kept for the leave, if the work before it takes all its time. */
+/** Maximum part of the timeout that is reserved for the leave, in case the earlier steps use all their time. */
 const leaveReserveMsMax = 1_000;
 
 export interface StopSteps {
@@ -24,7 +24,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];
   const timers = [
     setTimeout(() => work.abort(timeUp()), timeoutMs - reserveMs),
-    // Work that was told of its deadline gets a moment to close its connections and deregister.
+    // After its deadline, the work gets a little more time to close its connections and deregister.
     setTimeout(() => grace.abort(timeUp()), timeoutMs - reserveMs / 2),
     setTimeout(() => all.abort(timeUp()), timeoutMs),
   ];
@@ -38,7 +38,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const stopping = Array.from(steps.beforeLeave, (step) =>
     attempt(() => step(work.signal), 'a service did not stop cleanly', grace.signal),
   );
-  // Without such work the node is leaving as soon as the call returns.
+  // With nothing to wait for, skip the `await`, so that the node is leaving as soon as `stop` returns.
   if (stopping.length > 0) await Promise.all(stopping);
   await attempt(steps.leave, 'shutting down without having left', all.signal);
   for (const timer of timers) clearTimeout(timer);

@@ -5,11 +5,14 @@ import type { RuntimeOptions } from '../workers/runtime.ts';
 import { parseBoolean } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
-/** As memberlist's `GossipVerifyIncoming` and `GossipVerifyOutgoing`. */
+/**
+ * The options for adding a key or a label to a running cluster. They correspond to memberlist's `GossipVerifyIncoming`
+ * and `GossipVerifyOutgoing`.
+ */
 export interface VerifyInput {
-  /** Whether messages without the key, or without the label, are refused. Default true. */
+  /** Whether to refuse messages that lack the key or the label. Default `true`. */
   readonly incoming?: boolean | undefined;
-  /** Whether messages are sent with it. `false` needs `incoming: false`. Default true. */
+  /** Whether to send messages with the key or the label. `false` also needs `incoming: false`. Default `true`. */
   readonly outgoing?: boolean | undefined;
 }
 
@@ -22,7 +25,7 @@ export function parseStages(
 ): Stages {
   const keyStage = stageOf('encryptVerify', options.encryptVerify);
   const labelStage = stageOf('labelVerify', options.labelVerify);
-  // Without a key or a label the stage has no effect, as in Consul, so it can be configured first.
+  // As in Consul, these options have no effect without a key or a label. So they can be deployed before the key.
   return {
     ...(keyStage !== undefined && keys.length > 0 && { keyStage }),
     ...(labelStage !== undefined && label !== '' && { labelStage }),

@@ -1,4 +1,4 @@
-/** The result of `node.why(name)`: the reasons as data, which can be converted to a text. */
+/** The result of `node.why(name)`: the reasons as data, which can be converted to a string. */
 
 import { processNow } from '../system/process-now.ts';
 import { reasonsFor } from '../diagnostics/journal/explanation.ts';
@@ -6,7 +6,7 @@ import type { Reasons, Step } from '../diagnostics/journal/explanation.ts';
 import { explanationText } from '../diagnostics/journal/explanation-text.ts';
 import type { Journal } from '../diagnostics/journal/journal.ts';
 
-/** Why a member has its status. As text: {@link Explanation.explain}, or in a template string. */
+/** Explains why a member has its status. For a readable form, call {@link Explanation.explain} or `String()`. */
 export class Explanation implements Reasons {
   readonly name: string;
   readonly observer: string;
@@ -28,7 +28,7 @@ export class Explanation implements Reasons {
     this.journalSince = reasons.journalSince;
   }
 
-  /** The reasons in English, one line per step, with absolute times and their distance from `now` (Unix epoch ms). */
+  /** Formats the reasons in English, one line per step. Each line has a time, and its distance from `now` (Unix ms). */
   explain(now: number = processNow()): string {
     return explanationText(this, now);
   }

@@ -1,4 +1,4 @@
-/** Whether the registry of a node has the catalogue of its cluster. */
+/** Tracks whether a node's registry has received the services of its cluster. */
 
 import { merge } from 'rxjs';
 
@@ -27,7 +27,7 @@ export class CatalogueReadiness {
   constructor(options: CatalogueReadinessOptions) {
     this.#options = options;
     this.#first = this.#begin();
-    // It fails only if the node ends, and `ready` reports that.
+    // This promise rejects only if the node ends, and `ready` reports that error.
     this.#first.catch(() => undefined);
   }
 
@@ -40,11 +40,11 @@ export class CatalogueReadiness {
     await abortable(this.#first, signal);
   }
 
-  /** Resolves when the services of all present members can be resolved, or cannot be had. */
+  /** Resolves when the services of all current members have arrived, or cannot be fetched. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
     let heads = await abortable(this.#headsOfEngine(), signal);
-    // The engine passes a large catalogue on in several batches, and its answer overtakes them.
+    // The engine sends a large catalogue to this thread in several batches, which may arrive after the list of heads.
     await waitUntil(
       {
         changed$: merge(catalogue.owners$, internals.feed.members$),
@@ -61,7 +61,7 @@ export class CatalogueReadiness {
     );
   }
 
-  /** A node that is ready and has nobody to ask makes its registry ready at once. */
+  /** If the node is ready and no other member has a registry, the registry is ready at once. */
   async #begin(): Promise<void> {
     const { node, internals } = this.#options;
     // Unlike `node.ready()`, this does not keep the process alive.
@@ -72,7 +72,7 @@ export class CatalogueReadiness {
     this.#hasCaughtUp = true;
   }
 
-  /** Asks again after each restart of the engine, so the number of restarts bounds the loop. */
+  /** Retries only after a restart of the engine, so the limit on restarts also ends this loop. */
   async #headsOfEngine(): Promise<readonly OwnerHead[]> {
     const { commands } = this.#options.internals;
     for (;;) {

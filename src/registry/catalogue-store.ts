@@ -3,7 +3,7 @@
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import type { ServiceRecord } from '../model/service.ts';
 
-/** A service record, and which change of its owner produced it. */
+/** A service record, with the owner's version and Lamport time at its last change. */
 export interface KnownService {
   readonly id: string;
   readonly version: number;
@@ -16,7 +16,7 @@ export interface OwnerPart {
   readonly epoch: number;
   readonly version: number;
   readonly services: ReadonlyMap<string, KnownService>;
-  /** Ids of records that are corrupt, or from a newer version of folkmoot. They are counted, but not shown. */
+  /** The ids of records that are corrupt, or need a newer Folkmoot. They are counted, but not shown. */
   readonly unreadable: ReadonlySet<string>;
 }
 
@@ -36,7 +36,7 @@ export class CatalogueStore {
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  /** `onUnreadable` is called for the first record of an owner's state that cannot be read. */
+  /** `onUnreadable` is called when an owner gets its first record that cannot be decoded. */
   constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
     this.#onUnreadable = onUnreadable;
     this.#decode = decode;
@@ -70,8 +70,8 @@ export class CatalogueStore {
   }
 
   /**
-   * Applies one delta. The engine has already decided that it is newer; only deltas that it repeats after a
-   * restart of its thread are skipped here. An empty complete state at epoch 0 removes the owner.
+   * Applies one delta, and returns whether anything changed. The engine only sends newer deltas, but may repeat some
+   * after a restart; those are skipped. A complete state with epoch 0 removes the owner.
    */
   #take(delta: OwnerDelta): boolean {
     const { owner, epoch, from, to } = delta;

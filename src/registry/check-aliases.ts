@@ -1,4 +1,4 @@
-/** Keeps each alias check at the status of the service or node that it stands for. */
+/** Keeps the status of each alias check equal to that of its target service or node. */
 
 import { merge } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -12,7 +12,7 @@ import type { LocalRegistration } from './local-registration.ts';
 
 type Alias = Extract<CheckProbe, { kind: 'alias' }>;
 
-/** What aliases look at. */
+/** Access to the services and nodes that alias checks refer to. */
 export interface AliasTargets {
   /** The name of this node. */
   readonly self: string;
@@ -20,20 +20,22 @@ export interface AliasTargets {
   isAlive(this: void, node: string): boolean;
   instance(this: void, node: string, id: string): ServiceInstance | undefined;
   nodeRecord(this: void, node: string): ServiceInstance | undefined;
-  /** Emits after any of these has changed. */
+  /** Emits after a member, an instance or a node record has changed. */
   readonly changed$: Observable<unknown>;
 }
 
 /**
- * Reports to the aliases whenever their status changes, until the streams complete. `aliased` are the
- * registrations that have any, and `aliased$` emits when their checks have changed.
+ * Reports each change of a target's status to its alias checks, until the streams complete. `aliased` contains the
+ * registrations that have alias checks, and `aliased$` emits when their checks change.
  */
 export function followAliases(
   aliased: ReadonlySet<LocalRegistration>,
   aliased$: Observable<unknown>,
   targets: AliasTargets,
 ): void {
-  /** By the probe, which is a new object after each update of its service. */
+  /**
+   * The last outcome reported to each alias. Updating a service creates new probes, so the outcome is reported again.
+   */
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {
     for (const registration of aliased) {
@@ -51,7 +53,7 @@ export function followAliases(
   });
 }
 
-/** As in Consul: the worst of the checks of the target and of its node. An alias does not count itself. */
+/** As in Consul, an alias has the worst status among the checks of its target and the target's node, except itself. */
 function aliasOutcome(
   alias: Alias,
   { self, isAlive, instance, nodeRecord }: AliasTargets,

@@ -10,7 +10,7 @@ export function checkIdOf({ name, id = name }: Pick<CheckSpec, 'name' | 'id'>): 
 }
 
 export class CheckIds {
-  /** The id of each check's service. */
+  /** Maps each check id to the id of its service. */
   readonly #owners = new Map<string, string>();
   readonly #byService = new Map<string, readonly string[]>();
 
@@ -19,7 +19,7 @@ export class CheckIds {
     return this.#owners.get(checkId);
   }
 
-  /** Reserves the ids of these checks for a service, and releases its others. */
+  /** Reserves the ids of these checks for a service, and releases the ids that the service held before. */
   hold(serviceId: string, specs: readonly CheckSpec[]): void {
     for (const id of this.#byService.get(serviceId) ?? []) this.#owners.delete(id);
     const ids = specs.map(checkIdOf);
@@ -29,10 +29,10 @@ export class CheckIds {
   }
 
   /**
-   * Returns the service with an id for each check: the given one, else the one that it had `before`, else its
-   * given name, else one in Consul's form, which has the id of the service in it.
+   * Assigns an id to each check of a service. It takes the first of these that is available: the check's given id, its
+   * id in `before`, its given name, or an id in Consul's form, such as `service:web`.
    *
-   * @throws FolkmootError `ERR_OPTION` if another check has a given id.
+   * @throws FolkmootError `ERR_OPTION` if a given id belongs to another check.
    */
   identified(
     resolved: ResolvedService,

@@ -1,4 +1,4 @@
-/** Remembers when the TTL of each check of one service last began, and what was reported then. */
+/** Remembers the last report to each TTL check of one service, and when it came. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -18,7 +18,10 @@ export class CheckReports {
   revision = 0;
   #byCheck = new Map<string, Report>();
 
-  /** Called when these checks were registered. As in the registrar, a changed or started one begins anew. */
+  /**
+   * Called when these checks are registered. As in the registrar, the TTL restarts if a check has changed or is in
+   * `starts`.
+   */
   registered(specs: readonly CheckSpec[], starts: readonly CheckStart[], now: number): void {
     this.revision += 1;
     const before = this.#byCheck;
@@ -35,7 +38,7 @@ export class CheckReports {
     }
   }
 
-  /** Returns whether the output is the same as before. */
+  /** Stores a report. Returns whether its output is the same as the previous output. */
   reported(check: string, said: string, now: number): boolean {
     this.revision += 1;
     const known = this.#byCheck.get(check);
@@ -44,7 +47,7 @@ export class CheckReports {
     return known?.output === output;
   }
 
-  /** The state of checks with these verdicts. */
+  /** The state to save for the checks, given their current statuses. */
   saved(verdicts: readonly CheckSummary[]): Pick<SavedService, 'reports' | 'statuses'> {
     const all = verdicts.map(({ name: check, status }) => ({ check, status }));
     return {

@@ -4,7 +4,7 @@ import type { CheckRun, CheckRunResult } from '../checks/registrar-protocol.ts';
 import { judgeResult, reasonOf } from '../model/check-result.ts';
 import type { CheckFunction } from './check-options.ts';
 
-/** Maximum length of a check function's output, in characters; the registrar keeps no more. */
+/** Maximum length of a check function's output, in characters. The registrar would truncate longer output anyway. */
 export const functionOutputLengthMax = 4_096;
 
 type RunOutcome = Pick<CheckRunResult, 'status' | 'output'>;
@@ -22,7 +22,7 @@ export class CheckRuns {
   async run({ run, id, check, timeoutMs }: CheckRun): Promise<CheckRunResult> {
     const probe = this.#find(id, check);
     if (probe === undefined) return { run, ...critical('there is no such check function') };
-    // A function that never ends must not be started again at each run of its check.
+    // If the previous call still hangs, do not start another one.
     const key = JSON.stringify([id, check]);
     if (this.#running.get(key) === probe) {
       return { run, ...critical('its last run has not ended yet') };

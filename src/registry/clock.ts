@@ -1,12 +1,9 @@
-/** The clock of the registry on the main thread: a parameter, so that tests can control the time. */
+/** The registry's clock on the main thread. It is a parameter, so that tests can control the time. */
 
 import { processNow } from '../system/process-now.ts';
 
 export interface Clock {
-  /**
-   * Milliseconds since the Unix epoch, by the same clock as the times of facts: it does not jump when the
-   * system time is changed.
-   */
+  /** The time in Unix milliseconds, by the same clock as facts. It does not jump when the system time is changed. */
   now(): number;
   /** Calls `run` once after `ms`, without keeping the process alive. Returns a function that cancels the call. */
   after(ms: number, run: () => void): () => void;

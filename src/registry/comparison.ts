@@ -1,6 +1,6 @@
 /**
- * Compares what two registries know of the same services. Instances correspond if clients reach them at the same
- * address and port: their nodes and ids may differ, because each registry has names of its own.
+ * Compares the services of two registries. Two instances correspond if they have the same service, address and port.
+ * Their node names and ids may differ, because each registry has its own.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -8,35 +8,33 @@ import { isDeepStrictEqual } from 'node:util';
 import { nameKey } from '../model/service.ts';
 import type { ServiceInstance } from './api.ts';
 
-/** A field that clients can notice, as it is on each side. */
+/** The two values of a field: `from` in the first registry, and `to` in the second. */
 export interface FieldDifference {
   readonly from: unknown;
   readonly to: unknown;
 }
 
+/** An instance on which two registries disagree. */
 export interface Difference {
   readonly service: string;
   readonly address: string;
   readonly port: number;
-  /** `missing`: only the first registry has it; `extra`: only the second one has it. */
+  /** `missing` if only the first registry has the instance, `extra` if only the second has it, otherwise `differs`. */
   readonly kind: 'missing' | 'extra' | 'differs';
-  /** For `differs`: the fields that do, by name. */
+  /** The fields that differ, by name. Empty unless `kind` is `differs`. */
   readonly fields: Readonly<Record<string, FieldDifference>>;
 }
 
-/**
- * The key of the metadata that marks the copies which `folkmoot mirror` has written. Its value is the node of the
- * original.
- */
+/** The metadata key that marks a copy written by `folkmoot mirror`. Its value is the node of the original instance. */
 export const mirrorMark = 'mirrored-from';
 
-/** The service by which mirrors see each other. */
+/** The service that mirrors register, so that they can find each other. */
 export const mirrorService = 'folkmoot-mirror';
 
-/** The services that servers and mirrors register for themselves. The other side cannot have them. */
+/** The services that Consul and the mirrors register for themselves. They exist on one side only. */
 const ownServices: ReadonlySet<string> = new Set(['consul', mirrorService]);
 
-/** Whether an instance is to be found in both registries. */
+/** Whether an instance is expected in both registries. */
 export function isComparable({ service, nodeStatus, isStale }: ServiceInstance): boolean {
   return (nodeStatus !== 'failed' || isStale) && !ownServices.has(service);
 }
@@ -45,7 +43,7 @@ export function isCopy({ meta }: ServiceInstance): boolean {
   return Object.hasOwn(meta, mirrorMark);
 }
 
-/** What clients use to tell instances apart. */
+/** The key under which corresponding instances are matched. */
 export function endpointKey({
   service,
   address,
@@ -97,7 +95,7 @@ function compareTexts(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** One instance for each endpoint: for a moment, a copy can stand beside its original or another copy. */
+/** Chooses one instance for each endpoint. There can briefly be several, such as a copy and its original. */
 export function byEndpoint(
   instances: readonly ServiceInstance[],
 ): ReadonlyMap<string, ServiceInstance> {
@@ -113,7 +111,7 @@ export function byEndpoint(
 
 const statusRank = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** Decides by values alone, so that the order of the instances does not matter. */
+/** Whether `a` should be chosen instead of `b`. The result does not depend on the order of the instances. */
 function isPreferred(a: ServiceInstance, b: ServiceInstance): boolean {
   const rank = (one: ServiceInstance): readonly number[] => [
     isCopy(one) ? 1 : 0,

@@ -21,7 +21,7 @@ export class CoordinateCache {
   /** Returns the cached coordinates at once. If they are too old, it also starts to fetch new ones. */
   read(): CoordinateView {
     if (this.#clock.now() - this.#fetchedAt >= coordinatesAgeMsMax && !this.#isFetching) {
-      // Never rejects.
+      // `refresh` never rejects.
       void this.refresh();
     }
     return this.#view;

@@ -9,10 +9,11 @@ import type { DefineServiceOptions, ServiceDefinition } from './service-definiti
 import { instancesMax, parseServiceName } from './service-values.ts';
 
 /**
- * Declares a service by its name and the type of its metadata. When the definition is resolved or watched,
- * instances whose metadata does not fit the schema are left out, and counted (`stats().metasRefused`).
+ * Defines a service by its name and the schema of its metadata. Pass the result to `register`, `resolve` or `watch` to
+ * get typed metadata. Look-ups by the definition skip instances whose metadata does not match the schema, and count
+ * them in `metasRefused` of `registry.stats()`.
  *
- * @throws FolkmootError `ERR_OPTION`.
+ * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
  */
 export function defineService<Schema extends StandardSchema>(
   name: string,

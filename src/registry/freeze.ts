@@ -1,4 +1,4 @@
-/** Detects when many members fail at once, and holds failed members, whose services are then kept. */
+/** Detects when many members fail at once. It then "holds" the failed members: the registry keeps their services. */
 
 import { BehaviorSubject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -10,15 +10,12 @@ import type { FreezeEvent, FreezeOptions } from '../machines/freeze-machine.ts';
 import type { Freeze } from './api.ts';
 import type { Clock } from './clock.ts';
 
-/**
- * Shortest pause of this process that freezes the registry: shorter ones are normal (garbage collection, a
- * busy machine).
- */
+/** The shortest pause of this process that freezes the registry. Shorter pauses are normal on a busy machine. */
 export const pauseMsMin = 1_000;
 
 interface Failure {
   readonly at: number;
-  /** The number of members that had not failed before, including this one. */
+  /** The number of live members just before this failure. */
   readonly members: number;
 }
 
@@ -26,23 +23,22 @@ export interface FreezeGuardOptions extends FreezeOptions {
   readonly clock: Clock;
   /** The number of members that are suspected now. */
   suspects(this: void): number;
-  /** Called when a freeze has ended by its timer: these members are no longer held. */
+  /** Called when a freeze has timed out. The named members are no longer held. */
   thawed(names: readonly string[]): void;
 }
 
 const steady: Freeze = { isFrozen: false };
 
 /**
- * Decides which failed members are held, which means that their services are kept. The methods return the
- * members that are newly held or released. When the caller has updated the services of these members, it
- * calls `emitState`, which emits the new state on `freeze$`.
+ * Decides which failed members are held, so that their services are kept. The methods return the members that they have
+ * just held or released. The caller updates the services of these members, and then calls `emitState`.
  */
 export class FreezeGuard {
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   #next: Freeze = steady;
   readonly #options: FreezeGuardOptions;
   readonly #actor: ActorRefFrom<typeof freezeMachine>;
-  /** Members that failed within the window and are still failed, in the order in which they did. */
+  /** The members that failed within the window and have not returned, oldest failure first. */
   readonly #failures = new Map<string, Failure>();
   readonly #held = new Set<string>();
   #pausedForMs = 0;
@@ -79,8 +75,7 @@ export class FreezeGuard {
   }
 
   /**
-   * Notes that a member failed at `at`, the time in its record. `members` is the number of members that had
-   * not failed before, including this one.
+   * Records that a member failed at the time `at`. `members` is the number of live members just before this failure.
    */
   memberFailed(name: string, at: number, members: number): readonly string[] {
     this.#forgetBefore(at - this.#options.freezeWindowMs);
@@ -100,7 +95,7 @@ export class FreezeGuard {
     return added;
   }
 
-  /** Notes a failure that does not count towards a freeze, but is held by one that has begun. */
+  /** Holds a failed member if the registry is already frozen. Its failure does not count towards a new freeze. */
   holdIfFrozen(name: string): readonly string[] {
     if (!this.isFrozen) return [];
     this.#held.add(name);
@@ -108,7 +103,7 @@ export class FreezeGuard {
     return [name];
   }
 
-  /** Notes that a failed member has returned, has left or was reaped. */
+  /** Records that a member is no longer failed: it has returned, has left or was reaped. */
   memberReturned(name: string): readonly string[] {
     this.#failures.delete(name);
     if (!this.#held.delete(name)) return [];
@@ -117,12 +112,12 @@ export class FreezeGuard {
     return [name, ...released];
   }
 
-  /** Notes that a suspicion has ended without a failure. */
+  /** Records that a suspicion has ended without a failure. */
   memberRefuted(): readonly string[] {
     return this.isFrozen ? this.#fewerFailed() : [];
   }
 
-  /** Notes that this process did not run for `forMs` milliseconds. */
+  /** Records that this process did not run for `forMs` milliseconds. */
   paused(forMs: number): void {
     if (forMs < pauseMsMin) return;
     this.#pausedForMs = forMs;
@@ -135,7 +130,7 @@ export class FreezeGuard {
     if (this.#freeze.value !== this.#next) this.#freeze.next(this.#next);
   }
 
-  /** Emits nothing more. The members that are held remain so. */
+  /** Completes `freeze$`. Members that are held stay held. */
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer();
@@ -143,7 +138,7 @@ export class FreezeGuard {
     this.#freeze.complete();
   }
 
-  /** Failures come in the order of their times, apart from those that were missed at first. */
+  /** Forgets old failures. It stops at the first newer one, because failures normally arrive in time order. */
   #forgetBefore(time: number): void {
     for (const [name, { at }] of this.#failures) {
       if (at >= time) return;

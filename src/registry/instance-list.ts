@@ -1,24 +1,26 @@
-/** The instances of one service in order, with their totals. A change does not look at the other instances. */
+/** The sorted instances of one service, with their totals. Both are updated incrementally. */
 
 import type { ServiceInstance } from './api.ts';
 import { isHealthy } from './selection.ts';
 
 export class InstanceList {
   #instances: ServiceInstance[] = [];
-  /** Whether somebody may hold `#instances`: then the next change copies it first. */
+  /** Whether `#instances` was handed to a caller. If so, the next change copies the array first. */
   #isShared = false;
   #healthy = 0;
   /** The number of instances with each tag. */
   readonly #tagged = new Map<string, number>();
   #tags: readonly string[] | undefined;
 
-  /** Ordered by node and id. The same array until an instance changes, and never changed itself. */
+  /**
+   * The instances, ordered by node and id. A returned array is never modified, and is reused until something changes.
+   */
   get instances(): readonly ServiceInstance[] {
     this.#isShared = true;
     return this.#instances;
   }
 
-  /** The name of the service, as its first instance writes it. */
+  /** The name of the service, in the letter case of its first instance. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -32,20 +34,20 @@ export class InstanceList {
     return this.#healthy;
   }
 
-  /** All tags of the instances, sorted. The same array until a tag comes or goes. */
+  /** The sorted tags of all instances. The array is reused until the set of tags changes. */
   get tags(): readonly string[] {
     this.#tags ??= [...this.#tagged.keys()].sort();
     return this.#tags;
   }
 
-  /** Adds an instance, or replaces the one with its node and id. */
+  /** Adds an instance, or replaces the instance with the same node and id. */
   put(instance: ServiceInstance): void {
     const instances = this.#own();
     const index = positionOf(instance, instances);
     const old = instances[index];
     const isKnown = old !== undefined && byNodeAndId(old, instance) === 0;
     instances.splice(index, isKnown ? 1 : 0, instance);
-    // Count the new one first: a tag that both have must not vanish in between.
+    // Count the new instance first. Otherwise a tag that both have would briefly drop to zero, and invalidate `#tags`.
     this.#count(instance, 1);
     if (isKnown) this.#count(old, -1);
   }
@@ -76,7 +78,7 @@ export class InstanceList {
 
 export type InstanceKey = Pick<ServiceInstance, 'node' | 'id'>;
 
-/** The order in which instances are listed: by code units, the same everywhere. */
+/** Orders instances by node and id. It ignores the locale, so every machine gets the same order. */
 export function byNodeAndId(a: InstanceKey, b: InstanceKey): number {
   if (a.node !== b.node) return a.node < b.node ? -1 : 1;
   if (a.id === b.id) return 0;

@@ -1,4 +1,4 @@
-/** One service of this node: keeps its desired state, and sends it to the registrar, one call after another. */
+/** One service of this node. It stores the desired state, and sends each change to the registrar in order. */
 
 import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -32,16 +32,16 @@ import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from './service-options.ts';
 import type { ResolvedService } from './service-options.ts';
 
-/** Maximum number of calls of one registration that wait for one another; further ones are refused. */
+/** Maximum number of pending calls on one registration. Further calls fail with `ERR_OVERLOAD`. */
 export const registrationCallsMax = 1_024;
 
 export const drainGraceMsDefault = 1_000;
 
-/** What a registration needs of the registry. */
+/** What a registration needs from the registry. */
 export interface RegistrationSetting {
   readonly log: NodeLogger;
   readonly ask: AskRegistrar;
-  /** Checks a service. Throws if it is not valid. */
+  /** Validates a service. Throws if it is invalid. */
   resolve(input: ServiceInput): ResolvedService;
   /** The instance with this id, as all nodes see it. */
   instance(id: string): ServiceInstance | undefined;
@@ -53,19 +53,19 @@ export interface RegistrationSetting {
   now(): number;
   /** Why the whole node is in maintenance; `undefined` if it is not. */
   nodeMaintenance(): string | undefined;
-  /** Awaited after a change of what is saved. `isRenewal`: only a TTL has begun anew. */
+  /** Called and awaited after each change of the saved state. `isRenewal` means that only a TTL was renewed. */
   changed(isRenewal: boolean): Promise<void>;
-  /** Called before a service with a check of the event loop is registered. */
+  /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
   watchMain(): Promise<void>;
   /** Called when the checks of the registration have changed. */
   checksChanged(registration: LocalRegistration): void;
   /** Called when the service is no longer registered. */
   ended(registration: LocalRegistration): void;
-  /** Resolves after so many ms; keeps the process alive. */
+  /** Resolves after `ms` milliseconds, and keeps the process alive until then. */
   pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
-/** A check as it was given, with the name that it has. */
+/** A check as the user gave it, plus the name that it was assigned. */
 export type NamedCheck = CheckInput & { readonly name: string };
 
 /** A service whose checks all have names. */
@@ -74,20 +74,20 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
   readonly checks: readonly NamedCheck[];
 };
 
-/** How the checks of a registration go on when it begins or is edited. */
+/** What happens to the checks when a registration is created or edited. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
-  /** The names of checks to list as `added` when it is saved. */
+  /** The names of checks to record in `added` of the saved service. */
   readonly added?: readonly string[];
 }
 
-/** What a new registration continues. */
+/** The state from an earlier registration or process that a new registration resumes. */
 export interface Earlier extends CheckChanges {
   readonly state?: Omit<SavedService, 'input'> | undefined;
 }
 
 export interface Edit extends CheckChanges {
-  /** Called when it is the edit's turn. */
+  /** Computes the new input from the current one. It is called after all earlier calls have finished. */
   input(this: void, before: NamedService): ServiceInput;
   readonly mode?: ServiceMode | undefined;
 }
@@ -98,13 +98,15 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The update that is being registered. Its check functions may be called before this is done. */
+  /** The update that is being sent to the registrar. Its check functions may be called before the update completes. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();
   #added: readonly string[] = [];
   #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
-  /** `#wasKnown`: whether any registrar has ever known the service; `#isKnown`: whether the current one does. */
+  /**
+   * `#wasKnown` is set once any registrar has accepted the service. `#isKnown` refers to the current registrar only.
+   */
   #wasKnown = false;
   #isKnown = false;
   #hasEnded = false;
@@ -129,7 +131,7 @@ export class LocalRegistration implements Registration {
     return this.#resolved.specs;
   }
 
-  /** Its checks as they were given, with the names and ids that they have. */
+  /** The checks as the user gave them, plus their assigned names and ids. */
   get checks(): readonly NamedCheck[] {
     return (this.#input.checks ?? []).map((check, index) => {
       const spec = this.specs[index] as CheckSpec; // One for each check, in the same order.
@@ -137,23 +139,26 @@ export class LocalRegistration implements Registration {
     });
   }
 
-  /** What it is registered with now. */
+  /** The current options of the service. */
   get input(): NamedService {
     return { ...this.#input, id: this.#input.id ?? this.service, checks: this.checks };
   }
 
-  /** `undefined` until it is registered. The same object until it changes, so that its encoding can be kept. */
+  /**
+   * The state to save, or `undefined` until the service is registered. The object is reused until something changes, so
+   * callers can cache its encoding.
+   */
   get saved(): SavedService | undefined {
     if (!this.#wasKnown) return undefined;
     const isOfNode = this.service === nodeRecordService;
     const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
     const verdicts = this.instance?.checks;
-    // Each registration changes the revision of the reports.
+    // The inputs of the cached value. The input of the service is covered too, because an update raises `revision`.
     const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
     if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
     const { mode, ...input } = this.input;
     const value = {
-      // A drain at a stop does not outlast it.
+      // Save `draining` only if it was set as an option. The drain of a graceful stop must not survive the restart.
       input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
       added: this.#added,
       ...(maintenance !== undefined && { maintenance }),
@@ -172,7 +177,7 @@ export class LocalRegistration implements Registration {
     return this.#next?.functions.get(check) ?? this.#resolved.functions.get(check);
   }
 
-  /** The first call: registers the service, or ends the registration if that fails. */
+  /** Registers the service for the first time. If that fails, the registration ends. */
   async begin({ state, starts = [], added = [] }: Earlier): Promise<void> {
     this.#mode = { ...this.#mode, maintenance: state?.maintenance ?? this.#mode.maintenance };
     const resumed = state === undefined ? [] : startsOf(state, this.specs, this.#setting.now());
@@ -180,7 +185,7 @@ export class LocalRegistration implements Registration {
       starts: overridden(resumed, starts),
       added: [...(state?.added ?? []), ...added],
     };
-    // Held at once, so that a service that is registered in the same tick gets other ids.
+    // Reserve the check ids at once, so that another service that is registered in the same tick gets different ids.
     this.#setting.checkIds.hold(this.id, this.specs);
     try {
       await this.#inOrder(() => this.#register(this.#input, this.#resolved, changes));
@@ -196,7 +201,7 @@ export class LocalRegistration implements Registration {
     await this.edit({ input: () => ({ ...this.#input, ...given(change) }), mode: change.mode });
   }
 
-  /** Replaces what the service is registered with, depending on what that is when the earlier calls are done. */
+  /** Replaces the options of the service. The edit is computed after all earlier calls have finished. */
   async edit({ input: edited, mode, ...changes }: Edit): Promise<void> {
     await this.#inOrder(async () => {
       this.#demandLive('update');
@@ -270,7 +275,7 @@ export class LocalRegistration implements Registration {
     await this.#setting.changed(isRenewal);
   }
 
-  /** Reports the status of its target to an alias check. */
+  /** Reports an outcome to one of this service's alias checks. */
   async tell(check: string, outcome: CheckOutcome): Promise<void> {
     await this.#inOrder(async () => {
       const isAlias = this.specs.some(
@@ -290,7 +295,7 @@ export class LocalRegistration implements Registration {
     return this.deregister();
   }
 
-  /** As `deregister`, but nothing is saved. `awaitSpread`: whether to wait until this has been broadcast as often as planned. */
+  /** Like `deregister`, but does not save the change. With `awaitSpread`, it waits until the broadcast is complete. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
@@ -307,7 +312,7 @@ export class LocalRegistration implements Registration {
     });
   }
 
-  /** Ends the registration, for whatever reason. */
+  /** Marks the registration as ended, after a deregistration, an expiry or a failed start. */
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
@@ -457,7 +462,7 @@ function watchesMain({ specs }: ResolvedService): boolean {
   return specs.some(({ probe }) => probe.kind === 'event-loop');
 }
 
-/** Drops the fields that are `undefined`: they change nothing. */
+/** Removes fields that are `undefined`, so that they do not overwrite the current values. */
 function given(change: ServiceChange): ServiceChange {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }

@@ -1,4 +1,4 @@
-/** What members offer: joins the catalogue with the members, for the index. */
+/** Combines the catalogue with the member list, to give the index the services of each member. */
 
 import { capableEpoch } from '../catalogue/capability.ts';
 import { unmapIp } from '../model/address.ts';
@@ -38,8 +38,8 @@ export function memberOffers({
 }
 
 /**
- * Whether `part` belongs to an earlier process of a member that has restarted. The services of that process
- * then disappear together with the restart, although the catalogue removes them only a moment later.
+ * Whether `part` belongs to an earlier process of a member that has restarted. This check hides the old services at the
+ * moment of the restart. The catalogue itself removes them slightly later.
  */
 function isOfFormerEpoch(part: OwnerPart, { tags }: Member): boolean {
   const epoch = capableEpoch(tags);

@@ -1,4 +1,4 @@
-/** What the registry asks of a node and its members: outputs of checks, and statistics. */
+/** Fetches check outputs and statistics for a registry that runs on a node. */
 
 import { FolkmootError } from '../model/error.ts';
 import type { FolkmootNode } from '../node/api.ts';

@@ -1,7 +1,4 @@
-/**
- * The catalogue of one node on the main thread: opened once, and shared by all registries that the node opens
- * in turn.
- */
+/** The catalogue of one node on the main thread. It is opened once, and outlives each registry of the node. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -24,7 +21,7 @@ export class NodeCatalogue {
   readonly #internals: NodeInternals;
   #opening: { readonly limits: CatalogueLimits; readonly done: Promise<void> } | undefined;
   #isTaken = false;
-  /** Called when another registry takes over from one that was closed. */
+  /** Releases the previous, closed registry when a new registry takes the catalogue. */
   #release: () => void = () => undefined;
 
   /** Subscribes to the feed at once, so that no delta is missed while no registry is open. */
@@ -45,10 +42,10 @@ export class NodeCatalogue {
   }
 
   /**
-   * Reserves the catalogue for one registry. Returns a function that gives it back. After that, `release` is
-   * called when another registry takes the catalogue.
+   * Reserves the catalogue for one registry, and returns a function that ends the reservation. `release` is called
+   * later, when the next registry takes the catalogue.
    *
-   * @throws FolkmootError `ERR_STATE` while another registry has it.
+   * @throws FolkmootError `ERR_STATE` if another registry has reserved the catalogue.
    */
   take(release: () => void): () => void {
     if (this.#isTaken) {
@@ -65,10 +62,9 @@ export class NodeCatalogue {
   }
 
   /**
-   * Makes the engine take part in the catalogue; later calls only wait for the first one.
+   * Makes the engine start exchanging services with other nodes. Later calls only wait for the first call.
    *
-   * @throws FolkmootError `ERR_OPTION` if the catalogue was opened with other limits; the errors of the
-   *   engine.
+   * @throws FolkmootError `ERR_OPTION` if the catalogue was opened with other limits, or an error from the engine.
    */
   async open(
     { limits, narrow }: Pick<CatalogueStart, 'limits' | 'narrow'>,

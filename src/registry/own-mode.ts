@@ -1,4 +1,4 @@
-/** The mode of one service of this node, from its drain, its own maintenance and that of its node. */
+/** Derives the mode of a local service from its drain, its own maintenance and the maintenance of its node. */
 
 import type { ModeState } from '../checks/check-spec.ts';
 import type { ServiceMode } from '../model/service.ts';
@@ -7,11 +7,11 @@ import { optionError } from '../node/option-values.ts';
 
 export interface OwnMode {
   readonly isDraining: boolean;
-  /** The reason of its own maintenance, while that is on. */
+  /** The reason why the service itself is in maintenance. `undefined` if it is not. */
   readonly maintenance: string | undefined;
 }
 
-/** The mode that an option sets. Maintenance that goes on keeps its reason. */
+/** Converts the option `mode`. If the service stays in maintenance, it keeps its reason. */
 export function ownModeOf(mode: ServiceMode, before?: OwnMode): OwnMode {
   return {
     isDraining: mode === 'draining',
@@ -19,7 +19,7 @@ export function ownModeOf(mode: ServiceMode, before?: OwnMode): OwnMode {
   };
 }
 
-/** What the record of the service says. */
+/** The mode and the maintenance reasons to publish in the service's record. */
 export function modeStateOf(
   { isDraining, maintenance: maintenanceReason }: OwnMode,
   nodeMaintenanceReason: string | undefined,
@@ -34,7 +34,7 @@ export function modeStateOf(
 }
 
 /**
- * The reason if maintenance is turned on; else `undefined`.
+ * Validates the arguments of `maintenance`. Returns the reason, or `undefined` if maintenance is turned off.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */

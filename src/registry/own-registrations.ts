@@ -1,6 +1,6 @@
 /**
- * The services and checks of this node as an agent handles them: put by their ids whether they exist or not,
- * saved, and resumed by a later process.
+ * The agent's interface to the services and checks of this node. It creates or replaces them by id, as Consul does. It
+ * can also save them, so that a later process can resume them.
  */
 
 import { EMPTY, merge } from 'rxjs';
@@ -18,7 +18,7 @@ import type { ChangeListener } from './registrations.ts';
 import type { RegistryParts, ServiceParser } from './registry-parts.ts';
 import type { SavedService } from './saved-service.ts';
 
-/** A check of this node, and the service or the node's record that has it. */
+/** A check of this node, and the registration that contains it. */
 export interface OwnCheck {
   readonly registration: LocalRegistration;
   readonly name: string;
@@ -29,7 +29,7 @@ type Parts = Pick<RegistryParts, 'registrations' | 'view' | 'tools'> &
 
 export class OwnRegistrations {
   readonly #parts: Parts;
-  /** By the id of the service, so that each step sees whether the one before has registered it. */
+  /** Runs the changes of each service id in order, so that a change sees the result of the previous one. */
   readonly #order = new InOrder();
 
   constructor(parts: Parts) {
@@ -50,12 +50,12 @@ export class OwnRegistrations {
     });
   }
 
-  /** Awaited by each call that changes what {@link saved} returns, before that call resolves. */
+  /** A listener for changes of {@link saved}. The call that made the change waits for the listener. */
   set onChange(listener: ChangeListener | undefined) {
     this.#parts.registrations.onChange = listener;
   }
 
-  /** The default of `restartGraceMs` for all that is registered from now on. */
+  /** The default `restartGraceMs` of services that are registered from now on. */
   set restartGraceMs(graceMs: number | undefined) {
     this.#parts.registrations.restartGraceMs = graceMs;
   }
@@ -75,7 +75,7 @@ export class OwnRegistrations {
     return this.#parts.registrations.get(id);
   }
 
-  /** Empty once the registry is closed. */
+  /** The state of all registrations, for saving. Empty once the registry is closed. */
   saved(): readonly SavedService[] {
     return this.all.flatMap((registration) => registration.saved ?? []);
   }
@@ -95,7 +95,7 @@ export class OwnRegistrations {
     return registrations.register(input, resolveNodeRecord, { state: rest });
   }
 
-  /** The check with this id; else the only check with this name, by which releases before 0.3.0 knew it. */
+  /** Finds a check by its id. Releases before 0.3.0 used names instead, so a name also works if it is unique. */
   check(id: string): OwnCheck | undefined {
     const byId = this.#checkById(id);
     if (byId !== undefined) return byId;
@@ -106,10 +106,10 @@ export class OwnRegistrations {
   }
 
   /**
-   * Registers a service, or replaces the one with its id, which keeps its maintenance and, with `keepChecks`,
-   * its other checks. Checks that exist keep their verdict, and their TTL begins anew.
+   * Registers a service, or replaces the service with the same id. A replaced service stays in maintenance, and with
+   * `keepChecks` it keeps its other checks. Existing checks keep their status, and their TTL restarts.
    *
-   * @throws FolkmootError as `register`. Nothing changes if the service is not valid.
+   * @throws FolkmootError as `register`. Nothing changes if the service is invalid.
    */
   async put(service: NamedService, { keepChecks }: { keepChecks: boolean }): Promise<void> {
     const { registrations, resolveService } = this.#parts;
@@ -125,7 +125,7 @@ export class OwnRegistrations {
       const added = service.checks.map(({ name }) => name);
       if (known?.service === service.service) {
         await known.edit({
-          // Consul has no zones, so its clients cannot repeat one.
+          // Keep the zone: Consul's API has no such field, so its clients cannot send it again.
           input: ({ zone, checks }) => ({ ...(zone !== undefined && { zone }), ...merged(checks) }),
           starts,
           added,
@@ -140,7 +140,7 @@ export class OwnRegistrations {
   }
 
   /**
-   * Adds a check to a service, or with the id `''` to the node, in place of any check with the same id.
+   * Adds a check to a service, or to the node if `serviceId` is empty. It replaces any check with the same id.
    *
    * @throws FolkmootError as `register`; `ERR_STATE` if there is no such service.
    */
@@ -165,13 +165,13 @@ export class OwnRegistrations {
     });
   }
 
-  /** Idempotent. */
+  /** Removes a check. Does nothing if there is no such check. */
   async removeCheck(id: string): Promise<void> {
     const found = this.check(id);
     if (found !== undefined) await this.#remove(found);
   }
 
-  /** As `maintenance` of the registry; other nodes see it also if this one has no services. */
+  /** Like `registry.maintenance`, but other nodes see the maintenance even if this node has no services. */
   async maintenance(isOn: boolean, reason: string): Promise<void> {
     const { registrations, resolveNodeRecord } = this.#parts;
     await this.#order.run('', async () => {
@@ -189,7 +189,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Removes these checks from whatever other service has their ids. Returns how they go on in `target`. */
+  /** Removes checks with the same ids from other services. Returns the states with which they start in `target`. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,
@@ -228,7 +228,9 @@ export class OwnRegistrations {
 
 const nodeInput: NamedService = { service: nodeRecordService, id: nodeRecordId, checks: [] };
 
-/** The checks `before`, each replaced in its place by the one of `checks` with its id or name, then the new ones. */
+/**
+ * Merges `checks` into `before`. A check with the same id or name is replaced in place, and new checks are appended.
+ */
 function withChecks(
   before: readonly NamedCheck[],
   checks: readonly NamedCheck[],

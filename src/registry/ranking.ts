@@ -1,24 +1,26 @@
-/** Selects the instances of a service, and groups them by how reliable they are. The result is kept until the service changes. */
+/**
+ * Filters the instances of a service, and groups them by reliability. The result is cached until the service changes.
+ */
 
 import type { ServiceInstance } from './api.ts';
 import { doubt, isFit, isMeant, mayFillUp } from './selection.ts';
 import type { Selection } from './selection.ts';
 
-/** Lists by level of doubt, the lowest level first. None is empty. */
+/** Groups of instances, the most reliable group first. No group is empty. */
 type Levels<T> = readonly (readonly T[])[];
 
 export interface Ranking<T> {
   /** The instances that match the selection. */
   readonly fit: Levels<T>;
   readonly fitCount: number;
-  /** Those that match it but for their state, and that `minHealthy` may add. */
+  /** The instances that match the filters but are unhealthy. `minHealthy` may add them. */
   readonly others: Levels<T>;
 }
 
-/** The rankings that are kept for one state of a service; with more selections than that, they are made anew. */
+/** Maximum number of cached rankings for one service. At this number, the cache is cleared. */
 const rankingsMax = 100;
 
-/** By the list of instances, which is a new one after each change. */
+/** The cache is keyed by the array of instances, which is replaced at each change. */
 const rankings = new WeakMap<readonly unknown[], Map<string, Ranking<unknown>>>();
 
 export function ranked<T extends ServiceInstance<unknown>>(
@@ -30,7 +32,7 @@ export function ranked<T extends ServiceInstance<unknown>>(
   const known = rankings.get(instances) ?? new Map<string, Ranking<unknown>>();
   rankings.set(instances, known);
   const found = known.get(key);
-  // It was made below, of this same list.
+  // The cast is safe, because the cached ranking was made from this same array.
   if (found !== undefined) return found as Ranking<T>;
   if (known.size >= rankingsMax) known.clear();
   const ranking = rank(instances, selection);
@@ -51,6 +53,6 @@ function rank<T extends ServiceInstance<unknown>>(
 function byDoubt<T extends ServiceInstance<unknown>>(instances: readonly T[]): Levels<T> {
   const levels: T[][] = [];
   for (const instance of instances) (levels[doubt(instance)] ??= []).push(instance);
-  // `flat` skips the holes of levels without an instance.
+  // `flat` removes the holes that empty levels leave in the array.
   return levels.flat(0);
 }

@@ -1,6 +1,5 @@
 /**
- * Sends requests to the registrar, which runs in the engine's thread, and repeats them if that thread was
- * lost meanwhile.
+ * Sends requests to the registrar, which runs the health checks in the engine's thread. Retries if that thread dies.
  */
 
 import type { RegistrarRequest } from '../checks/registrar-protocol.ts';
@@ -8,12 +7,12 @@ import { FolkmootError } from '../model/error.ts';
 import type { CheckOutput } from '../model/service.ts';
 import type { NodeInternals } from '../node/internals.ts';
 
-/** Maximum number of attempts for one request, if the thread is lost each time. */
+/** Maximum number of attempts for one request, if the thread dies each time. */
 export const registrarTriesMax = 3;
 
 /**
- * Sends a request. `what` describes it in errors, as a clause such as "register a service". `prepare` is
- * called before each attempt, because a new registrar lacks the state that the request builds on.
+ * Sends a request. `what` names it in error messages, such as "register a service". `prepare` runs before each attempt,
+ * because a restarted registrar has lost the state that the request depends on.
  */
 export type AskRegistrar = (
   what: string,

@@ -1,4 +1,4 @@
-/** All services of this node, and the state that they share: maintenance, and the check of the event loop. */
+/** All services of this node, and the state that they share: the node's maintenance and the event-loop heartbeat. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -33,7 +33,7 @@ export interface RegistrationsOptions {
   pause(this: void, ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
-/** `isRenewal`: nothing has changed but that the TTL of a check has begun anew. */
+/** Called when the saved state changes. `isRenewal` means that only the TTL of a check was renewed. */
 export type ChangeListener = (isRenewal: boolean) => Promise<void>;
 
 export class Registrations {
@@ -59,7 +59,7 @@ export class Registrations {
   readonly expired$: Observable<Expired> = this.#expired.asObservable();
   /** The registrations that have alias checks. */
   readonly aliased: ReadonlySet<LocalRegistration> = this.#aliased;
-  /** Emits when the checks of one of those have changed. */
+  /** Emits when the checks of a registration in `aliased` have changed. */
   readonly aliased$: Observable<void> = this.#aliasedChanged.asObservable();
 
   constructor(options: RegistrationsOptions) {
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. `resolve` checks it, now and at each update, and throws if it is not valid. */
+  /** Registers a service. `resolve` validates it now and at each update, and throws if it is invalid. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
@@ -133,7 +133,7 @@ export class Registrations {
     this.#expired.next({ service: registration.service, id, check });
   }
 
-  /** Called when the engine's thread was restarted: it has resumed the catalogue, but knows no registration. */
+  /** Registers all services again after a restart of the engine's thread, and removes those that no longer exist. */
   restore(): void {
     this.#beatKnown = undefined;
     const { ask, log, ownIds } = this.#options;
@@ -161,7 +161,7 @@ export class Registrations {
     await Promise.all([...this.#byId.values()].map((registration) => registration.drain(options)));
   }
 
-  /** Deregisters all services. Resolves when this has been broadcast, or can no longer be. */
+  /** Deregisters all services. Resolves when this has been broadcast, or when the node has ended. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all(this.all.map((registration) => registration.remove(true)));
@@ -177,10 +177,7 @@ export class Registrations {
     this.#expired.complete();
   }
 
-  /**
-   * Warns if a service is registered at a loopback address, on which many servers listen by default: other
-   * machines cannot reach it.
-   */
+  /** Warns if a service has a loopback address, which other machines cannot reach. Many servers default to loopback. */
   #warnOfLoopback({ service, id, instance }: LocalRegistration): void {
     const { log, nodeAddress } = this.#options;
     const address = instance?.address ?? nodeAddress;

@@ -1,4 +1,4 @@
-/** The options of a registry, with their defaults and checks. */
+/** The options of a registry, with their defaults and their validation. */
 
 import { narrowDefaults } from '../catalogue/narrow-part.ts';
 import { catalogueDefaults } from '../catalogue/settings.ts';
@@ -20,47 +20,48 @@ import {
 
 /** The limits of the catalogue, and of the parts of one service record. */
 export interface RegistryLimits extends CatalogueLimits {
-  /** Bytes of the id of a service. */
+  /** The size of a service id. */
   readonly serviceIdBytesMax: number;
-  /** Bytes of all keys and values of its metadata. */
+  /** The total size of the keys and values in a service's metadata. */
   readonly metaBytesMax: number;
-  /** Its tags. */
+  /** The number of tags of a service. */
   readonly tagsMax: number;
-  /** Its checks. */
+  /** The number of checks of a service. */
   readonly checksMax: number;
 }
 
+/** The options of `createRegistry`. */
 export interface RegistryOptions {
-  /**
-   * The zone of this node: the default for its services, and what the strategy `zone-first`
-   * prefers. Default `''`.
-   */
+  /** The zone of this node, which its services inherit and the strategy `zone-first` prefers. Default `''`. */
   readonly zone?: string;
-  /** Bounds. More: docs/LIMITS.md#the-registry. */
+  /**
+   * Limits on the size of services and on the registry's traffic. Default: `registryDefaults.limits`. More:
+   * docs/LIMITS.md#the-registry.
+   */
   readonly limits?: Partial<RegistryLimits>;
   /**
-   * The least number of instances that `resolve` gives, by service. More:
-   * docs/REGISTRY.md#when-members-fail.
+   * The minimum number of instances that `resolve` returns for each named service, such as `{ log: 2 }`. Default: none.
+   * More: docs/REGISTRY.md#a-minimum-number-of-instances.
    */
   readonly minHealthy?: Readonly<Record<string, number>>;
   /**
-   * The share of the members whose failure within `freezeWindowMs` freezes the registry, if they
-   * are at least three. It then keeps the services of failed members. Default 0.3; 1 turns this
-   * off.
+   * The registry freezes if more than this share of the members fails at once; 1 turns freezing off. At least three
+   * members must fail. A frozen registry keeps the services of failed members. Default 0.3. More:
+   * docs/REGISTRY.md#freezing.
    */
   readonly freezeShare?: number;
-  /** The time within which failures are counted together. Default 10,000. */
+  /** Failures within this many milliseconds count as failing at once. Default 10,000. */
   readonly freezeWindowMs?: number;
-  /** The longest that a freeze can last. Default 60,000. */
+  /** The maximum duration of a freeze, in milliseconds. Default 60,000. */
   readonly freezeMsMax?: number;
 }
 
 export interface ResolvedRegistryOptions extends FreezeOptions {
   readonly zone: string;
   readonly limits: RegistryLimits;
-  /** The limits that nodes of releases before 0.3.0 are taken to have. */
+  /** The limits that nodes older than 0.3.0 are assumed to have. */
   readonly narrow: NarrowLimits;
-  /** By {@link nameKey}. */
+  /** The minimum for each service, by its {@link nameKey}. */
   readonly minHealthy: ReadonlyMap<string, number>;
 }
 
@@ -81,7 +82,7 @@ export const registryDefaults = Object.freeze({
 
 const mebi = 1024 * 1024;
 
-/** The valid ranges of the limits: what the wire format can carry, and what makes sense. */
+/** The valid ranges of the limits. Several maximums come from the wire format. */
 export const registryLimitRules: Readonly<Record<keyof RegistryLimits, NumberRule>> = {
   bytesPerSecondMax: { min: 256, max: 64 * mebi },
   burstBytesMax: { min: 1_400, max: 256 * mebi },
@@ -133,7 +134,7 @@ export function parseZone(option: string, zone: unknown): string {
   return parseText(option, zone, { bytesMin: 0, bytesMax: zoneBytesMax });
 }
 
-/** Refuses everything but objects: a number or a string has no fields, and would silently set nothing. */
+/** Throws unless the value is an object. A number or a string has no fields, and would silently have no effect. */
 function demandObject(option: string, input: unknown, example: string): void {
   if (isObject(input)) return;
   throw optionError(option, input, `Give an object such as ${example}.`);
@@ -149,7 +150,7 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
   return limits;
 }
 
-/** Releases before 0.3.0 needed a limit changed on every node, so one that is changed here is theirs too. */
+/** Before 0.3.0, a limit had to be changed on every node. So older nodes are assumed to share any custom limit. */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>
     limits[name] === catalogueDefaults[name] ? narrowDefaults[name] : limits[name];

@@ -2,18 +2,18 @@
 
 import type { ServiceInstance } from './api.ts';
 
-/** The initial values and the multipliers of the two 32-bit hashes: those of FNV-1a, and another odd pair. */
+/** The initial values and the multipliers of two 32-bit hashes. The first of each pair is that of FNV-1a. */
 const offsets = [0x811c9dc5, 0x9e3779b9] as const;
 const primes = [0x01000193, 0x5bd1e995] as const;
 
-/** The number of hash values: the largest for which a double can still represent each value plus a half. */
+/** The number of hash values. With more, a double could not represent a hash value plus 0.5 exactly. */
 const range = 2 ** 52;
 
 /**
- * Orders instances by their score for `key`, best first. Every node gets the same order for the same
- * instances. The score of an instance does not depend on the others, so that a change of the instances moves
- * as few keys as possible. Instances of weight 0 come last. The hash is part of the public interface and must
- * never change; otherwise two versions of this package in one cluster would disagree.
+ * Orders instances by their score for `key`, best first. Instances of weight 0 come last. Each score is independent of
+ * the other instances, so adding or removing an instance moves as few keys as possible.
+ *
+ * Never change the hash: nodes with different versions of Folkmoot must get the same order.
  */
 export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'weight'>>(
   instances: readonly T[],
@@ -26,9 +26,8 @@ export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'we
 }
 
 /**
- * The score of an instance for a key. Dividing the weight by an exponentially distributed value makes each
- * instance come first for a share of the keys that is in proportion to its weight. Without weight, the score
- * is the hash minus 1, which is below all others.
+ * The score of an instance for a key. The weight is divided by an exponentially distributed value, so each instance
+ * wins a share of the keys in proportion to its weight. For weight 0, the score is negative, and so below all others.
  */
 function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weight'>, key: string) {
   const share = rendezvousHash([key, node, id]);
@@ -36,8 +35,8 @@ function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weig
 }
 
 /**
- * Hashes a list of texts to a number in (0, 1) of 52 bits; `['a', 'bc']` and `['ab', 'c']` differ. It
- * combines two hashes like FNV-1a over UTF-16 code units, finished by murmur3's mixer.
+ * Hashes an array of strings to a 52-bit number between 0 and 1. `['a', 'bc']` and `['ab', 'c']` give different
+ * results. It combines two FNV-style hashes of the UTF-16 code units, and applies murmur3's finaliser.
  */
 export function rendezvousHash(texts: readonly string[]): number {
   let [low, high]: [number, number] = [...offsets];
@@ -47,11 +46,11 @@ export function rendezvousHash(texts: readonly string[]): number {
   };
   for (const text of texts) {
     for (let index = 0; index < text.length; index += 1) feed(text.charCodeAt(index));
-    // Marks the end of a text: no code unit has this value.
+    // Marks the end of a string. No code unit has this value.
     feed(0x10000);
   }
   const bits = (mixed(high) >>> 12) * 2 ** 32 + mixed(low ^ high);
-  // The half keeps the result above 0 and below 1.
+  // Adding 0.5 keeps the result strictly between 0 and 1.
   return (bits + 0.5) / range;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Keeps services that outlive the process of their node while that process restarts: from its proven
- * death or its new epoch, until each is registered again or its `restartGraceMs` is over.
+ * Keeps services that have `restartGraceMs` while their node restarts. The grace period starts when the node's process
+ * is proven dead, or has a new epoch. It ends after `restartGraceMs`, or when the service is registered again.
  */
 
 import type { Member } from '../model/member.ts';
@@ -17,14 +17,14 @@ export interface RestartGraceOptions {
   readonly clock: Clock;
   readonly members: ReadonlyMap<string, Member>;
   offer(this: void, owner: string): EpochOffer | undefined;
-  /** Called when the grace of some services of an owner is over. */
+  /** Called when the grace period of some of an owner's services has ended. */
   expired(this: void, owner: string): void;
 }
 
 interface Kept {
   readonly known: KnownService;
   readonly state: InstanceState;
-  /** When its grace is over. */
+  /** When the service's grace period ends. */
   readonly until: number;
 }
 
@@ -32,16 +32,16 @@ export class RestartGrace {
   readonly #options: RestartGraceOptions;
   /** What each live member offered when it was last read. */
   readonly #latest = new Map<string, EpochOffer>();
-  /** By owner, and then by id. */
+  /** The services in their grace period, by owner and id. */
   readonly #kept = new Map<string, Map<string, Kept>>();
-  /** Cancels the timer of each owner of which services are kept. */
+  /** For each owner in `#kept`, the function that cancels its timer. */
   readonly #timers = new Map<string, () => void>();
 
   constructor(options: RestartGraceOptions) {
     this.#options = options;
   }
 
-  /** Starts the grace of an owner's services. To be called before its offer is read again. */
+  /** Starts the grace period of an owner's services. Call it before `offer`, which forgets the old services. */
   processEnded(owner: string): void {
     const offer = this.#latest.get(owner);
     this.#latest.delete(owner);
@@ -55,7 +55,7 @@ export class RestartGrace {
     this.#store(owner, kept);
   }
 
-  /** What an owner offers, with the services that are kept. */
+  /** The services of an owner, including those in their grace period. */
   offer(owner: string): Offer | undefined {
     const offer = this.#options.offer(owner);
     const nodeStatus = this.#options.members.get(owner)?.status ?? 'left';
@@ -71,14 +71,14 @@ export class RestartGrace {
     for (const [id, { known }] of kept) services.set(id, known);
     const stateOf = (known: KnownService): InstanceState => {
       const state = kept.get(known.id)?.state;
-      // What is not kept is from the offer.
+      // A service that is not in its grace period comes from `offer`, so `offer` exists.
       if (state === undefined) return (offer as Offer).stateOf(known);
       return { ...state, nodeStatus, isStale: true };
     };
     return { services, stateOf };
   }
 
-  /** Stops the timers. What is kept stays so. */
+  /** Stops the timers. Services in their grace period stay visible. */
   close(): void {
     for (const cancel of this.#timers.values()) cancel();
   }
@@ -96,7 +96,7 @@ export class RestartGrace {
       this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
   }
 
-  /** Stores what is kept of an owner, and sets its timer to the first end of a grace. */
+  /** Stores an owner's kept services, and sets a timer for the grace period that ends first. */
   #store(owner: string, kept: Map<string, Kept>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();

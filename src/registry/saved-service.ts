@@ -5,15 +5,15 @@ import type { CheckStatus } from '../model/service.ts';
 import type { ServiceInput } from './api.ts';
 
 export interface SavedService {
-  /** For the node's own record, the name is `nodeRecordService`, and only the checks count. */
+  /** The options of the service. For the node's own record, only the checks are used. */
   readonly input: ServiceInput & { readonly id: string };
   /** The names of the checks that were added by `put` or `putCheck`. */
   readonly added: readonly string[];
-  /** The reason of its maintenance; absent if that is off. */
+  /** The reason why the service is in maintenance. Absent if it is not. */
   readonly maintenance?: string;
-  /** The state of its TTL checks. */
+  /** The state of the TTL checks. */
   readonly reports: readonly SavedReport[];
-  /** The verdicts of its other checks, which they show until their first result. */
+  /** The statuses of the other checks. After a restart, each check shows this status until its first result. */
   readonly statuses?: readonly SavedStatus[];
 }
 
@@ -24,11 +24,11 @@ export interface SavedStatus {
 
 export interface SavedReport extends SavedStatus {
   readonly output: string;
-  /** When the TTL last began, in milliseconds since the Unix epoch. */
+  /** When the TTL was last renewed, in Unix milliseconds. */
   readonly at: number;
 }
 
-/** How the checks of a saved service go on at the time `now`. */
+/** The states with which the checks of a saved service resume at the time `now`. */
 export function startsOf(
   { reports, statuses = [] }: Omit<SavedService, 'input'>,
   specs: readonly CheckSpec[],
@@ -38,14 +38,14 @@ export function startsOf(
     const isIts = ({ check }: SavedStatus): boolean => check === name;
     if (probe.kind !== 'ttl') return statuses.filter(isIts).map(({ status }) => ({ name, status }));
     return reports.filter(isIts).map(({ status, output, at }) => {
-      // The clock may have been set back in between.
+      // The system clock may have gone backwards since the service was saved.
       const ttlLeftMs = Math.max(0, probe.ttlMs - Math.max(0, now - at));
       return { name, status: ttlLeftMs > 0 ? status : 'critical', output, ttlLeftMs };
     });
   });
 }
 
-/** The `resumed` starts, and `starts` in place of those for the same checks: with their status, and a whole TTL. */
+/** Merges `starts` into `resumed`. A check that is in `starts` takes the fields given there, and gets its full TTL. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

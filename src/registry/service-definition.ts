@@ -2,7 +2,7 @@
 
 import type { StandardSchema } from '../node/payload-codec.ts';
 
-/** Metadata of an instance: texts by name. */
+/** The metadata of an instance: string keys and string values. */
 export type ServiceMeta = Readonly<Record<string, string>>;
 
 /** The definition of a service, as `defineService` returns it. */
@@ -13,18 +13,18 @@ export interface ServiceDefinition<
   readonly kind: 'service';
   readonly name: string;
   readonly minHealthy: number;
-  /**
-   * Checks the metadata of own services, and parses that of the instances of all nodes. Throws if it is not
-   * valid.
-   */
+  /** Parses metadata with the definition's schema. Throws if the metadata is invalid. */
   readonly parseMeta: (meta: ServiceMeta) => MetaOut;
   /** Never set; it only carries the type `MetaIn` for the compiler. */
   readonly metaIn?: (meta: MetaIn) => void;
 }
 
+/** The options of `defineService`. */
 export interface DefineServiceOptions<Schema extends StandardSchema> {
-  /** Any Standard Schema (zod, valibot, arktype, …) for an object of strings; it must be synchronous. */
+  /**
+   * A synchronous Standard Schema (Zod, Valibot, ArkType) whose input is an object of strings. Default: any metadata.
+   */
   readonly meta?: Schema;
-  /** As in `ResolveOptions`. Default 0. */
+  /** The default of the option `minHealthy` when this definition is resolved. Default 0. */
   readonly minHealthy?: number;
 }

@@ -1,27 +1,27 @@
-/** All instances that are known here, by service. Who offers what comes from gossip, or from a server. */
+/** An index of all known instances, by service. Its data comes from gossip, or from a server such as Consul. */
 
 import { nameKey, nodeRecordService, recordStatus, spellingIn } from '../model/service.ts';
 import type { ServiceInstance, ServiceSummary } from './api.ts';
 import type { KnownService } from './catalogue-store.ts';
 import { byNodeAndId, InstanceList } from './instance-list.ts';
 
-/** The condition of an instance apart from its record. */
+/** The fields of an instance that do not come from its record. */
 export interface InstanceState {
-  /** Never empty, unlike that of the record. */
+  /** The effective address. Unlike the address in the record, it is never empty. */
   readonly address: string;
   readonly epoch: number;
   readonly nodeStatus: ServiceInstance['nodeStatus'];
   readonly isStale: boolean;
 }
 
-/** What an owner offers now. */
+/** The current services of one owner. */
 export interface Offer {
-  /** By id. A service that did not change is the same object as before. */
+  /** The services by id. An unchanged service stays the same object. */
   readonly services: ReadonlyMap<string, KnownService>;
   stateOf(this: void, service: KnownService): InstanceState;
 }
 
-/** Where the index reads what an owner offers; `undefined`: nothing. */
+/** Returns the current services of an owner, or `undefined` if it has none. */
 export type Offers = (owner: string) => Offer | undefined;
 
 interface Listed {
@@ -33,18 +33,18 @@ interface Listed {
 
 const none: readonly ServiceInstance[] = [];
 
-/** What became of an instance: one of the two is missing if it has come or gone. */
+/** A change of one instance. `before` is `undefined` for a new instance, and `now` for a removed instance. */
 export interface InstanceChange {
   readonly before: ServiceInstance | undefined;
   readonly now: ServiceInstance | undefined;
 }
 
-/** The services that changed, by their {@link nameKey}, each with the instances that did. */
+/** The changed instances, by the {@link nameKey} of their service. */
 export type ServiceChanges = ReadonlyMap<string, readonly InstanceChange[]>;
 
 export class ServiceIndex {
   readonly #offers: Offers;
-  /** By {@link nameKey}; only services that have an instance. */
+  /** The instances of each service, by its {@link nameKey}. A service without instances is removed. */
   readonly #services = new Map<string, InstanceList>();
   readonly #byOwner = new Map<string, ReadonlyMap<string, Listed>>();
   #revision = 0;
@@ -63,7 +63,7 @@ export class ServiceIndex {
     return this.#services.keys();
   }
 
-  /** All instances of a service in any state, ordered by node and id. The same array until one changes. */
+  /** All instances of a service in any state, ordered by node and id. The array is reused until an instance changes. */
   instancesOf(service: string): readonly ServiceInstance[] {
     return this.#services.get(nameKey(service))?.instances ?? none;
   }
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** The name of a node that offers something, as it is written. */
+  /** Returns a node's name in its real letter case, if that node offers any service. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }
@@ -153,7 +153,9 @@ export class ServiceIndex {
   }
 }
 
-/** The parts of the record are kept, because a mass failure changes the state of thousands of instances at once. */
+/**
+ * Changes only the state, and reuses the other fields, because a mass failure changes thousands of instances at once.
+ */
 function inState(listed: Listed, state: InstanceState): Listed {
   if (isAsBefore(listed, state)) return listed;
   const { address, epoch, nodeStatus, isStale } = state;
@@ -209,7 +211,7 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
     epoch,
     version,
     time,
-    // The order of these fields is that of the JSON which RPC clients get: new ones come last.
+    // RPC clients get the fields in this order as JSON, so add new fields at the end.
     ...(givenAddress !== '' && { givenAddress }),
     ...(taggedAddresses !== undefined && { taggedAddresses: objectOf(taggedAddresses) }),
     ...later,
@@ -217,8 +219,7 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
 }
 
 /**
- * A map as an object without a prototype: the keys come from the network, and inherited ones such as
- * `toString` are not among them.
+ * Converts a map to an object without a prototype. So any key from the network is safe, and `toString` is not a key.
  */
 function objectOf<T>(map: ReadonlyMap<string, T>): Readonly<Record<string, T>> {
   const object = Object.create(null) as Record<string, T>;

@@ -1,4 +1,4 @@
-/** Parses services as users register them. */
+/** Validates the options of a service that a user registers. */
 
 import { isIPv6 } from 'node:net';
 
@@ -26,54 +26,63 @@ import type { ServiceMeta } from './service-definition.ts';
 import { isObject, isText, limitError, parseServiceName, parseTexts } from './service-values.ts';
 import { portMax } from '../model/default-ports.ts';
 
-/** A service to register. */
+/** The options of a service to register. */
 export interface ServiceInput {
-  /** The name, at most 255 characters. It is shown as written, and found in any letter case. */
+  /** The name of the service, with up to 255 characters. Look-ups ignore letter case. Default: none; it is required. */
   readonly service: string;
-  /** Unique on this node: give one to offer a service twice. Default: the name. */
+  /**
+   * An id that is unique on this node, needed to register several instances of one service. Default: the service name.
+   */
   readonly id?: string;
-  /** The IP address or host name by which others reach it. Default: that of the node. */
+  /** The IP address or host name that clients connect to. Default: the node's address. */
   readonly address?: string;
-  /** The port on which it listens. Default 0: it has none, and clients pass over it. */
+  /**
+   * The port that clients connect to, or 0 if the service has no port. Folkmoot's clients skip instances without a
+   * port. Default 0.
+   */
   readonly port?: number;
-  /** Further addresses by name, such as `{ wan: { address, port } }`. Default: none. */
+  /** Additional addresses by name, such as `{ wan: { address, port } }`. Default: none. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
-  /** Strings by which it can be selected. They keep their order. Default: none. */
+  /** Strings by which clients can filter instances. They keep their order. Default: none. */
   readonly tags?: readonly string[];
-  /** Texts by name, for the callers of the service. Default: none. */
+  /** String keys and values that clients can read. Default: none. */
   readonly meta?: ServiceMeta;
-  /** The share of work it should get, to the strategies that look at it. Default 1. */
+  /**
+   * The relative share of requests for this instance, under the strategies `weighted` and `rendezvous`. It is an
+   * integer from 0 to 65,535. Default 1.
+   */
   readonly weight?: number;
-  /** Its weight while its status is `warning`. Default: `weight`. */
+  /** The weight while the instance's status is `warning`. Default: the value of `weight`. */
   readonly warningWeight?: number;
-  /** Where it is, for `zone-first`. Default: the registry's. */
+  /** The zone of the instance, for the strategy `zone-first`. Default: the registry's zone. */
   readonly zone?: string;
   /**
-   * Its health checks: the worst one decides. Default: none; then it is as healthy as its node.
-   * More: docs/CHECKS.md.
+   * The health checks of the instance, whose worst status becomes its status. Without checks, the instance is as
+   * healthy as its node. Default: none. More: docs/CHECKS.md.
    */
   readonly checks?: readonly CheckInput[];
-  /** `'serving'`, `'maintenance'` or `'draining'`, in which it begins. Default `'serving'`. */
+  /** The initial mode: `'serving'`, `'maintenance'` or `'draining'`. Default `'serving'`. */
   readonly mode?: ServiceMode;
   /**
-   * How long other nodes keep it while the process of its node restarts. Default 0. More: docs/REGISTRY.md#when-a-node-restarts.
+   * How long other nodes keep the instance while its node restarts, in milliseconds. Default 0. More:
+   * docs/REGISTRY.md#when-a-node-restarts.
    */
   readonly restartGraceMs?: number;
-  /** Consul's field of this name. It is shown on all nodes, and has no effect. Default `false`. */
+  /** Consul's `EnableTagOverride`, which Folkmoot stores but does not act on. Default `false`. */
   readonly enableTagOverride?: boolean;
 }
 
 /** The checks of a node itself, and whether it is in maintenance. */
 export type NodeRecordInput = Pick<ServiceInput, 'checks' | 'mode'>;
 
-/** A service with checked options: the record that other nodes get, and the checks that run here. */
+/** A validated service: the record that other nodes get, and the checks that run on this node. */
 export interface ResolvedService extends ResolvedChecks {
   readonly record: Omit<ServiceRecord, 'checks'>;
 }
 
 /** The limits for a service, and the defaults of its options. */
 export interface ServiceSetting {
-  /** Appended to each id. */
+  /** A suffix for each service id. It keeps the ids apart if several processes share the node. */
   readonly idSuffix?: string;
   readonly zone: string;
   readonly limits: RegistryLimits;
@@ -83,7 +92,7 @@ export interface ServiceSetting {
 
 export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
 
-/** The defaults of all options that have one of their own; the compiler reports an option that is missing. */
+/** The fixed defaults of a service's options. The type makes the compiler report a missing default. */
 export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
   Object.freeze({
     address: '',
@@ -92,7 +101,7 @@ export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'wa
     tags: [],
     meta: {},
     weight: 1,
-    /** In place of the registry's zone. */
+    /** The registry's zone overrides this default. */
     zone: '',
     checks: [],
     mode: 'serving',
@@ -153,7 +162,7 @@ function resolveRecord(
   return { record, ...checks };
 }
 
-/** The fields that a record has only if they say something. */
+/** The optional fields of a record. Each is omitted if it has its default value. */
 function optionalFields(given: typeof serviceDefaults & Pick<ServiceInput, 'warningWeight'>) {
   const { warningWeight } = given;
   const taggedAddresses = parseTaggedAddresses(given.taggedAddresses);
@@ -172,7 +181,7 @@ function optionalFields(given: typeof serviceDefaults & Pick<ServiceInput, 'warn
   };
 }
 
-/** The options that have a value: `null`, as JSON has it, counts as left out too. */
+/** Removes options that are `undefined` or `null`, so that their defaults apply. */
 function givenIn(input: Partial<ServiceInput>): Partial<ServiceInput> {
   const given = Object.entries(input).filter(([, value]) => value !== undefined && value !== null);
   return Object.fromEntries(given);
@@ -237,7 +246,7 @@ function parseMeta(
   throw limitError('metaBytesMax', { value, max }, remedy);
 }
 
-/** Any status will do to measure a record: it is encoded in one byte. */
+/** Summarises a check, only to measure the record. Every status takes one byte, so the choice does not matter. */
 function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
   return summaryOf(spec, 'critical');
 }

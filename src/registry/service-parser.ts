@@ -1,4 +1,4 @@
-/** Checks services, also against their own definition, before they are registered. */
+/** Validates services before they are registered, including their metadata if they have a definition. */
 
 import { errorMessage } from '../model/error-message.ts';
 import { optionError } from '../node/option-values.ts';

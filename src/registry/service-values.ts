@@ -1,10 +1,10 @@
-/** Parses the names, texts and numbers of services, each within its bounds. */
+/** Validates the names, strings and numbers in the options of services. */
 
 import { FolkmootError } from '../model/error.ts';
 import { isServiceName, serviceNameLengthMax } from '../model/service.ts';
 import { optionError } from '../node/option-values.ts';
 
-/** Zones stand in DNS names, as labels. */
+/** Maximum length of a zone, which must fit into a DNS label. */
 export const zoneBytesMax = 63;
 /** Maximum of `minHealthy` and `min`. */
 export const instancesMax = 1_000_000;
@@ -59,7 +59,7 @@ export function parseText(
 }
 
 /**
- * Copies an object whose values must all be texts.
+ * Copies an object whose keys and values must all be strings.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */

@@ -1,6 +1,6 @@
 /**
- * The registry's view of the cluster: joins catalogue, members and freeze into the index, and emits which
- * services changed. It is updated in the same tick as the node, before `member$` emits.
+ * The registry's view of the cluster. It feeds the index from the catalogue, the member list and the freeze, and emits
+ * which services changed. It is updated in the same tick as the node, before `member$` emits.
  */
 
 import { Subject, Subscription } from 'rxjs';
@@ -25,14 +25,14 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. When it completes, the view ends. */
   readonly members$: Observable<string>;
-  /** The cause of the change that `members$` emits now. Without it, no failure counts as proven. */
+  /** The cause of the change that `members$` is emitting. If absent, no failure counts as a proven death. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the owners whose services have changed in the store. */
   readonly owners$: Observable<ReadonlySet<string>>;
   readonly paused$: Observable<{ readonly forMs: number }>;
 }
 
-/** A freeze may hold or release thousands of members at once. One tick updates at most this many. */
+/** Maximum number of members that are updated in one tick when a freeze holds or releases thousands at once. */
 export const ownersPerSliceMax = 200;
 
 export class ServiceView {
@@ -146,7 +146,7 @@ export class ServiceView {
     this.#commit([name, ...this.#slice(held)]);
   }
 
-  /** Notes that these members are outdated, and returns those to update now. The others follow in later ticks. */
+  /** Queues these members for an update, and returns the members to update now. The rest follows in later ticks. */
   #slice(names: readonly string[]): readonly string[] {
     for (const name of names) this.#outdated.add(name);
     if (this.#cancelSlice !== undefined) return [];
@@ -175,16 +175,16 @@ export class ServiceView {
 
   #commit(owners: Iterable<string>): void {
     const services = this.index.refresh(owners);
-    // A freeze is shown before its first stale instance, and until its last one has gone.
+    // `freeze$` reports a freeze before the first instance turns stale, and ends it after the last one is released.
     if (this.guard.isFrozen || this.#outdated.size === 0) this.guard.emitState();
     if (services.size > 0) this.#changed.next(services);
   }
 }
 
 /**
- * How it is known that the process of a failed member is gone, so that the network is not in doubt. Only
- * the witnesses see the proof. The others get their `dead` message, which differs from the end of a
- * suspicion only in that no suspicion came before it.
+ * Whether a failed member's process is known to be dead, which rules out a network problem. `seen` means that this node
+ * has checked it. `hearsay` means that a dead message arrived without an earlier suspicion, which only happens if
+ * another node has checked it.
  */
 function proofOfDeath(
   cause: Cause | undefined,

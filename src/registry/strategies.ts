@@ -12,18 +12,18 @@ import type { Strategy } from './strategy.ts';
 /** What the order may depend on, in addition to the instances. */
 export interface OrderContext {
   readonly random: Random;
-  /** The number of earlier calls with `round-robin`. */
+  /** How often this service and selection have been resolved with `round-robin` before. */
   readonly roundRobinCount: number;
-  /** For `rendezvous`. */
+  /** The key for the strategy `rendezvous`. */
   readonly key: string;
-  /** For `zone-first`. */
+  /** The preferred zone for the strategy `zone-first`. */
   readonly zone: string;
   /** The member from which round-trip times are measured; `undefined` for `zone-first` without `near`. */
   readonly near: string | undefined;
   readonly coordinates: CoordinateView;
 }
 
-/** Returns a new list of the same instances. `instances` must be ordered by node and id. */
+/** Returns the instances in the order of the strategy, as a new array. The input must be ordered by node and id. */
 export function inOrder<T extends ServiceInstance<unknown>>(
   strategy: Strategy,
   instances: readonly T[],
@@ -47,7 +47,7 @@ export function inOrder<T extends ServiceInstance<unknown>>(
   }
 }
 
-/** The first instance of {@link inOrder}. Where that is possible, it costs less than putting all in order. */
+/** Returns the first instance that {@link inOrder} would return. For some strategies it avoids sorting. */
 export function firstInOrder<T extends ServiceInstance<unknown>>(
   strategy: Strategy,
   instances: readonly T[],
@@ -69,7 +69,7 @@ export function firstInOrder<T extends ServiceInstance<unknown>>(
   }
 }
 
-/** Draws one instance with a probability in proportion to its weight; any of them if none has a weight. */
+/** Draws one instance with a probability in proportion to its weight. If all weights are 0, it draws uniformly. */
 function drawnByWeight<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   random: Random,
@@ -80,14 +80,14 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
   let drawn = random() * sum;
   return (
     instances.find((instance) => (drawn -= weightOf(instance)) < 0) ??
-    // Rounded fractions may leave a little.
+    // Rounding errors may leave `drawn` slightly above 0 after the last instance.
     instances.findLast((instance) => weightOf(instance) > 0)
   );
 }
 
 /**
- * Returns a shuffled copy (Fisher–Yates, inside out). Random numbers are most of its cost, so the fraction that
- * one position leaves of a number gives the next position.
+ * Returns a shuffled copy (Fisher–Yates, inside out). Generating random numbers is most of the cost, so each number is
+ * used twice: its leftover fraction chooses the next position.
  */
 function atRandom<T>(instances: readonly T[], random: Random): T[] {
   const order = [...instances];
@@ -118,7 +118,7 @@ function byWeight<T extends ServiceInstance<unknown>>(
   // 1 - random() is never 0, whose logarithm is infinite.
   const timeOf = (weight: number): number =>
     weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
-  // Instances of weight 0 all have an infinite time: the shuffle before puts them into random order.
+  // Instances of weight 0 all get an infinite time. Shuffling first puts them into random order.
   return atRandom(instances, random)
     .map((instance) => ({ instance, time: timeOf(weightOf(instance)) }))
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))

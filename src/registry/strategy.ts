@@ -1,15 +1,16 @@
 /** The strategies that order instances. */
 
 /**
- * - `random`: evenly shuffled.
- * - `round-robin`: each call starts with the next instance, counted for each service and set of options.
- * - `weighted`: shuffled in proportion to the weights: heavier ones tend to come first, those of weight 0
- *   last.
- * - `least-rtt`: by round-trip time from this node (or `near`); those of unknown distance last.
- * - `rendezvous`: by a hash of `key`, with the same order on every node; a change of the instances moves as
- *   few keys as possible (highest random weight, Thaler and Ravishankar 1998).
- * - `zone-first`: those in this node's zone first, then the others; each group is shuffled, or with `near`
- *   ordered by round-trip time.
+ * The order in which `resolve` returns instances:
+ *
+ * - `random`: uniformly shuffled.
+ * - `round-robin`: each call starts with the next instance. Each service and set of filters has its own counter.
+ * - `weighted`: shuffled so that instances with a higher weight tend to come first. Weight 0 comes last.
+ * - `least-rtt`: nearest first, measured from this node or from `near`. Instances at an unknown distance come last.
+ * - `rendezvous`: by a hash of `key`, in the same order on every node. Adding or removing an instance moves as few keys
+ *   as possible.
+ * - `zone-first`: instances in this node's zone first. Each of the two groups is shuffled, or with `near` sorted by
+ *   round-trip time.
  */
 export type Strategy =
   'random' | 'round-robin' | 'weighted' | 'least-rtt' | 'rendezvous' | 'zone-first';

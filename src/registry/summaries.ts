@@ -38,7 +38,7 @@ export class ServiceSummaries {
     });
   }
 
-  /** All services, sorted by name. The same map until one changes. */
+  /** All services, sorted by name. The map is reused until a service changes. */
   get services(): Summaries {
     this.#listed ??= shownMap(
       new Map(

@@ -1,4 +1,6 @@
-/** Instances with their metadata parsed by a service definition. Each is parsed once, and keeps its object. */
+/**
+ * Parses the metadata of instances with a service definition. Each instance is parsed once, and the result is cached.
+ */
 
 import type { NodeLogger } from '../node/logger.ts';
 import type { ServiceInstance } from './api.ts';
@@ -9,7 +11,7 @@ type AnyDefinition = ServiceDefinition<never, unknown>;
 interface Typed {
   /** The parsed instances; `undefined` for those whose metadata does not fit the definition. */
   readonly instances: WeakMap<ServiceInstance, ServiceInstance<unknown> | undefined>;
-  /** The latest list that was read, and what came of it. */
+  /** Caches the last input array of `read`, and its result. */
   latest?: {
     readonly of: readonly ServiceInstance[];
     readonly read: readonly ServiceInstance<unknown>[];
@@ -30,13 +32,13 @@ export class TypedInstances {
     return this.#refused;
   }
 
-  /** The instances whose metadata fits the definition, in the same order. The same list gives the same result. */
+  /** The instances whose metadata matches the definition, in the same order. The same input returns the same array. */
   read<Meta>(
     definition: ServiceDefinition<never, Meta>,
     instances: readonly ServiceInstance[],
   ): readonly ServiceInstance<Meta>[] {
     const typed = this.#typedBy(definition);
-    // What is stored for a definition was parsed by its `parseMeta`.
+    // The cast is safe, because this definition's `parseMeta` produced the cached values.
     if (typed.latest?.of === instances)
       return typed.latest.read as readonly ServiceInstance<Meta>[];
     const read: ServiceInstance<Meta>[] = [];
@@ -48,7 +50,7 @@ export class TypedInstances {
     return read;
   }
 
-  /** One instance; `undefined` if its metadata does not fit the definition. */
+  /** Parses one instance. Returns `undefined` if its metadata does not match the definition. */
   one<Meta>(
     definition: ServiceDefinition<never, Meta>,
     instance: ServiceInstance,

@@ -1,4 +1,4 @@
-/** Waits until a service has enough instances. */
+/** Waits for a condition that is checked whenever a stream emits. */
 
 import type { Observable } from 'rxjs';
 
@@ -6,7 +6,7 @@ import type { FolkmootError } from '../model/error.ts';
 import { admitSignal } from '../node/abort.ts';
 
 export interface WaitSource<T> {
-  /** Emits when there may be more instances. When it completes, the wait ends. */
+  /** Emits when the condition may have become true. If it completes, the wait fails. */
   readonly changed$: Observable<unknown>;
   /** Returns the awaited value, or `undefined` if it is not available yet. */
   attempt(this: void): T | undefined;

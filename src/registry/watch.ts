@@ -8,7 +8,7 @@ import type { InstanceChange } from './service-index.ts';
 import { WatchedInstances } from './watched-instances.ts';
 import type { Difference, FindInstance } from './watched-instances.ts';
 
-/** The longest that changes are held back during a burst, in multiples of `settleMs`. */
+/** The maximum delay of a change during a burst, as a multiple of `settleMs`. */
 export const settleTimesMax = 10;
 
 export interface WatchSource<Meta> {
@@ -16,7 +16,7 @@ export interface WatchSource<Meta> {
   /** Emits the changes of the service. When it completes, the watch completes. */
   readonly changed$: Observable<readonly InstanceChange[]>;
   readonly clock: Clock;
-  /** 0: changes are emitted at once. */
+  /** How long to wait for further changes before emitting. With 0, each change is emitted at once. */
   readonly settleMs: number;
   revision(): number;
   /** All instances that match now, ordered by node and id. */
@@ -46,7 +46,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       cancel();
       cancel = clock.after(Math.max(0, Math.min(settleMs, waitMsMax)), emitChanges);
     };
-    // The changes are followed before the first emission, because its subscriber may cause one.
+    // Subscribe before the first emission, because the subscriber may cause a change when it gets that emission.
     subscriber.add(
       changed$.subscribe((changes) => {
         for (const { before, now } of changes) watched.touch((now ?? before) as ServiceInstance);
@@ -55,7 +55,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       }),
     );
     emit({ added: present, removed: [], changed: [], previous: [] });
-    // A view that has ended completes at once, which must come after the first emission.
+    // Subscribe for completion separately: a view that has ended completes at once, before the first emission.
     subscriber.add(
       changed$.subscribe({
         complete: () => {

@@ -1,4 +1,4 @@
-/** The instances that one watch has shown. A change does not look at the other instances. */
+/** The instances that one watch has emitted. An update only looks at the instances that were touched. */
 
 import type { ChangeSet, ServiceInstance } from './api.ts';
 import { byNodeAndId, positionOf } from './instance-list.ts';
@@ -6,7 +6,7 @@ import type { InstanceKey } from './instance-list.ts';
 
 export type Difference<Meta> = Pick<ChangeSet<Meta>, 'added' | 'removed' | 'changed' | 'previous'>;
 
-/** The instance with this key if it matches now. One that did not change is the same object as before. */
+/** Returns the instance with this key if it matches the watch. An unchanged instance stays the same object. */
 export type FindInstance<Meta> = (key: InstanceKey) => ServiceInstance<Meta> | undefined;
 
 export class WatchedInstances<Meta> {

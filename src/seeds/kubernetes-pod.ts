@@ -24,9 +24,9 @@ interface Container {
 }
 
 export interface AddressChoice {
-  /** Whether pods are joined at the address and port of their host. */
+  /** Whether to join pods at the address and port of their host. */
   readonly isHostNetwork: boolean;
-  /** The port of pods without the annotation; `undefined` leaves it to the node, which takes its own. */
+  /** The port for pods without the port annotation. If `undefined`, the node uses its own port. */
   readonly port: number | undefined;
 }
 
@@ -52,8 +52,9 @@ export function parsePort(text: string): number | undefined {
 }
 
 /**
- * Readiness does not count, because a pod only becomes ready by joining. A pending pod may be running already: its
- * status lags, and sidecars start in that phase. A pod that has ended keeps an address that another may have by now.
+ * Whether a pod may be running a node. Readiness is ignored, because a pod only becomes ready by joining. A pending pod
+ * counts, because its status lags and its sidecars may be running. A finished pod does not count, because its address
+ * may now belong to another pod.
  */
 function mayGossip({ metadata, status }: Pod): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';

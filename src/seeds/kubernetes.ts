@@ -7,11 +7,11 @@ import type { PodEnvironment } from './kubernetes-api.ts';
 import { parsePort, seedOf } from './kubernetes-pod.ts';
 import type { LookUp } from './source.ts';
 
-/** `port` is Folkmoot's addition. */
+/** The keys that `provider=k8s` accepts. All except `port` come from go-discover. */
 const keys = ['namespace', 'label_selector', 'field_selector', 'host_network', 'port'];
 
 /**
- * Makes the look-up for the settings of a `provider=k8s` seed. An empty value counts as none, as in go-discover.
+ * Creates the look-up function for a `provider=k8s` seed. As in go-discover, an empty value counts as unset.
  *
  * @throws FolkmootError `ERR_OPTION` for an unknown key or an invalid value.
  */
@@ -57,7 +57,7 @@ function namespaceOf(text: string): string | undefined {
   throw optionError('k8s.namespace', text, 'Use up to 63 lowercase letters, digits and hyphens.');
 }
 
-/** Takes what Go's `strconv.ParseBool` takes. */
+/** Accepts the same strings as Go's `strconv.ParseBool`, and the empty string. */
 function isHostNetworkOf(text: string): boolean {
   if (/^(?:1|t|true)$/i.test(text)) return true;
   if (/^(?:0|f|false|)$/i.test(text)) return false;

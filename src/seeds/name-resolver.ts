@@ -1,6 +1,6 @@
 /**
- * Looks up host names and SRV names in a way that can be aborted. The system's own look-up (`getaddrinfo`) cannot:
- * while a DNS server is silent, it keeps the process from ending, and two such look-ups block all others.
+ * Resolves host names and SRV names with look-ups that can be aborted. The system's `getaddrinfo` cannot be aborted.
+ * While a DNS server is silent, it keeps the process from exiting, and two such calls block all other look-ups.
  */
 
 import type { SrvRecord } from 'node:dns';
@@ -14,7 +14,7 @@ import { hostsEntries, searchNames } from './resolver-files.ts';
 export interface NameResolver {
   /** All IP addresses of a host. */
   ips(this: void, host: string): Promise<readonly string[]>;
-  /** The records of an SRV name; none if there is no such name. */
+  /** The records of an SRV name. Empty if the name does not exist. */
   srv(this: void, name: string): Promise<readonly Pick<SrvRecord, 'name' | 'port'>[]>;
 }
 
@@ -23,10 +23,10 @@ export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
 
 const queries = { timeout: 2_000, tries: 2 };
 
-/** How long the addresses of one family wait for those of the other: some DNS servers ignore queries for AAAA. */
+/** After the first answer, how long to wait for the other IP family. Some DNS servers never answer AAAA queries. */
 const otherFamilyMs = 100;
 
-/** Asks the system, as any other program does. It knows no SRV records. */
+/** Uses the system's resolver, which cannot look up SRV records. */
 export const systemResolver: NameResolver = {
   ips: async (host) => {
     const found = await lookup(host, { all: true });
@@ -35,22 +35,25 @@ export const systemResolver: NameResolver = {
   srv: () => Promise.resolve([]),
 };
 
-/** Whether a look-up failed because the name does not exist, which is an answer too. */
+/** Whether a look-up failed because the name does not exist. Unlike a timeout, that is a definite answer. */
 export function isAbsence(error: unknown): boolean {
   return ['ENOTFOUND', 'ENODATA'].includes(codeOf(error));
 }
 
 /**
- * On Linux, reads `/etc/hosts` and then asks DNS, with the search domains of `/etc/resolv.conf`. Only when that has
- * answered without an address is the system asked, which may know other sources. Other systems choose their DNS
- * servers by rules that are not in these files, so they are asked directly.
+ * On Linux, this reads `/etc/hosts`, and then queries DNS with the search domains of `/etc/resolv.conf`. If DNS answers
+ * without an address, it falls back to the system's resolver, which may know other sources. Other systems always use
+ * their own resolver, because these files do not tell which DNS servers they use.
  */
 export const openResolver: OpenResolver = (signal) => {
   let dns: Resolver | undefined;
   let hosts: Promise<string> | undefined;
   let conf: Promise<string> | undefined;
 
-  /** Tries the name in each search domain. Resolves to no records if no server has ignored a query. */
+  /**
+   * Tries the name in each search domain. Returns an empty array if the name exists in none, and throws for other
+   * errors.
+   */
   const search = async <T>(
     name: string,
     query: (resolver: Resolver, fullName: string) => Promise<readonly T[]>,
@@ -78,7 +81,7 @@ export const openResolver: OpenResolver = (signal) => {
       const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
-        // A server that refuses at once does not make the system's look-up hang either.
+        // If the DNS server sent an error, the system's resolver will not hang either, so falling back to it is safe.
         if (codeOf(error) === '' || signal?.aborted === true) throw error;
         return [];
       });

@@ -1,4 +1,4 @@
-/** Reads the seeds that are no addresses: `exec=…`, and `provider=…` as HashiCorp's go-discover spells it. */
+/** Parses the seeds `exec=…` and `provider=…`, in the syntax of HashiCorp's go-discover. */
 
 import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../model/known-options.ts';
@@ -14,13 +14,13 @@ const providers = new Map<string, (settings: Settings) => Omit<SeedSource, 'isDy
   ['mdns', mdnsSource],
 ]);
 
-/** Whether a seed names a provider or a command. An address has no `=`, except in the name before its slash. */
+/** Whether a seed names a provider or a command, and not an address. */
 export function isProviderSeed(text: string): boolean {
   return /^\s*exec=|(?:^|\s)provider\s*=/.test(text);
 }
 
 /**
- * The source for a seed of which {@link isProviderSeed} holds. No error repeats the seed, which may hold a secret.
+ * Creates the source for a `provider=` or `exec=` seed. Errors never quote the seed, which may contain a secret.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */
@@ -42,7 +42,7 @@ export function providerSource(text: string): SeedSource {
 
 function execSource(command: string): Omit<SeedSource, 'isDynamic'> {
   if (command === '') throw seedError('The seed exec= needs a command that prints addresses.');
-  // The arguments and leading variables may be secrets.
+  // Name the source after the program only, because arguments and environment variables may be secrets.
   const program = /^[\w./-]+(?=\s|$)/.exec(command)?.[0] ?? '…';
   return {
     name: `exec=${program}`,
@@ -64,7 +64,7 @@ function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
         openMdns({ ...plan, nodeName, address }),
       );
       const mdns = await opening.catch((error: unknown) => {
-        // The network may be there at the next look-up.
+        // Try to open the sockets again at the next look-up, when the network may be up.
         opening = undefined;
         throw error;
       });
@@ -76,7 +76,7 @@ function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
   };
 }
 
-/** Reads `key=value` pairs. A value with blanks or quotes stands in double quotes, and `\\` escapes there. */
+/** Parses `key=value` pairs. A value with spaces must be in double quotes, inside which a backslash escapes. */
 function parseSettings(text: string): Map<string, string> {
   const pair =
     /\s*(?<key>[^\s="]+)\s*=(?:\s*"(?<quoted>(?:[^"\\]|\\.)*)"|(?<bare>[^\s"]*))(?=\s|$)/y;

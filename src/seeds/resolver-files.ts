@@ -1,8 +1,8 @@
-/** Reads what a look-up needs of `/etc/hosts` and `/etc/resolv.conf`. */
+/** Parses `/etc/hosts` and `/etc/resolv.conf`, as far as look-ups need them. */
 
 import { parseIp } from '../model/address.ts';
 
-/** The addresses that the text of a hosts file gives a name. */
+/** Returns the addresses of `host` from the content of a hosts file. */
 export function hostsEntries(host: string, hosts: string): readonly string[] {
   const wanted = host.toLowerCase();
   return wordsByLine(hosts.toLowerCase())

@@ -1,23 +1,23 @@
-/** A source of seeds: something that can be asked where other members may be. */
+/** The interface of a source of seeds, which returns addresses at which other members may be. */
 
 import type { Address } from '../model/address.ts';
 
 /**
- * Gives addresses in the forms that `join` takes, such as `10.0.0.5`, `[fd00::5]:7946` or a host name. `signal`
- * is aborted when the answer is no longer wanted.
+ * Returns addresses in the forms that `join` accepts, such as `10.0.0.5`, `[fd00::5]:7946` or a host name. `signal` is
+ * aborted when the result is no longer needed.
  */
 export type LookUp = (signal: AbortSignal) => Promise<readonly string[]>;
 
-/** The node that looks for others. */
+/** The node that is looking for its cluster. */
 export interface Seeker {
   readonly name: string;
   readonly address: Address;
 }
 
 export interface SeedSource {
-  /** How the log, `stats()` and metrics call it. It holds no secret. */
+  /** The name of the source in the log, `stats()` and the metrics. It must not contain secrets. */
   readonly name: string;
-  /** Whether it gives addresses that change hands, so that one may belong to another cluster. */
+  /** Whether the source's addresses can be reassigned, so that an address may belong to another cluster. */
   readonly isDynamic: boolean;
   readonly lookUp: (signal: AbortSignal, seeker: Seeker) => Promise<readonly string[]>;
   readonly close?: () => void;

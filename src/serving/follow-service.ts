@@ -16,7 +16,7 @@ import type { Lifetime } from './lifetime.ts';
 export interface FollowedService<Meta> {
   readonly lifetime: Lifetime;
   watch(options: WatchOptions): Observable<ChangeSet<Meta>>;
-  /** Whether this process offers the instance. Others that share its node are peers. */
+  /** Whether this process offers the instance. Instances of other processes on the same shared node count as peers. */
   isOwn(instance: ServiceInstance<Meta>): boolean;
 }
 
@@ -49,7 +49,7 @@ export function followService<Meta>(
   return followers;
 }
 
-/** A frozen registry does not believe that the member has failed. */
+/** A failed member's instance that a freeze keeps (`isStale`) does not count as failed. */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;
 }
@@ -58,7 +58,7 @@ function keyOf({ node, id }: ServiceInstance<unknown>): string {
   return `${encodeURIComponent(node)}/${id}`;
 }
 
-/** A process that is restarted at the same address has another epoch. */
+/** Identifies where an instance runs. It includes the epoch, so that a restart at the same address counts as a move. */
 function placeOf({ address, port, epoch }: ServiceInstance<unknown>): string {
   return `${address} ${port} ${epoch}`;
 }

@@ -21,7 +21,9 @@ export class GracefulClose {
   /** The services that need the server open. */
   readonly #services = new Set<ServedService>();
 
-  /** From now on, `server.close()` stops the services of the server, which closes with the last of them. */
+  /**
+   * Replaces `server.close()`, so that it first stops the server's services. The server closes with the last service.
+   */
   constructor(server: Server) {
     this.#server = server;
     this.#close = server.close.bind(server);
@@ -57,11 +59,13 @@ export class GracefulClose {
 
   async #stopAll(onStopped: (() => void) | undefined): Promise<void> {
     await Promise.all(Array.from(this.#services, (service) => service.stopBy(undefined)));
-    // As an event listener would be, so that what it throws is no rejection.
+    // Call it outside of this promise, so that an error in the callback is an uncaught exception, as it is in Node.
     if (typeof onStopped === 'function') process.nextTick(onStopped);
   }
 
-  /** Node's `close` also ends idle connections at once, and with them any request that is on its way. */
+  /**
+   * Calls the original `close`, but keeps idle connections open, because a request may already be on its way on one.
+   */
   #stopAccepting(onClosed: () => void): void {
     const server: Server & { closeIdleConnections?: () => void } = this.#server;
     if (server.closeIdleConnections === undefined) return void this.#close(onClosed);
@@ -76,9 +80,9 @@ export class GracefulClose {
 }
 
 /**
- * Breaks the connections of a server whose time for stopping is over.
+ * Destroys all connections of a server whose stop has timed out.
  *
- * @throws FolkmootError `ERR_TIMEOUT` if some were in use.
+ * @throws FolkmootError `ERR_TIMEOUT` if any connection was in use.
  */
 export function cutOff(server: Server): void {
   const traffic = trafficOf(server);

@@ -4,14 +4,14 @@ import { judgeResult, reasonOf, withoutCredentials } from '../model/check-result
 import type { CheckJudgement, CheckResult } from '../model/check-result.ts';
 import type { ServiceMode } from '../model/service.ts';
 
-/** The result of a health function, which is the same as that of a check function. */
+/** The result of the `health` function of `serve`. It has the same forms as the result of a check function. */
 export type Health = CheckResult;
 
 export type HealthFunction = () => Health | Promise<Health>;
 
 /**
- * The header of requests by the server's own check. They get the health of the server even while it is
- * draining or in maintenance.
+ * The header that marks requests from the server's own health check. They get the real health of the server, even while
+ * it is draining or in maintenance.
  */
 export const ownCheckHeader = 'x-folkmoot-check';
 
@@ -23,11 +23,11 @@ export interface HealthQuestion {
 
 export interface HealthAnswer {
   readonly code: number;
-  /** `ok`, or what is wrong. */
+  /** `ok`, or a description of the problem. */
   readonly status: string;
 }
 
-/** 200 while the server is healthy and neither draining nor in maintenance, else 503. Never rejects. */
+/** Answers 200 if the server is healthy and neither draining nor in maintenance, and otherwise 503. Never rejects. */
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;
   if (!isOwnCheck && mode !== 'serving') return { code: 503, status: mode };

@@ -1,4 +1,4 @@
-/** What `serve` does with a request before the application gets it: the health route, and deadlines. */
+/** The handlers that `serve` runs before the application gets a request: the health route, and deadlines. */
 
 import { ServerResponse } from 'node:http';
 import type { IncomingMessage } from 'node:http';
@@ -12,7 +12,7 @@ import type { Interceptor } from './traffic.ts';
 
 export interface HealthRoute {
   readonly path: string;
-  /** If not, only the server's own check is answered, so that a route of the application is not hidden. */
+  /** If `false`, only the server's own check gets an answer, so that the application can use the same path. */
   readonly isPublic: boolean;
   answer(isOwnCheck: boolean): Promise<HealthAnswer>;
 }
@@ -29,7 +29,7 @@ export function healthInterceptor(route: HealthRoute): Interceptor {
     if (url?.split('?', 1)[0] !== route.path) return next();
     const target =
       event === 'stream' ? (args[0] as ServerHttp2Stream) : (args[1] as ServerResponse);
-    // The client may hang up meanwhile.
+    // The client may disconnect before the answer is ready.
     target.on('error', () => undefined);
     void route.answer(isOwnCheck).then((answer) => respond(target, answer)); // Never rejects.
     return true;
@@ -43,7 +43,7 @@ export const deadlineInterceptor: Interceptor = (event, args, next) => {
 
 type Request = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
 
-/** A request of HTTP/2 comes as a stream first, of which Node makes the event `request`. */
+/** Extracts the request from a server event. HTTP/2 requests are read from `stream`, which fires before `request`. */
 function requestOf(event: string, [first, second]: readonly unknown[]): Request | undefined {
   if (second instanceof ServerResponse) {
     return requestEvents.includes(event) ? (first as IncomingMessage) : undefined;

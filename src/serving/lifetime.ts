@@ -1,4 +1,4 @@
-/** What runs on a registry, its servers and its followers, and the order in which they stop. */
+/** Tracks the servers and followers that run on a registry, and stops them in the right order. */
 
 import { optionError } from '../model/option-error.ts';
 import type { FolkmootNode, StopOptions } from '../node/api.ts';
@@ -9,7 +9,7 @@ import { stopTimeoutOf } from '../node/stop-timeout.ts';
 import { windDown } from '../node/stopping.ts';
 import type { ServiceInput } from '../registry/service-options.ts';
 
-/** Why a server should get no requests, or `ready`. */
+/** `ready`, or the reason why a server should not get requests. */
 export type ServingStatus = 'ready' | 'starting' | 'critical' | 'maintenance' | 'stopping';
 
 export interface RunningServer {
@@ -24,23 +24,23 @@ interface RunningFollower {
 
 export interface LifetimeParts {
   readonly log?: NodeLogger | undefined;
-  /** The node of a registry on gossip. It stops together with the registry. */
+  /** The registry's node, if it uses gossip. The node stops together with the registry. */
   readonly node?: Pick<FolkmootNode, 'state' | 'stop'> | undefined;
   /** Throws if the registry would refuse the service. */
   judge(this: void, input: ServiceInput): void;
   close(this: void): Promise<void>;
 }
 
-/** The property of a registry that holds its lifetime; a dual registry has those of both its sides. */
+/** The property of a registry that holds its lifetimes. A dual registry has one for each of its two registries. */
 export const lifetimes: unique symbol = Symbol.for('folkmoot.lifetimes');
 
-/** Empty for what is no registry of Folkmoot's, such as a stand-in with `register` only. */
+/** Returns the lifetimes of a registry. For any other value, such as a mock registry, the array is empty. */
 export function lifetimesOf(registry: unknown): readonly Lifetime[] {
   const isOurs = typeof registry === 'object' && registry !== null && lifetimes in registry;
   return isOurs ? (registry[lifetimes] as readonly Lifetime[]) : [];
 }
 
-/** The lifetime of a registry, or of the side of a dual registry that is read. */
+/** Returns the lifetime of a registry. For a dual registry, it is that of the `read` registry. */
 export function lifetimeOf(registry: unknown): Lifetime {
   const [lifetime] = lifetimesOf(registry);
   if (lifetime !== undefined) return lifetime;
@@ -63,13 +63,13 @@ export class Lifetime {
     this.judge = parts.judge;
   }
 
-  /** Whether nothing new may start, because the registry or its node stops or has stopped. */
+  /** Whether the registry or its node is stopping or has stopped. New servers and followers are then refused. */
   get isOver(): boolean {
     const state = this.#parts.node?.state ?? 'alive';
     return this.#isStopping || this.#isClosed || (state !== 'alive' && state !== 'restarting');
   }
 
-  /** `ready` if all servers are; else the reason of the first that is not. */
+  /** `ready` if all servers are ready. Otherwise, the status of the first server that is not. */
   get status(): ServingStatus {
     if (this.isOver) return 'stopping';
     return [...this.#servers].find(({ status }) => status !== 'ready')?.status ?? 'ready';
@@ -92,13 +92,13 @@ export class Lifetime {
     return (this.#stop ??= windDown(steps, timeoutMs));
   }
 
-  /** Called when the registry is closed. Its servers go on, without a registration, until they are stopped. */
+  /** Called when the registry is closed. Its servers keep running, unregistered, until they are stopped. */
   closed(): void {
     this.#isClosed = true;
     void this.#stopFollowers(); // Never rejects.
   }
 
-  /** Followers end last: a request that is still being answered may wait for what they copy. */
+  /** Stops the servers, then the followers, because a running request may still need data from a follower. */
   readonly #windUp = async (deadline: AbortSignal): Promise<void> => {
     this.#isStopping = true;
     await Promise.all(Array.from(this.#servers, (server) => server.stopBy(deadline)));
@@ -109,7 +109,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** The node waits for this registry only while something runs on it. */
+  /** Adds an item. The node's stop waits for this registry only while it has at least one server or follower. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

@@ -1,21 +1,24 @@
-/** The answer of a program's own readiness route. */
+/** Computes the answer for a program's readiness probe. */
 
 import type { FolkmootNode } from '../node/api.ts';
 import { internalsOf } from '../node/internals.ts';
 import { lifetimesOf } from './lifetime.ts';
 import type { ServingStatus } from './lifetime.ts';
 
+/** The result of `readinessOf`. */
 export interface ReadinessAnswer {
   readonly isReady: boolean;
+  /** The HTTP status to answer the probe with. */
   readonly statusCode: 200 | 503;
+  /** `ready`, or the reason why the process is not ready. */
   readonly status: ServingStatus;
 }
 
 /**
- * Whether a process should get requests: its node or registry knows the cluster, every server that it serves is
- * registered and healthy, and it is not stopping.
+ * Tells whether this process should get requests, for a readiness probe. It is ready if its node or registry knows the
+ * cluster, all servers from `serve` are registered and healthy, and it is not stopping.
  *
- * @throws FolkmootError `ERR_OPTION` for what is neither a node nor a registry.
+ * @throws FolkmootError `ERR_OPTION` if `target` is neither a node nor a registry.
  */
 export function readinessOf(target: { readonly isReady: boolean }): ReadinessAnswer {
   const own = statusOf(target);

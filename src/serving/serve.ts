@@ -64,10 +64,10 @@ export async function serve(
   for (const interceptor of interceptors) traffic.interceptors.add(interceptor);
   closer.add(served);
 
-  // After `listen(port, ip)`, a server listens only from the next tick on.
+  // After `listen(port, ip)`, `server.listening` only becomes true in the next tick.
   if (!server.listening) await nextTurn();
   if (!server.listening) {
-    // Waiting here would be for ever if the caller listens afterwards.
+    // Do not wait for the server, because the caller may call `listen` only after `serve` has resolved.
     server.once('listening', register);
     return served;
   }
@@ -82,7 +82,9 @@ export async function serve(
   }
 }
 
-/** A request where one is sure to reach this process and to be let in, and otherwise a call. */
+/**
+ * Chooses how to check the server's health: by a request if that is sure to reach this process, otherwise by a call.
+ */
 async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
   const { healthPath: path = healthPathDefault, health } = options;
   const protocol = protocolOf(server);

@@ -1,4 +1,6 @@
-/** The life of a server as a service: registered once it listens; then drained, closed and deregistered. */
+/**
+ * The lifecycle of a server as a service. It is registered when it listens, and later drained, closed and deregistered.
+ */
 
 import { FolkmootError } from '../model/error.ts';
 import type { ServiceMode } from '../model/service.ts';
@@ -14,7 +16,7 @@ import type { Traffic } from './traffic.ts';
 /** The longest wait for clients to stop sending, unless `drainGraceMs` is given. */
 const graceMsMax = 1_000;
 
-/** What differs between Node's servers and Fastify. */
+/** The parts that differ between a plain Node.js server and Fastify. */
 export interface ServedParts {
   readonly service: string;
   readonly options: Pick<ServeOptions, 'drainGraceMs' | 'handOver'>;
@@ -31,7 +33,7 @@ export class ServedService implements Served, RunningServer {
   readonly #parts: ServedParts;
   readonly #removals: readonly (() => void)[];
   readonly #closing = new AbortController();
-  /** Aborted at the earliest deadline of all who wait for the stop. */
+  /** Aborted at the earliest deadline among all callers that wait for the stop. */
   readonly #deadline = new AbortController();
   #registration: Registration | undefined;
   #resolve: (registration: Registration) => void = () => undefined;
@@ -78,7 +80,7 @@ export class ServedService implements Served, RunningServer {
       : 'ready';
   }
 
-  /** Registers the server, which listens by now. */
+  /** Registers the server. Call it once the server is listening. */
   register(): Promise<void> {
     if (this.#isDraining) return Promise.resolve();
     this.#registering ??= this.#register();
@@ -86,21 +88,21 @@ export class ServedService implements Served, RunningServer {
   }
 
   /**
-   * Drains the service, and waits until clients have stopped choosing it. With `isPatient`, the default grace
-   * period passes in full even if the server is idle. Never rejects.
+   * Drains the service, and waits until clients have stopped sending requests. With `isPatient`, it waits for the whole
+   * default grace period even if the server is idle. Never rejects.
    */
   drain({ isPatient = false } = {}): Promise<void> {
     this.#draining ??= this.#drain(isPatient);
     return this.#draining;
   }
 
-  /** Never rejects. */
+  /** Deregisters the service. An error is logged instead of thrown. */
   async deregister(): Promise<void> {
     await this.#quietly('deregister', () => this.#registration?.deregister());
     this.forget();
   }
 
-  /** Unties the service from its registry and its server. */
+  /** Detaches the service from its registry and its server. */
   forget(): void {
     for (const remove of this.#removals) remove();
     this.#parts.traffic.services.delete(this);
@@ -137,7 +139,7 @@ export class ServedService implements Served, RunningServer {
     await this.drain();
     await this.#quietly('close', () => this.#parts.close(signal));
     const deregistering = this.deregister();
-    // A registry's server may be out of reach. Past the deadline, the caller does not wait for it.
+    // A backend such as Consul may be unreachable, so stop waiting for it at the deadline.
     await abortable(deregistering, signal).catch(() => undefined);
   }
 
@@ -157,15 +159,15 @@ export class ServedService implements Served, RunningServer {
   }
 
   async #announce(graceMs: number | undefined): Promise<void> {
-    // A registration that is still running would complete after the drain, and remain.
+    // Wait for a pending registration first. Otherwise it would complete after the drain, and stay registered.
     await this.#registering?.catch(() => undefined);
     const { signal } = this.#deadline;
     await this.#registration?.drain({ ...(graceMs !== undefined && { graceMs }), signal });
   }
 
   /**
-   * Only logs the error of a step: the server must close in any case. The registry may have been closed before,
-   * which is no error.
+   * Runs a step, and only logs its error, because the server must close in any case. `ERR_STATE` is ignored: it means
+   * that the registry was closed earlier.
    */
   async #quietly(what: string, step: () => Promise<unknown> | undefined): Promise<void> {
     try {

@@ -9,29 +9,30 @@ import { parseBoolean } from '../model/parse-option.ts';
 import { stopTimeoutOf } from '../node/stop-timeout.ts';
 import { processSignals } from '../system/signals.ts';
 
-/** A node, or a registry on any backend. */
+/** What `stopOnSignals` can stop: a node, or a registry on any backend. */
 export interface Stoppable {
   stop(options?: StopOptions): Promise<void>;
 }
 
+/** The options of `stopOnSignals`. */
 export interface StopOnSignalsOptions extends StopOptions {
-  /** Awaited after the stop, to close databases and the like. If it throws, the exit code is 1. */
+  /** Runs after the stop and is awaited, for example to close a database. If it throws, the exit code is 1. */
   readonly cleanUp?: (() => unknown) | undefined;
-  /** Whether to end the process afterwards, whatever still runs in it. Default `true`. */
+  /** Whether to call `process.exit()` at the end. Default `true`. */
   readonly exit?: boolean | undefined;
 }
 
 /**
- * The calls in this process that have not finished. Signals and the exit belong to the whole process, so that with
- * two nodes the last one to stop ends it.
+ * The key under which `process` stores all unfinished calls of `stopOnSignals`. If a process has two nodes, it exits
+ * only after both have stopped.
  */
 const unfinished = Symbol.for('folkmoot.stopOnSignals');
 
 /**
- * Calls `target.stop()` at the first SIGTERM or SIGINT, and then ends the process. A second signal ends it at
- * once. Returns a function that removes the handlers again.
+ * Calls `target.stop()` at the first SIGTERM or SIGINT, and then exits the process. A second signal exits at once.
+ * Returns a function that removes the signal handlers.
  *
- * @throws FolkmootError `ERR_OPTION`.
+ * @throws FolkmootError `ERR_OPTION` for an invalid target or option.
  */
 export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions = {}): () => void {
   if (typeof target?.stop !== 'function') {
@@ -53,7 +54,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
       console.error(error);
       process.exitCode = 1;
     }
-    // The handlers stay: a signal that is repeated now must not change how the process ends.
+    // Keep the signal handlers, so that another signal at this point does not change how the process exits.
     calls.delete(stop);
     if (exit && calls.size === 0) process.exit();
   };

@@ -1,4 +1,4 @@
-/** The connections and requests of a server: what a graceful stop has to wait for, and to close. */
+/** Tracks the connections and requests of a server, so that a graceful stop can wait for them and close them. */
 
 import type { EventEmitter } from 'node:events';
 import { ServerResponse } from 'node:http';
@@ -9,18 +9,18 @@ import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promi
 
 import { ownCheckHeader } from './health.ts';
 
-/** After this long without a request, the clients count as gone. */
+/** After this long without a request, clients are assumed to have stopped sending. */
 const quietMs = 250;
 
 const lookEveryMs = 10;
 
-/** Sees an event of the server before its listeners do. They get it only if it calls `next`. */
+/** Gets a server event before the server's listeners do. The listeners get the event only if it calls `next`. */
 export type Interceptor = (event: string, args: readonly unknown[], next: () => boolean) => boolean;
 
-/** The events by which a server of HTTP/1 hands out a request and its response. */
+/** The events in which an HTTP/1 server emits a request and its response. */
 export const requestEvents: readonly string[] = ['request', 'checkContinue', 'checkExpectation'];
 
-/** A server of HTTP/2 may allow HTTP/1 as well. */
+/** The protocol of a server. An `HTTP/2` server may accept HTTP/1 as well. */
 export function protocolOf(server: Server): 'HTTP/1' | 'HTTP/2' | 'other' {
   if ('updateSettings' in server) return 'HTTP/2';
   return 'closeIdleConnections' in server ? 'HTTP/1' : 'other';
@@ -34,14 +34,14 @@ export function trafficOf(server: Server & { [traffic]?: Traffic }): Traffic {
 }
 
 export class Traffic {
-  /** The services of the server. Connections are kept alive while one of them is not draining. */
+  /** The services of the server. HTTP keep-alive stays on while at least one of them is not draining. */
   readonly services = new Set<{ readonly isDraining: boolean }>();
   readonly interceptors = new Set<Interceptor>();
   readonly #server: Server;
   readonly #isHttp: boolean;
   readonly #sockets = new Set<Socket>();
   readonly #sessions = new Set<ServerHttp2Session>();
-  /** Responses, streams, upgraded connections, and the connections of protocols other than HTTP. */
+  /** The work in progress: responses, HTTP/2 streams, upgraded connections, and connections of other protocols. */
   readonly #running = new Set<EventEmitter>();
   #requestAt = -Infinity;
   #connectionAt = -Infinity;
@@ -50,8 +50,8 @@ export class Traffic {
   constructor(server: Server) {
     this.#server = server;
     this.#isHttp = protocolOf(server) !== 'other';
-    // A listener would not do: it cannot keep a request from the application, and Node changes how a server
-    // treats upgrades and HTTP/2 streams as soon as they have one.
+    // Wrap `emit`, because a listener cannot hide a request from the application. Adding a listener would also change
+    // how Node treats upgrades and HTTP/2 streams.
     const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => boolean;
     server.emit = (event: string, ...args: unknown[]): boolean => {
       this.#observe(event, args);
@@ -72,7 +72,7 @@ export class Traffic {
     return this.#sockets.size === 0;
   }
 
-  /** Called when a service begins to drain. Once all do, each response closes its connection. */
+  /** Called when a service starts to drain. Once all services are draining, each response closes its connection. */
   draining(): void {
     if (![...this.services].every(({ isDraining }) => isDraining)) return;
     this.#drainAt ??= performance.now();
@@ -81,27 +81,27 @@ export class Traffic {
     }
   }
 
-  /** Resolves when no request has come for a while, after `maxMs`, or at the deadline. */
+  /** Resolves when no request has arrived for `quietMs`, but at the latest after `maxMs` or at the deadline. */
   async quiet(maxMs: number, deadline: AbortSignal): Promise<void> {
     const endsAt = performance.now() + maxMs;
     await until(() => isLongAgo(this.#requestAt) || performance.now() >= endsAt, deadline);
   }
 
   /**
-   * Ends the connections of a server that accepts no new ones, as soon as no request is running on them. Resolves
-   * when `isClosed`, or at the deadline.
+   * Closes the remaining connections as soon as no request is running on them. Call it after the server has stopped
+   * accepting. Resolves when `isClosed` returns true, or at the deadline.
    */
   async finish(isClosed: () => boolean, deadline: AbortSignal): Promise<void> {
     await until(() => {
       for (const session of this.#sessions) session.close();
-      // A client may be sending on an idle connection just now, and could not tell whether it was heard.
+      // Wait for a quiet period first. A client may be sending on an idle connection, and would lose that request.
       const usedAt = Math.max(this.#requestAt, this.#connectionAt, this.#drainAt ?? -Infinity);
       if (this.#running.size + this.#sessions.size === 0 && isLongAgo(usedAt)) this.#closeIdle();
       return isClosed();
     }, deadline);
   }
 
-  /** Breaks all connections. */
+  /** Destroys all connections, even those in use. */
   cut(): void {
     for (const session of this.#sessions) session.destroy();
     for (const socket of this.#sockets) socket.destroy();
@@ -109,7 +109,7 @@ export class Traffic {
   }
 
   #closeIdle(): void {
-    // Node knows the connections from before this observation began, but keeps those that were never used.
+    // Both steps are needed: only Node knows the connections from before `serve`, but it skips those never used.
     (this.#server as { closeIdleConnections?(): void }).closeIdleConnections?.();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -135,7 +135,7 @@ export class Traffic {
   #beginResponse(request: IncomingMessage, response: ServerResponse): void {
     if (this.#drainAt !== undefined) response.shouldKeepAlive = false;
     this.#begin(response, request.headers);
-    // A pipelined response that waits for its turn is not closed when its connection breaks.
+    // A queued pipelined response emits no `close` when its connection breaks, so listen on the socket.
     if (response.socket === null)
       request.socket.once('close', () => this.#running.delete(response));
   }

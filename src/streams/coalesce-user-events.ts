@@ -2,7 +2,7 @@
 
 import type { LamportTime } from '../model/lamport.ts';
 
-/** The properties of a user event that coalescing needs, whether it is raw or decoded. */
+/** The fields that `coalesceEvents` needs in an event. Both raw and decoded events have them. */
 export interface Coalescable {
   readonly name: string;
   readonly time: LamportTime;

@@ -1,4 +1,4 @@
-/** Serf's coalescing as RxJS operators: the events of a burst are combined and emitted when it is over. */
+/** RxJS operators that combine a burst of events and emit the result when the burst is over, as Serf does. */
 
 import { Observable, asyncScheduler } from 'rxjs';
 import type { MonoTypeOperatorFunction, SchedulerLike, Subscription } from 'rxjs';
@@ -8,13 +8,13 @@ import { EventCoalescer } from './coalesce-user-events.ts';
 import type { Coalescable } from './coalesce-user-events.ts';
 import type { MemberEvent } from './member-events.ts';
 
-/** How long events are held. The defaults are those of Serf's agent. */
+/** The options of `coalesceEvents` and `coalesceMembers`. The defaults are those of Serf's agent. */
 export interface CoalesceOptions {
-  /** Held events are emitted at the latest this long after the first one. Default 3,000. */
+  /** The longest time that an event is held, in milliseconds. Default 3,000. */
   readonly periodMs?: number | undefined;
-  /** Held events are emitted earlier if no further one arrives for this long. Default 1,000. */
+  /** Held events are emitted as soon as no event has arrived for this many milliseconds. Default 1,000. */
   readonly quiescentMs?: number | undefined;
-  /** The scheduler for the timers; tests use a virtual one. Default RxJS's `asyncScheduler`. */
+  /** The scheduler for the timers, which tests can replace. Default: `asyncScheduler` of RxJS. */
   readonly scheduler?: SchedulerLike | undefined;
 }
 
@@ -28,17 +28,16 @@ export interface Coalescer<T> {
   flush(): readonly T[];
 }
 
-/** Maximum number of events that one operator holds; when there are as many, they are emitted immediately. */
+/** Maximum number of events that one operator holds. At this number, it emits them at once. */
 export const heldEventsMax = 4_096;
 
 /**
- * Emits only the last event of each member in a burst, with one event for all members of the same kind. Its
- * `cause` is that of the last member, its `at` the latest. An event of the same kind as the last one emitted
- * for a member is dropped, unless it is an update. `previous` of an update contains the tags from before the
- * burst.
+ * An RxJS operator for `member$` that keeps only the last event of each member in a burst. It emits one event for each
+ * kind, with all affected members. `at` and `cause` come from the latest of the combined events. For an update,
+ * `previous` has the tags from before the burst.
  *
- * Unlike in Serf, an update is emitted once; Serf repeats it with each later burst until something else
- * happens to that member.
+ * An event is dropped if the last emitted event of its member had the same kind, unless it is an update. Each update is
+ * emitted once, whereas Serf repeats it with later bursts.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},
@@ -47,9 +46,8 @@ export function coalesceMembers(
 }
 
 /**
- * Of the user events with the same name in a burst, emits only those with the highest Lamport time, ordered
- * by that time. Events whose sender does not allow coalescing are emitted immediately, so they may overtake
- * held ones. Works on both raw and decoded events.
+ * An RxJS operator for raw or decoded user events. For each name in a burst, it emits only the events with the highest
+ * Lamport time. Events that were sent without `coalesce` pass at once, so they may overtake held events.
  */
 export function coalesceEvents<T extends Coalescable>(
   options: CoalesceOptions = {},

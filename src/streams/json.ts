@@ -1,8 +1,9 @@
 /**
- * Defines how records with maps, byte strings and bigints appear in JSON, hence in logs. By default they
- * would be `{}`, a number for each byte, and an error. A hidden `toJSON` property changes that and nothing
- * else: unlike instances of a class, the records can still be cloned and compared as plain data. Byte strings
- * themselves get no such property, because msgpackr would encode them as text.
+ * Makes records readable in JSON, and so in logs. By default, a map would become `{}`, a byte string would become one
+ * number per byte, and a bigint would throw.
+ *
+ * A non-enumerable `toJSON` property fixes this, and the records can still be cloned and compared as plain data. Byte
+ * strings themselves do not get this property, because msgpackr would then encode them as strings.
  */
 
 import type { Fact } from '../model/fact.ts';

@@ -1,17 +1,17 @@
-/** Converts facts to the events that users subscribe to: Serf's five kinds, and SWIM's suspicions as an opt-in. */
+/** Converts facts to the events of `member$` and `suspicion$`. */
 
 import type { Cause, Fact } from '../model/fact.ts';
 import type { Member, Tags } from '../model/member.ts';
 
 interface EventAbout {
-  /** The time of the event, in milliseconds of the node's clock (Unix epoch). */
+  /** When the event happened, in Unix milliseconds by this node's clock. */
   readonly at: number;
-  /** The members concerned, in their current state (for `member-reap`: in their last state). */
+  /** The affected members, in their new state. For `member-reap`, in their last state. */
   readonly members: readonly Member[];
   readonly cause: Cause;
 }
 
-/** A member joined, or came back after it had failed or left. It may be `leaving` already. */
+/** A member has joined, or has returned after it failed or left. Its status may already be `leaving`. */
 export interface MemberJoinEvent extends EventAbout {
   readonly kind: 'member-join';
 }
@@ -56,8 +56,8 @@ export interface MemberRefutedEvent extends EventAbout {
 export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**
- * Converts a fact to an event, if it is one for users. `before` and `after` are the member's record before
- * and after the fact. Suspicions of nodes that Serf does not list, such as pruned ones, cause no event.
+ * Converts a fact to an event, or returns `undefined` if the fact has no event. `before` and `after` are the member's
+ * records around the fact. Suspicions of nodes that are not members, such as pruned nodes, have no event.
  */
 export function eventOf(
   fact: Fact,

@@ -24,8 +24,8 @@ import type { StateObservable } from './state-observable.ts';
 import { StatusChanges } from './status-changes.ts';
 
 /**
- * Maximum number of updates that may wait while subscribers are being called. Only subscribers that cause facts
- * themselves make updates wait, so exceeding the limit means an endless loop.
+ * Maximum number of updates that may wait while subscribers are being called. Updates only wait if a subscriber causes
+ * new facts, so reaching this limit means an endless loop.
  */
 export const pendingUpdatesMax = 100_000;
 
@@ -75,12 +75,10 @@ export class MemberView {
   readonly status$: Observable<StatusChange> = this.#status.asObservable();
 
   /**
-   * Emits the current members immediately, and again after each batch of facts that changed any: a frozen
-   * array in the order of `members`.
+   * Emits a frozen array of the members on subscription, and after each batch of facts that changed a member.
    *
-   * It emits per batch and not per fact, because otherwise the failure of thousands of members would cost
-   * thousands of copies. It emits an array, because that is copied a thousand times faster than a map (10,000
-   * members: some 40 µs), and user interfaces need a list. Nothing is copied unless the value is read.
+   * Emitting for each fact would cost thousands of copies when thousands of members fail. The value is an array,
+   * because copying an array is far faster than copying a map. Nothing is copied until the value is read.
    */
   readonly members$: StateObservable<readonly Member[]> = stateObservable(
     () => (this.#snapshot ??= Object.freeze(Array.from(this.#listed.values()))),
@@ -101,7 +99,7 @@ export class MemberView {
     this.#journal = options.journal;
   }
 
-  /** All known nodes, whether they are members or not; a restart resumes from them. */
+  /** All known nodes, including those that are not members. A restarted engine resumes from this map. */
   get known(): ReadonlyMap<string, Member> {
     return this.#known;
   }
@@ -112,9 +110,8 @@ export class MemberView {
   }
 
   /**
-   * Replaces the state by that of a checkpoint, by applying the facts that lead from one to the other. Facts
-   * whose time is unknown are dated `at`. So `member$` and the journal miss only intermediate states of the
-   * gap.
+   * Moves to the state of a checkpoint, by applying the facts that lead there from the current state. So `member$` and
+   * the journal miss only the intermediate states. Facts whose time is unknown get the time `at`.
    */
   reset(checkpoint: Pick<Checkpoint, 'members'>, at: number): void {
     this.#update([{ kind: 'checkpoint', members: checkpoint.members, at }]);
@@ -180,19 +177,19 @@ export class MemberView {
   }
 
   #takeCheckpoint(members: readonly Member[], at: number): void {
-    // Most records are unchanged, and `factsBetween` skips those that are the known objects.
+    // Reuse the known object for each unchanged record, because `factsBetween` skips identical objects.
     const records = members.map((member) => this.#knownAs(member) ?? member);
     for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
     this.#cause = checkpointCause;
     for (const member of records) {
-      // The facts should have led to the same records; if not, the checkpoint is right.
+      // The facts should have produced the same record. If they did not, the checkpoint wins.
       if (this.#knownAs(member) !== undefined) continue;
       this.#known.set(member.name, shownRecord(member));
       this.#list(member.name, member);
     }
   }
 
-  /** The known record, if it equals this one. */
+  /** Returns the stored record of this member if it is equal to `member`. */
   #knownAs(member: Member): Member | undefined {
     const known = this.#known.get(member.name);
     return known === member || (known !== undefined && sameMember(known, member))

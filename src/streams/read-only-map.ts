@@ -2,7 +2,7 @@
 
 const inspect = Symbol.for('nodejs.util.inspect.custom');
 
-/** Reads from the underlying map, without copying it. */
+/** A read-only view of a map. It reads from the map without copying it. */
 export class ReadOnlyMap<K, V> implements ReadonlyMap<K, V> {
   readonly #map: ReadonlyMap<K, V>;
 
@@ -47,7 +47,7 @@ export class ReadOnlyMap<K, V> implements ReadonlyMap<K, V> {
     return 'ReadOnlyMap';
   }
 
-  /** Appears as an object in JSON. */
+  /** Makes `JSON.stringify` write the map as an object. */
   toJSON(): Readonly<Record<string, V>> {
     return Object.fromEntries(this.#map);
   }

@@ -6,8 +6,8 @@
 import { Observable } from 'rxjs';
 
 /**
- * Emits the current value to each new subscriber, then each changed one. The two functions are those that
- * React's `useSyncExternalStore` expects; they can be passed on without binding `this`.
+ * An observable that emits its current value on subscription, and again after each change. `onChange` and `getSnapshot`
+ * are the arguments of React's `useSyncExternalStore`, and do not need `this`.
  */
 export interface StateObservable<T> extends Observable<T> {
   /** Returns the current value: the same object until something changes. */

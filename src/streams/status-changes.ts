@@ -1,4 +1,4 @@
-/** Derives every change of a member's status from facts, whether SWIM or Serf caused it. */
+/** Derives the changes of a member's status from the facts of SWIM and Serf. */
 
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
@@ -8,15 +8,12 @@ import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 /** Converts facts, which have to be passed in order, to changes of status. */
 export class StatusChanges {
   /**
-   * The previous status of members that SWIM has just reported as gone. Whether they left or failed is in
-   * Serf's fact, which is the next one about them.
+   * The previous status of members that SWIM has just reported as gone. The change is emitted at Serf's next fact,
+   * which says whether the member has left or failed.
    */
   readonly #unsettled = new Map<string, LifecycleState>();
 
-  /**
-   * The change of status that a fact causes, if any; `before` and `after` are the member's record before and
-   * after it.
-   */
+  /** Returns the change of status that a fact causes, if any. `before` and `after` are the records around the fact. */
   changeBy(
     fact: Fact,
     before: Member | undefined,

@@ -8,14 +8,11 @@ import type { LamportTime } from '../model/lamport.ts';
 export interface UserEvent<T = Uint8Array> {
   readonly name: string;
   readonly payload: T;
-  /**
-   * The Lamport time at which it was sent. An event sent after its sender had received another one has a
-   * higher time.
-   */
+  /** The Lamport time of the event. It is higher than the time of every event that the sender had received before. */
   readonly time: LamportTime;
-  /** Whether its sender allows coalescing. Unknown for replayed events, hence false. */
+  /** Whether the sender allows coalescing. It is always `false` for events that arrive by push/pull. */
   readonly coalesce: boolean;
-  /** When this node received it, in milliseconds of its clock (Unix epoch). */
+  /** When this node received the event, in Unix milliseconds. */
   readonly at: number;
 }
 

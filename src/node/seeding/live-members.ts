@@ -6,7 +6,7 @@ import { formatAddress } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import type { LifecycleState, StatusChange } from '../../model/status-change.ts';
 
-/** The share of the members whose failure suggests a partition. */
+/** If this share of the members fails, the cause may be a network partition. */
 const lostShare = 0.25;
 
 export interface MemberSource {
@@ -21,7 +21,7 @@ export class LiveMembers {
   #failed = 0;
   #addresses: ReadonlySet<string> | undefined;
 
-  /** `changed` is told whether the node has just become alone, or has lost many members. */
+  /** Calls `changed` when the number of live members changes. `isLoss` means that many have failed, or none is left. */
   constructor({ members, status$ }: MemberSource, changed: (isLoss: boolean) => void) {
     this.#members = members;
     this.#count = this.#live().length;
@@ -39,7 +39,7 @@ export class LiveMembers {
     });
   }
 
-  /** Live members, this node included. */
+  /** The number of live members, including this node. */
   get count(): number {
     return this.#count;
   }
@@ -48,7 +48,7 @@ export class LiveMembers {
     return this.#count <= 1;
   }
 
-  /** As `formatAddress` writes them. */
+  /** The addresses of the live members, in the form of `formatAddress`. */
   get addresses(): ReadonlySet<string> {
     return (this.#addresses ??= new Set(this.#live().map((member) => formatAddress(member))));
   }

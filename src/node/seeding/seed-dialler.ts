@@ -1,26 +1,26 @@
 /**
- * Dials seeds, a few at a time. While none answers, their number grows, so that a live seed is soon reached among
- * silent ones. After an answer it pauses, because most of the other seeds have just become members.
+ * Dials seeds in waves. While no seed answers, each wave is larger, so a live seed is soon found among silent ones.
+ * After an answer, the dialler pauses, because most of the other seeds have just become known members.
  */
 
 import { joinConcurrencyMax } from '../../core/join-pace.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { ResolvedTarget } from '../address-resolver.ts';
 
-/** `joined`: a member has answered. `failed`: it has not, and the next seed may be tried at once. */
+/** `joined` means that a member answered. After `failed`, the next seed may be dialled at once. */
 export type DialOutcome = 'joined' | 'failed';
 
 export interface Candidate extends ResolvedTarget {
-  /** Whether it was never dialled before. */
+  /** Whether this address has never been dialled. */
   readonly isNew: boolean;
-  /** Called at its turn: whether it is still worth dialling. */
+  /** Called just before the dial. Returns whether the address still needs to be dialled. */
   isWanted(): boolean;
-  /** Never rejects. */
+  /** Tries to join the address. Never rejects. */
   dial(): Promise<DialOutcome>;
 }
 
 export interface DiallerSetting {
-  /** How long silent seeds are waited for before more are dialled. */
+  /** How long to wait for silent seeds before the next wave is dialled. */
   readonly waveMs: number;
   /** Called when a dial has ended, or candidates were dropped. */
   readonly changed: () => void;
@@ -28,7 +28,7 @@ export interface DiallerSetting {
 
 const firstWave = 2;
 
-/** The waves are few and far apart, so that a seed that is only busy has time to answer. */
+/** Each wave is this many times larger than the last. Few large waves give a busy seed time to answer. */
 const growth = 4;
 
 export class SeedDialler {
@@ -42,12 +42,12 @@ export class SeedDialler {
     this.#setting = setting;
   }
 
-  /** Whether a seed waits for its first dial. */
+  /** Whether any seed is waiting for its first dial. */
   get hasNewWaiting(): boolean {
     return hasNew(this.#waiting);
   }
 
-  /** Whether the first dial of a seed is under way. */
+  /** Whether the first dial of any seed is still running. */
   get hasNewRunning(): boolean {
     return hasNew(this.#running);
   }
@@ -82,7 +82,7 @@ export class SeedDialler {
     }, this.#setting.waveMs).unref();
   }
 
-  /** Dials up to `count` of the waiting candidates, and drops those before them that are no longer wanted. */
+  /** Dials up to `count` waiting candidates. It drops the unwanted candidates that it passes on the way. */
   #dial(count: number): void {
     const end = Math.min(this.#running.size + count, joinConcurrencyMax);
     for (const [address, candidate] of this.#waiting) {

@@ -12,9 +12,9 @@ import type { Resolution } from '../address-resolver.ts';
 
 export interface SeedFinder {
   readonly name: string;
-  /** Whether an address only counts if the member of the target's name answers there. */
+  /** Whether the node must check the member's name at an address before it joins. */
   readonly isByName: boolean;
-  /** Asks once. Gives the addresses as they become known, in the order in which to try them. */
+  /** Runs one look-up. Yields the addresses as they become known, in the order in which to dial them. */
   find(signal: AbortSignal): AsyncIterable<Resolution> | Iterable<Resolution>;
   close(): void;
 }
@@ -23,7 +23,7 @@ export interface FinderSetting {
   readonly seeker: Seeker;
   readonly portDefault: number;
   readonly openResolver: OpenResolver;
-  /** The addresses of the live members, as `formatAddress` writes them. */
+  /** The addresses of the live members, in the form of `formatAddress`. */
   readonly liveAddresses: () => ReadonlySet<string>;
 }
 
@@ -43,7 +43,8 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       const resolver = openResolver(signal);
       const [before, live] = [known, setting.liveAddresses()];
       known = new Map();
-      // Otherwise each look-up of an SRV name would cost a further one for each member.
+      // Skip the DNS query for an SRV target that is already a member. Otherwise each look-up would cost one per
+      // member.
       const lookUpTarget = async (host: string, port: number): Promise<readonly string[]> => {
         const kept = before.get(host) ?? [];
         const isMember = kept.some((ip) => live.has(formatAddress({ ip, port })));
@@ -61,10 +62,10 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
   };
 }
 
-/** The name of the source that gives the members in the snapshot file. */
+/** The name of the source that returns the members from the snapshot file. */
 export const snapshotSource = 'snapshot';
 
-/** Gives each remembered member until the node knows it, and at most for `forMs`. */
+/** Returns the members from the snapshot that the node does not know yet. After `forMs`, it returns none. */
 export function snapshotFinder(
   remembered: readonly JoinTarget[],
   { isKnown, forMs }: { readonly isKnown: (name: string) => boolean; readonly forMs: number },
@@ -89,7 +90,7 @@ export function snapshotFinder(
   };
 }
 
-/** What a command prints may be long, and may hold control characters. */
+/** Shortens and escapes a word for the log, because a command's output may be long or contain control characters. */
 function clipped(text: string): string {
   return JSON.stringify(text.slice(0, 80));
 }

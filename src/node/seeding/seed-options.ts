@@ -7,10 +7,13 @@ import { hostOf } from '../address-resolver.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { optionError } from '../option-values.ts';
 
-/** Gives addresses in the forms that `join` takes. `signal` is aborted when the answer is no longer wanted. */
+/**
+ * A function that returns seed addresses, in the forms that `join` accepts. `signal` is aborted after 30 s, and when
+ * the node stops.
+ */
 export type SeedFunction = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;
 
-/** An address, a host name, an SRV name, `provider=…`, `exec=…`, or a function that gives addresses. */
+/** An address, a host name, an SRV name, `provider=…`, `exec=…`, or a function that returns addresses. */
 export type Seed = string | SeedFunction;
 
 export interface SeedOptions {
@@ -21,16 +24,16 @@ export interface SeedOptions {
 
 export interface SeedPlan {
   readonly sources: readonly SeedSource[];
-  /** The time between two look-ups in a settled cluster; 0: none once another member is known. */
+  /** The time between two look-ups in a stable cluster. With 0, the node looks up seeds only while it is alone. */
   readonly intervalMs: number;
   readonly minMembers: number;
-  /** Whether the node skips the user events from before it met its cluster. */
+  /** Whether the node skips the user events that were sent before it joined its cluster. */
   readonly ignoreOld: boolean;
-  /** Whether the node's owner starts the search, because it has to prepare something first. */
+  /** If `true`, the search does not start with the node. The caller starts it later, as the agent does. */
   readonly isDeferred: boolean;
 }
 
-/** Entries of the option `seeds`. */
+/** Maximum number of entries in the option `seeds`. */
 const seedsMax = 1_024;
 
 const seedIntervalMsDefault = 60_000;
@@ -51,7 +54,9 @@ export function parseSeeds(options: SeedOptions): SeedPlan {
   };
 }
 
-/** All IP addresses are one source. Every other seed is its own, so that a slow one delays no other. */
+/**
+ * Groups all IP addresses into one source. Every other seed is a separate source, so a slow look-up delays no other.
+ */
 function sourcesOf(seeds: readonly unknown[]): readonly SeedSource[] {
   const addresses: string[] = [];
   const sources: SeedSource[] = [];
@@ -83,7 +88,7 @@ function functionSource(find: SeedFunction): SeedSource {
   };
 }
 
-/** The names are values of a label in the metrics. */
+/** Numbers sources that have the same name, because the name is used as a label in the metrics. */
 function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] {
   const counts = new Map<string, number>();
   return sources.map((source) => {

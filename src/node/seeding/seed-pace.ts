@@ -1,25 +1,25 @@
-/** How often a source of seeds is asked, and how many of its addresses are dialled. */
+/** Decides how often a source of seeds is looked up, and how many of its addresses are dialled. */
 
 import { backOffMs } from '../../model/back-off.ts';
 import type { Random } from '../../model/random.ts';
 
 export interface Situation {
-  /** Look-ups since the start, or since the node has lost many members. */
+  /** The number of look-ups since the start, or since the node last lost many members. */
   readonly lookUps: number;
-  /** Live members, this node included. */
+  /** The number of live members, including this node. */
   readonly members: number;
   /** The option `seedIntervalMs`. */
   readonly intervalMs: number;
 }
 
-/** A node that is alone asks again after at most 20 ms, and in the end at least every 10 s. */
+/** The back-off between the look-ups of a node that is alone. */
 const alone = { firstMs: 20, maxMs: 10_000 };
 
 /** In a cluster the first delay grows with its size, so that a mass start does not flood the source. */
 const clusterFirstMsMin = 100;
 const clusterFirstMsPerMember = 10;
 
-/** The time until the next look-up; `Infinity`: there is none, unless the node becomes alone. */
+/** The time until the next look-up. `Infinity` means that there is no look-up until the node is alone again. */
 export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random: Random): number {
   if (members <= 1) {
     const maxMs = Math.min(alone.maxMs, intervalMs === 0 ? Infinity : intervalMs / 2);
@@ -40,19 +40,19 @@ export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
   return Math.min(Math.max(probeTimeoutMs / 2, startMs), 4 * probeTimeoutMs);
 }
 
-/** About so many members of a cluster dial an address again that has brought nothing before. */
+/** Roughly how many members of a cluster retry an address that has failed before. */
 const retriersPerCluster = 8;
 
-/** Whether this node is among those that try known, fruitless addresses this time. */
+/** Decides at random whether this node retries addresses that have failed before, in this look-up. */
 export function mayRetry(members: number, random: Random): boolean {
   return members <= retriersPerCluster || random() < retriersPerCluster / members;
 }
 
-/** Dials after one look-up by a node that has a cluster. Each sends the whole member list. */
+/** Maximum number of dials per look-up, for a node that is in a cluster. Each dial sends the whole member list. */
 export const dialsPerLookUpMax = 32;
 
 /**
- * Dials after one look-up that reach a member at another address than its own, such as by a load balancer or by
- * its second IP family. More of them would only reach the same cluster.
+ * Maximum number of dials per look-up that reach a known member under another address, for example through a load
+ * balancer. Further dials would only reach the same cluster again.
  */
 export const aliasesPerLookUpMax = 3;

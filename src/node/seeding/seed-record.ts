@@ -1,4 +1,4 @@
-/** What one source of seeds has given, and what became of it: for `stats()` and the log. */
+/** Records the look-ups and dials of one source of seeds, for `stats()` and the log. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { Resolution, ResolvedTarget } from '../address-resolver.ts';
@@ -6,12 +6,12 @@ import type { FailedAddress, SeedStats } from '../api.ts';
 import { describeFailure, unknownAddress } from '../join.ts';
 import type { NodeLogger } from '../logger.ts';
 
-/** Addresses, and failures, of one source that `stats()` and the log show. */
+/** Maximum number of addresses, and of failures, that `stats()` and the log show for one source. */
 export const seedsShownMax = 16;
 
 type Reason = FailedAddress['reason'];
 
-/** A cluster answered and did not let this node in, so this node is not the first. */
+/** Failures in which a cluster answered but refused this node. They prove that this node is not the first member. */
 const refusals: ReadonlySet<Reason> = new Set([
   'name-taken',
   'undecryptable',
@@ -21,7 +21,7 @@ const refusals: ReadonlySet<Reason> = new Set([
   'vetoed',
 ]);
 
-/** Something answered that may be a cluster, or only a proxy with nothing behind it. */
+/** Failures that leave open whether there is a cluster: a proxy without a backend causes them too. */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
 export class SeedRecord {
@@ -46,7 +46,7 @@ export class SeedRecord {
     return this.#found;
   }
 
-  /** The reasons for which the last joins have failed. */
+  /** The reasons of the latest failure at each address. */
   get #reasons(): readonly Reason[] {
     return Array.from(this.#failures.values(), ({ reason }) => reason);
   }
@@ -59,7 +59,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** Whether there may be a cluster that the source could not name, or that could not be reached. */
+  /** Whether a cluster may exist although none was joined, because a look-up or a dial had an unclear result. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }
@@ -75,7 +75,7 @@ export class SeedRecord {
     };
   }
 
-  /** Records a look-up. `error`: why it ended early. */
+  /** Records the result of a look-up. `error` is set if the look-up failed. */
   lookedUp({ targets, unknown }: Resolution, error: string | undefined): void {
     this.#counts.lookUps += 1;
     this.#found = new Set(targets.map(({ target }) => formatAddress(target)));
@@ -106,14 +106,14 @@ export class SeedRecord {
     this.#log[level](fields, 'a seed could not be joined');
   }
 
-  /** Forgets the failures at these addresses. */
+  /** Forgets the failures at the addresses for which `isOver` returns `true`. */
   forget(isOver: (address: string) => boolean): void {
     for (const address of this.#failures.keys()) {
       if (isOver(address)) this.#failures.delete(address);
     }
   }
 
-  /** Logs an answer only if it differs from the last. */
+  /** Logs the result of a look-up, unless it is the same as last time. */
   #logAnswer(): void {
     const { source, error, addressCount } = this.stats;
     const addresses = [...this.#found].sort().slice(0, seedsShownMax);

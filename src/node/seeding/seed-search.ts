@@ -1,4 +1,4 @@
-/** Asks one source of seeds again and again, and offers the addresses that are no live members to the dialler. */
+/** Looks up one source of seeds repeatedly, and passes the addresses that are not live members to the dialler. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -22,13 +22,13 @@ export interface SearchSetting {
   readonly live: LiveMembers;
   readonly dialler: SeedDialler;
   readonly log: NodeLogger;
-  /** Returns a function that recognises this node's present addresses. */
+  /** Returns a function that tests whether an address currently belongs to this node. */
   readonly ownAddresses: () => (address: Address) => boolean;
   readonly join: (
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether another process asks for this node, which they share. */
+  /** Whether this node is shared, and another process does the look-ups for it. */
   readonly isLeftToOthers: () => boolean;
   /** Called when a member has answered at an address of this source. */
   readonly joined: (source: string, target: JoinTarget) => void;
@@ -40,7 +40,7 @@ export interface SearchSetting {
 
 export class SeedSearch {
   readonly record: SeedRecord;
-  /** Whether the source has given this node's own address. */
+  /** Whether the source has returned this node's own address. */
   isListed = false;
   hasAnswered = false;
   readonly #finder: SeedFinder;
@@ -60,9 +60,10 @@ export class SeedSearch {
     this.record = new SeedRecord(finder.name, setting.log);
   }
 
-  /** Whether the source knows of a cluster that this node could not enter. */
+  /** Whether a cluster at one of this source's addresses has refused this node. */
   get isRefused(): boolean {
-    // A node of another name or key at a remembered address is a stranger, and not this node's cluster.
+    // At an address from the snapshot, a node with another name or key belongs to another cluster, so it does not
+    // count.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 
@@ -74,7 +75,7 @@ export class SeedSearch {
     void this.#ask(); // Never rejects.
   }
 
-  /** Asks again soon, because the node has lost members. */
+  /** Moves the next look-up forward, because the node has lost members. */
   hurry(): void {
     this.#lookUps = 1;
     this.#tried.clear();
@@ -108,7 +109,7 @@ export class SeedSearch {
     } catch (cause) {
       error = errorMessage(cause);
     }
-    // A query for the other IP family may still be under way.
+    // Cancel the DNS query for the other IP family, which may still be running.
     asking.abort();
     this.#asking = undefined;
     if (this.#isClosed) return;
@@ -156,7 +157,7 @@ export class SeedSearch {
     if (this.#isClosed || live.addresses.has(address)) return false;
     if (live.isAlone) return true;
     if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
-    // Several addresses of this source have led to known members, so this one probably does too.
+    // Several addresses of this source have led to known members, so this address probably does too.
     this.#tried.add(address);
     return false;
   }

@@ -1,6 +1,6 @@
 /**
- * Finds the node's cluster, and finds it again for as long as the node runs. It holds the node's readiness until
- * the first search is over.
+ * Finds the node's cluster, and keeps checking the seeds while the node runs. The node is not ready until the first
+ * search is over.
  */
 
 import { BehaviorSubject, filter, firstValueFrom, Subject } from 'rxjs';
@@ -31,10 +31,10 @@ export class Seeder implements NodeSeeder {
   readonly #joined = new Subject<string>();
   #searches: readonly SeedSearch[] = [];
   #setting: SearchSetting | undefined;
-  /** Makes the node ready; `undefined` once it is. */
+  /** Makes the node ready. `undefined` after it has been called. */
   #release: (() => void) | undefined;
   #startedAt = 0;
-  /** When a new seed was last dialled, or the first one answered. */
+  /** When a new seed was last dialled, or when the first seed answered. */
   #progressedAt = 0;
   #hasJoined = false;
   #timer: NodeJS.Timeout | undefined;
@@ -121,9 +121,9 @@ export class Seeder implements NodeSeeder {
       dialler: new SeedDialler({ waveMs, changed: () => this.#consider() }),
       log: options.logger,
       ownAddresses: () => ownAddresses(runtime, options.host.interfaces),
-      // Not through `commands`, since the search must not keep a process alive that has unreferenced its node.
+      // This bypasses `commands`, because the search must not keep the process alive after `node.unref()`.
       join: async (target, isByName) => {
-        // A node with a snapshot knows which events it has had, and wants those that it has missed.
+        // After a restart from a snapshot, the node knows which events it has seen, and needs those that it has missed.
         const ignoreOld = options.seeding.ignoreOld && !isByName && this.#stage.value !== 'met';
         const value = await runtime.command({
           kind: 'join',
@@ -152,7 +152,9 @@ export class Seeder implements NodeSeeder {
     this.#joined.next(source);
   }
 
-  /** Advances the stage, and makes the node ready when it knows its cluster or that it is the first. */
+  /**
+   * Updates the stage of the search. Makes the node ready once it has joined a cluster, or knows that it is the first.
+   */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;
     const { live, dialler } = this.#setting;
@@ -162,7 +164,7 @@ export class Seeder implements NodeSeeder {
     const isTried =
       !dialler.hasNewRunning && this.#searches.every(({ hasAnswered }) => hasAnswered);
     const isInDoubt = live.isAlone && this.#searches.some((search) => search.isInDoubt);
-    // Once a seed has answered, the silent ones get as long as a member gets for a probe.
+    // Once a seed has answered, silent seeds only get the timeout of a probe.
     const givenUpAt = this.#hasJoined
       ? this.#progressedAt + engine.probeTimeoutMs
       : Math.max(this.#startedAt, this.#progressedAt) + engine.streamTimeoutMs;
@@ -185,7 +187,7 @@ export class Seeder implements NodeSeeder {
     const { runtime, consul, logger } = this.#parts.options;
     const dynamic = sources.filter(({ isDynamic }) => isDynamic).map(({ name }) => name);
     if (dynamic.length === 0 || runtime.label !== '' || runtime.keys.length > 0) return;
-    // A member of Consul's pool refuses those of another datacenter.
+    // A member of a Consul pool needs no label, because it refuses nodes of other datacenters.
     if (consul !== undefined) return;
     logger.warn(
       { sources: dynamic },

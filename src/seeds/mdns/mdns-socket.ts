@@ -15,17 +15,14 @@ export type Family = 'IPv4' | 'IPv6';
 
 const groups: Readonly<Record<Family, string>> = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' };
 
-/**
- * The hop limit of mDNS. Receivers can tell from the full value that a packet was not routed from
- * another network.
- */
+/** The hop limit of mDNS packets. If it is still 255 on arrival, the receiver knows that no router forwarded them. */
 const hops = 255;
 
 export interface MdnsSocketOptions {
   readonly family: Family;
-  /** Name of the network interface; `undefined`: the system chooses one. */
+  /** The name of the network interface. If `undefined`, the system chooses one. */
   readonly interface: string | undefined;
-  /** `fromFull`: the sender is a full mDNS host, which is answered by multicast. */
+  /** Called for each message. `fromFull` means that it came from port 5353, so the answer must go by multicast. */
   readonly heard: (message: Buffer, from: RemoteInfo, fromFull: boolean) => void;
 }
 
@@ -41,13 +38,13 @@ export class MdnsSocket {
 
   constructor(options: MdnsSocketOptions) {
     this.#options = options;
-    // IPv4 has separate sockets.
+    // The IPv6 sockets are IPv6-only, because IPv4 has its own sockets.
     const type = options.family === 'IPv4' ? ('udp4' as const) : ('udp6' as const);
     const kind = { type, ipv6Only: type === 'udp6' };
     this.#listener = createSocket({ ...kind, reuseAddr: true });
     this.#asker = createSocket(kind);
     for (const socket of [this.#listener, this.#asker]) {
-      // Errors are ignored: a message that could not be sent is repeated later, by us or by others.
+      // Errors are ignored, because mDNS questions are repeated anyway.
       socket.on('error', () => undefined).unref();
       socket.on('message', (message, from) => {
         options.heard(message, from, from.port === mdnsPort);
@@ -74,7 +71,7 @@ export class MdnsSocket {
     this.#asker.send(question, mdnsPort, scoped(groups[family], name), () => undefined);
   }
 
-  /** `to`: the host to answer; `undefined`: the whole group. */
+  /** Sends a response to the host `to`, or to the multicast group if `to` is `undefined`. */
   answer(response: Buffer, to: RemoteInfo | undefined): void {
     const { family, interface: name } = this.#options;
     const { address, port } = to ?? { address: scoped(groups[family], name), port: mdnsPort };
@@ -88,9 +85,8 @@ export class MdnsSocket {
 }
 
 /**
- * The address to bind. A socket that is bound to the group's address receives no unicast packets,
- * which may come from other networks. Windows does not support this, and for IPv6 it needs an
- * interface.
+ * The address to bind. Binding to the multicast address keeps out unicast packets, which may come from other networks.
+ * Windows does not support this, and IPv6 supports it only with a named interface.
  */
 function listenAt(family: Family, name: string | undefined): string | undefined {
   if (process.platform === 'win32' || (family === 'IPv6' && name === undefined)) return undefined;
