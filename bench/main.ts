@@ -1,18 +1,14 @@
 /** Runs the benchmarks that were asked for, and writes down what came of them. */
 
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { saveAfterMs } from '../src/loader/bundle-loader.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
-import type { Peer } from '../test/support/peer-records.ts';
 import { parseBenchArguments, usage } from './arguments.ts';
 import type { BenchArguments } from './arguments.ts';
-import { withCluster } from './cluster.ts';
 import { writeDocument } from './document.ts';
 import type { Documented } from './document.ts';
 import { environmentOf } from './environment.ts';
-import { pause } from './pause.ts';
 import { runScenario } from './results.ts';
 import type { Scenario } from './scenario.ts';
 import { tableOf } from './table.ts';
@@ -48,7 +44,6 @@ async function run(plan: BenchArguments): Promise<number> {
   }
   const say = (line: string): void => console.log(`${new Date().toISOString()} ${line}`);
   const environment = environmentOf(peer);
-  if (!plan.isQuick) await fillCodeCache(peer);
   let hasFailures = false;
   for (const scenario of plan.scenarios) {
     const result = await runScenario(scenario, { ...plan, peer, say });
@@ -62,21 +57,6 @@ async function run(plan: BenchArguments): Promise<number> {
     hasFailures ||= result.failures.length > 0;
   }
   return hasFailures ? 1 : 0;
-}
-
-/**
- * Gives the agents a code cache of their own, saved by agents that have joined. Otherwise the result would
- * depend on what the first run after the build happened to do.
- */
-function fillCodeCache(peer: Peer): Promise<void> {
-  const folder = join(cache, 'code');
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  process.env['XDG_CACHE_HOME'] = folder;
-  return withCluster({ kind: 'ours', nodes: 3, profile: 'lan', peer }, async (cluster) => {
-    await cluster.knit();
-    await pause(2 * saveAfterMs);
-  });
 }
 
 function keep(documented: Documented): void {

@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { copyDeclarations } from './declarations.mjs';
 import { capture, root, show } from './run.mjs';
 
 /** A build writes this file last. */
@@ -44,13 +45,14 @@ export function build() {
     const result = capture(process.execPath, command);
     if (!result.ok) throw new Error(`the build failed\n${result.stdout}${result.stderr}`);
   }
+  copyDeclarations();
   keepReleasedFile();
   shareThread();
 }
 
 /** The compiled modules run the bundled thread too, which starts in a fraction of the time. */
 function shareThread() {
-  const text = "module.exports = require('../../dist/folkmoot-thread.cjs');\n";
+  const text = "module.exports = require('../../dist/workers/folkmoot-thread.cjs');\n";
   writeFileSync(lastBuilt, text);
 }
 

@@ -19,7 +19,7 @@ export const start: Scenario = {
   name: 'start',
   title: 'Start',
   about:
-    'From the start of the process until it answers on its RPC port, and until a Go agent that it joins lists it. Our command has its code cache.',
+    'From the start of the process until it answers on its RPC port, and until a Go agent that it joins lists it.',
   kinds: ['go', 'ours', 'embedded'],
   figures: {
     'RPC ready': { unit: 'ms', better: 'lower' },

@@ -1,14 +1,14 @@
+#!/usr/bin/env node
 /** The `folkmoot` command. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
+import nodeModule from 'node:module';
 import { basename } from 'node:path';
 
-import { cacheFolderKey, commandCacheFolder } from '../loader/cache-folder.ts';
 import { argumentBytes } from './argument-bytes.ts';
 import { runProgram } from './program.ts';
 import type { ProgramHost } from './program-host.ts';
 import { StandardStream } from './standard-stream.ts';
-import { tuneV8 } from './v8-flags.ts';
 
 const { version } = JSON.parse(
   readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
@@ -48,13 +48,12 @@ function nameService(): void {
 /** Prepares the process for running a node. */
 function becomeService(): void {
   nameService();
-  tuneV8();
   stdout.mayLoseText();
-  const { setEnvironmentData } = process.getBuiltinModule('node:worker_threads');
-  setEnvironmentData(cacheFolderKey, commandCacheFolder(process.env));
 }
 
 nameProcess();
+// Node.js 22 and later keep the compiled code of the chunks that are loaded from here on.
+(nodeModule as { enableCompileCache?: () => unknown }).enableCompileCache?.();
 
 const hasColour = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
 

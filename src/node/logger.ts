@@ -1,7 +1,9 @@
 /** Where a node writes its log lines. */
 
-import pino from 'pino';
-import type { DestinationStream } from 'pino';
+import { createRequire } from 'node:module';
+import { hostname } from 'node:os';
+
+import type Pino from 'pino';
 
 import type { Note } from '../core/output.ts';
 import { optionError } from '../model/option-error.ts';
@@ -17,17 +19,47 @@ const logHeldBytesMax = 64 * 1024;
 /**
  * Standard error as the destination of log lines. A write error, such as a full disk, only loses log lines;
  * by default, pino would end the process.
- * @internal Its type is from pino, which users need not have installed.
+ * @internal
  */
-export function standardError(): DestinationStream {
-  const stream = pino.destination({ dest: 2, sync: true, maxLength: logHeldBytesMax });
+export function standardError({ destination }: typeof Pino): Pino.DestinationStream {
+  const stream = destination({ dest: 2, sync: true, maxLength: logHeldBytesMax });
   stream.on('error', () => undefined);
   return stream;
 }
 
-/** Warnings and errors as JSON lines on standard error, which leaves standard output to the program. */
+/** Writes warnings and errors as JSON lines to standard error. Loads pino late, because most nodes never log. */
 export function defaultLogger(): NodeLogger {
-  return distinctFields(pino({ name: 'folkmoot', level: 'warn' }, standardError()));
+  let logger: NodeLogger | undefined;
+  const at = (level: 'warn' | 'error') => (fields: object, text: string) => {
+    logger ??= pinoLogger();
+    (logger ?? consoleLogger)[level](fields, text);
+  };
+  return distinctFields({ ...silentLogger, warn: at('warn'), error: at('error') }, ['name']);
+}
+
+/** `undefined` if pino cannot be loaded: in a bundled program, or while the process has no file descriptors left. */
+function pinoLogger(): NodeLogger | undefined {
+  try {
+    const pino = createRequire(import.meta.url)('pino') as typeof Pino;
+    return pino({ name: 'folkmoot', level: 'warn' }, standardError(pino));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes the same lines as pino does. */
+const consoleLogger = { warn: consoleLine(40), error: consoleLine(50) };
+
+function consoleLine(level: number): NodeLogger['warn'] {
+  return (fields, msg) => {
+    const base = { level, time: Date.now(), pid: process.pid, hostname: hostname() };
+    console.error(JSON.stringify({ ...base, name: 'folkmoot', ...fields, msg }, withErrors));
+  };
+}
+
+function withErrors(_key: string, value: unknown): unknown {
+  if (!(value instanceof Error)) return value;
+  return { type: value.constructor.name, message: value.message, stack: value.stack };
 }
 
 /** The logger that was given; `false`: none. Throws `ERR_OPTION` for what is no logger. */
@@ -50,8 +82,11 @@ const pinoFields = ['level', 'time', 'pid', 'hostname', 'msg'] as const;
  * lines, and other tools keep only one of the values. If the logger itself adds a field of the same name,
  * ours is renamed to `folkmoot_…`.
  */
-export function distinctFields(logger: NodeLogger): NodeLogger {
-  const taken = new Set<string>([...pinoFields, ...Object.keys(bindingsOf(logger))]);
+export function distinctFields(
+  logger: NodeLogger,
+  bound: readonly string[] = Object.keys(bindingsOf(logger)),
+): NodeLogger {
+  const taken = new Set<string>([...pinoFields, ...bound]);
   const distinct = (fields: object): object => {
     const entries = Object.entries(fields);
     if (!entries.some(([name]) => taken.has(name))) return fields;

@@ -32,7 +32,9 @@ function fileBesideThis(): URL | undefined {
   // runs.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
   // The file name is computed, because a bundler that recognised it would copy the file without its imports.
-  // It is CommonJS in the package, and of this module's kind where the modules are not bundled.
-  const files = ['.cjs', extname(here)].map((end) => new URL(`folkmoot-thread${end}`, here));
+  // The thread is CommonJS in the package, and has this module's extension in the source tree.
+  const files = ['.cjs', extname(here)].map(
+    (end) => new URL(`../workers/folkmoot-thread${end}`, here),
+  );
   return files.find((file) => existsSync(file));
 }

@@ -1,8 +1,9 @@
 /** Starts the thread that an engine will run in. This module imports little, so that an agent can load it first. */
 
+import { createRequire } from 'node:module';
 import type { ResourceLimits } from 'node:worker_threads';
 
-import { Piscina } from 'piscina';
+import type * as PiscinaPackage from 'piscina';
 
 import type { StartTask } from './folkmoot-thread.ts';
 import type { StartResult } from './port-protocol.ts';
@@ -24,7 +25,7 @@ export const workerHeapMbMax = 512;
 export const workerYoungMbMax = 3;
 
 /** A pool of one thread. */
-export type ThreadPool = Piscina<StartTask, StartResult> | TextPool;
+export type ThreadPool = PiscinaPackage.Piscina<StartTask, StartResult> | TextPool;
 
 export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPool {
   const execArgv = threadArguments();
@@ -37,7 +38,9 @@ export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPoo
   return typeof code === 'string' ? new TextPool(code, how) : filePool(code, how);
 }
 
-function filePool(file: URL, how: TextPoolOptions): Piscina<StartTask, StartResult> {
+function filePool(file: URL, how: TextPoolOptions): ThreadPool {
+  // Not imported, so that bundlers leave Piscina out: it starts its threads from a file in its own folder.
+  const { Piscina } = createRequire(import.meta.url)('piscina') as typeof PiscinaPackage;
   return new Piscina<StartTask, StartResult>({
     ...how,
     filename: file.href,

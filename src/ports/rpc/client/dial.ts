@@ -2,7 +2,7 @@
 
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { getSystemErrorMap } from 'node:util';
+import util from 'node:util';
 
 import { FolkmootError } from '../../../model/error.ts';
 import { rpcLimits } from '../limits.ts';
@@ -57,6 +57,7 @@ function reasonOf(error: Error & { readonly errno?: number }): string {
   if (error instanceof AggregateError && error.errors[0] instanceof Error) {
     return reasonOf(error.errors[0]);
   }
-  const [, words] = getSystemErrorMap().get(error.errno ?? 0) ?? [];
+  // Deno and Bun may lack this function.
+  const [, words] = util.getSystemErrorMap?.().get(error.errno ?? 0) ?? [];
   return words === undefined ? error.message : `${error.message} (${words})`;
 }
