@@ -5,6 +5,7 @@
 
 import { checkRetryMs } from '../machines/check-machine.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
+import { isFrom } from '../model/check-kinds.ts';
 import { randomInteger } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
@@ -86,7 +87,7 @@ export class CheckHost {
       resumed,
       start,
       // A script costs a process and may have effects, so it keeps to its interval.
-      startRuns: spec.probe.kind === 'script' ? 0 : checkStartRunsMax,
+      startRuns: isFrom(spec.probe, 'process') ? 0 : checkStartRunsMax,
       retryMs: () => this.#retryMs(spec),
       run,
       slots,
@@ -109,31 +110,21 @@ export class CheckHost {
   }
 
   #runner(id: string, { name, probe, timeoutMs }: CheckSpec): Runner {
-    const { runProbe } = this.#options;
-    switch (probe.kind) {
-      case 'http':
-      case 'tcp':
-      case 'grpc':
-        return { run: (signal) => runProbe(probe, signal), slots: this.#slots };
-      case 'script':
-        return { run: (signal) => runProbe(probe, signal), slots: this.#scriptSlots };
-      case 'function':
-        return {
-          run: (signal) => this.#mainRuns.run({ id, check: name, timeoutMs }, signal),
-          slots: this.#mainSlots,
-        };
-      case 'event-loop': {
-        const beat = this.#beat.reader();
-        return {
-          run: () => Promise.resolve(runEventLoopProbe(probe, beat)),
-          stopped: () => beat.close(),
-        };
-      }
-      case 'ttl':
-      case 'alias':
-        return { run: () => Promise.reject(new Error('this check is reported to')) };
-      default:
-        return probe satisfies never;
+    if (isFrom(probe, 'network', 'process')) {
+      const slots = isFrom(probe, 'process') ? this.#scriptSlots : this.#slots;
+      return { run: (signal) => this.#options.runProbe(probe, signal), slots };
     }
+    if (isFrom(probe, 'main')) {
+      return {
+        run: (signal) => this.#mainRuns.run({ id, check: name, timeoutMs }, signal),
+        slots: this.#mainSlots,
+      };
+    }
+    if (isFrom(probe, 'report')) return { run: () => Promise.reject(new Error('it never runs')) };
+    const beat = this.#beat.reader();
+    return {
+      run: () => Promise.resolve(runEventLoopProbe(probe, beat)),
+      stopped: () => beat.close(),
+    };
   }
 }

@@ -16,6 +16,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { CommandResult, Note } from '../core/output.ts';
+import { isFrom } from '../model/check-kinds.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { Bytes } from '../model/message.ts';
@@ -245,7 +246,7 @@ export class Registrar {
     const registered = this.#registered.get(id);
     if (registered === undefined) return unknown(id);
     const running = registered.check(check);
-    if (running?.spec.probe.kind !== 'ttl' && running?.spec.probe.kind !== 'alias') {
+    if (running === undefined || !isFrom(running.spec.probe, 'report')) {
       const text = `${id} has no TTL check named ${check}: report to one that it was registered with`;
       return failure('ERR_OPTION', text, { option: 'check', value: check });
     }

@@ -5,6 +5,7 @@ import type { ActorRefFrom, SnapshotFrom } from 'xstate';
 
 import { checkMachine, statusOfCheck } from '../machines/check-machine.ts';
 import type { CheckMachineInput, CheckOutcome, CheckRunInput } from '../machines/check-machine.ts';
+import { isFrom } from '../model/check-kinds.ts';
 import type { CheckOutput, CheckStatus, CheckSummary } from '../model/service.ts';
 import { checkTimeMsMax, summaryOf } from './check-spec.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
@@ -222,8 +223,8 @@ function inputOf({
 
 /** An alias is reported to like a TTL check, but its reports do not expire. */
 function ttlOf({ probe }: CheckSpec): number | undefined {
-  if (probe.kind === 'alias') return Infinity;
-  return probe.kind === 'ttl' ? probe.ttlMs : undefined;
+  if (probe.kind === 'ttl') return probe.ttlMs;
+  return isFrom(probe, 'report') ? Infinity : undefined;
 }
 
 function own({ subject }: CheckRunInput): RunningCheck {

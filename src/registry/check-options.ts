@@ -2,6 +2,8 @@
 
 import { checkTimeMsMax } from '../checks/check-spec.ts';
 import type { CheckProbe, CheckSpec, CheckTiming } from '../checks/check-spec.ts';
+import { checkKinds, isFrom } from '../model/check-kinds.ts';
+import type { CheckKind } from '../model/check-kinds.ts';
 import type { CheckResult } from '../model/check-result.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
@@ -46,17 +48,7 @@ const commonOptions = [
   'deregisterCriticalAfterMs',
 ] as const;
 
-/** The options of each kind of check, in addition to the common ones. The first one identifies the kind. */
-const kinds = [
-  ['http', 'method', 'headers', 'body', 'statuses', 'match', 'http2', 'redirects', 'tls'],
-  ['tcp', 'tls'],
-  ['grpc', 'tls'],
-  ['script', 'cwd', 'env'],
-  ['ttlMs'],
-  ['alias'],
-  ['run'],
-  ['eventLoop'],
-] as const;
+const kinds = Object.keys(checkKinds) as readonly CheckKind[];
 
 /**
  * Parses all checks of one service.
@@ -76,43 +68,37 @@ export function resolveChecks(
   const functions = new Map<string, CheckFunction>();
   for (const [index, check] of input.entries()) {
     const option = `checks[${index}]`;
-    const { probe, timing, given, run } = resolveCheck(option, check, own);
-    const name = nameOf(option, given.name, probe.kind, specs);
+    const kind = kindOf(option, check);
+    // The values of the fields are validated where they are read.
+    const given = check as CheckInput;
+    const probe = probeOf(kind, option, given, own);
+    const timing = isFrom(probe, 'report')
+      ? reportTiming(option, given, probe)
+      : timingOf(option, given);
+    const name = nameOf(option, given.name, kind, specs);
     specs.set(name, { name, ...descriptionOf(option, given), ...timing, probe });
-    if (run !== undefined) functions.set(name, run);
+    if ('run' in given) functions.set(name, given.run);
   }
   return { specs: [...specs.values()], functions };
 }
 
-interface ResolvedCheck {
-  readonly given: CheckInput;
-  readonly probe: CheckProbe;
-  readonly timing: CheckTiming;
-  readonly run: CheckFunction | undefined;
-}
-
-function resolveCheck(option: string, input: unknown, own: OwnAddress): ResolvedCheck {
+/** Finds the kind of a check, and refuses options that this kind does not take. */
+function kindOf(option: string, input: unknown): CheckKind {
   if (typeof input !== 'object' || input === null) {
     throw optionError(option, input, "Give a check, such as { http: '/health' }.");
   }
-  const found = kinds.filter(([kind]) => kind in input);
+  const found = kinds.filter((kind) => checkKinds[kind].key in input);
   const [kind] = found;
   if (kind === undefined || found.length > 1) {
-    const names = kinds.map(([name]) => name).join(', ');
-    const had = found.map(([name]) => name).join(', ') || 'none';
-    throw optionError(option, had, `Give exactly one of ${names}.`);
+    throw optionError(option, keysOf(found) || 'none', `Give exactly one of ${keysOf(kinds)}.`);
   }
-  refuseUnknown(option, input, [...commonOptions, ...kind]);
-  // The kind has been checked; the values of the fields are checked where they are read.
-  const given = input as CheckInput;
-  const probe = probeOf(option, given, own);
-  const isReportedTo = probe.kind === 'ttl' || probe.kind === 'alias';
-  return {
-    given,
-    probe,
-    timing: isReportedTo ? reportTiming(option, given, probe) : timingOf(option, given),
-    run: 'run' in given ? given.run : undefined,
-  };
+  const { key, options } = checkKinds[kind];
+  refuseUnknown(option, input, [...commonOptions, key, ...options]);
+  return kind;
+}
+
+function keysOf(some: readonly CheckKind[]): string {
+  return some.map((kind) => checkKinds[kind].key).join(', ');
 }
 
 function timingOf(option: string, given: CheckInput): CheckTiming {
@@ -188,7 +174,7 @@ function descriptionOf(
 function nameOf(
   option: string,
   given: string | undefined,
-  kind: CheckProbe['kind'],
+  kind: CheckKind,
   taken: ReadonlyMap<string, unknown>,
 ): string {
   if (given !== undefined) {

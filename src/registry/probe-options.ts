@@ -4,14 +4,15 @@ import { timerMsMax } from '../model/timer.ts';
 import { compileMatch } from '../checks/body-match.ts';
 import { checkTimeMsMax } from '../checks/check-spec.ts';
 import type { CheckProbe } from '../checks/check-spec.ts';
-
 import { shownUrl } from '../checks/shown-url.ts';
+import type { CheckKind, checkKinds } from '../model/check-kinds.ts';
 import { parseHostPort } from '../model/host-port.ts';
+import { isObject } from '../model/is-object.ts';
 import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from '../node/option-values.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
-import { isObject, isText, parseTexts } from './service-values.ts';
+import { isText, parseTexts } from './service-values.ts';
 import { parseTls } from './tls-input.ts';
 
 /** The address of the service itself, for checks that use it. */
@@ -20,30 +21,52 @@ export interface OwnAddress {
   readonly port: number;
 }
 
-type Kind<K extends PropertyKey> = Extract<CheckInput, Readonly<Record<K, unknown>>>;
+type Row<K extends CheckKind> = (typeof checkKinds)[K];
+
+/** The options that the table lists for a kind, so that its parser cannot read an unlisted one. */
+type Input<K extends CheckKind> = {
+  readonly [Option in Row<K>['key'] | Row<K>['options'][number]]: ValueOf<
+    Extract<CheckInput, Record<Row<K>['key'], unknown>>,
+    Option
+  >;
+};
+type ValueOf<T, Key> = Key extends keyof T ? T[Key] : never;
+type Probe<K extends CheckKind> = Extract<CheckProbe, { kind: K }>;
 
 /** Maximum number of arguments of a script, and of status codes that pass. */
 export const checkItemsMax = 256;
 
-/** @throws FolkmootError `ERR_OPTION`. */
-export function probeOf(option: string, input: CheckInput, own: OwnAddress): CheckProbe {
-  if ('http' in input) return httpProbe(option, input, own);
-  if ('tcp' in input) return tcpProbe(option, input, own);
-  if ('grpc' in input) return grpcProbe(option, input, own);
-  if ('script' in input) return scriptProbe(option, input);
-  if ('ttlMs' in input) {
-    const rule = { min: 1, max: checkTimeMsMax };
-    return { kind: 'ttl', ttlMs: parseInteger(`${option}.ttlMs`, input.ttlMs, rule) };
-  }
-  if ('alias' in input) return aliasProbe(`${option}.alias`, input.alias);
-  if ('run' in input) {
-    if (typeof input.run === 'function') return { kind: 'function' };
-    throw optionError(`${option}.run`, input.run, 'Give a function.');
-  }
-  return eventLoopProbe(option, input);
+const parsers: {
+  readonly [K in CheckKind]: (option: string, input: Input<K>, own: OwnAddress) => Probe<K>;
+} = {
+  http: httpProbe,
+  tcp: tcpProbe,
+  grpc: grpcProbe,
+  script: scriptProbe,
+  ttl: (option, { ttlMs }) => ({
+    kind: 'ttl',
+    ttlMs: parseInteger(`${option}.ttlMs`, ttlMs, { min: 1, max: checkTimeMsMax }),
+  }),
+  alias: aliasProbe,
+  function: (option, { run }) => {
+    if (typeof run === 'function') return { kind: 'function' };
+    throw optionError(`${option}.run`, run, 'Give a function.');
+  },
+  'event-loop': eventLoopProbe,
+};
+
+/** Parses an input that has the key of `kind`. Throws `ERR_OPTION`. */
+export function probeOf<K extends CheckKind>(
+  kind: K,
+  option: string,
+  input: object,
+  own: OwnAddress,
+): Probe<K> {
+  // Each parser validates the values that it reads.
+  return parsers[kind](option, input as Input<K>, own);
 }
 
-function httpProbe(option: string, input: Kind<'http'>, own: OwnAddress): CheckProbe {
+function httpProbe(option: string, input: Input<'http'>, own: OwnAddress): Probe<'http'> {
   const { http, method = 'GET', headers = {}, body, statuses = [], match, tls } = input;
   const { http2, redirects } = input;
   const scheme = tls === undefined ? 'http' : 'https';
@@ -70,28 +93,23 @@ function httpProbe(option: string, input: Kind<'http'>, own: OwnAddress): CheckP
     method: method.toUpperCase(),
     headers: parseHeaders(`${option}.headers`, headers),
     statuses: parseStatuses(`${option}.statuses`, statuses),
-    ...(body === undefined ? {} : { body }),
-    ...(match === undefined ? {} : { match: parseMatch(`${option}.match`, match) }),
-    ...(http2 === undefined ? {} : { http2: parseBoolean(`${option}.http2`, http2) }),
-    ...(redirects === undefined
-      ? {}
-      : { redirects: parseBoolean(`${option}.redirects`, redirects) }),
-    ...(tls === undefined ? {} : { tls: parseTls(`${option}.tls`, tls) }),
+    ...(body !== undefined && { body }),
+    ...(match !== undefined && { match: parseMatch(`${option}.match`, match) }),
+    ...(http2 !== undefined && { http2: parseBoolean(`${option}.http2`, http2) }),
+    ...(redirects !== undefined && { redirects: parseBoolean(`${option}.redirects`, redirects) }),
+    ...(tls !== undefined && { tls: parseTls(`${option}.tls`, tls) }),
   };
 }
 
-function tcpProbe(option: string, input: Kind<'tcp'>, own: OwnAddress): CheckProbe {
-  const { tcp, tls } = input;
-  const target = parseTarget(`${option}.tcp`, tcp, own);
+function tcpProbe(option: string, { tcp, tls }: Input<'tcp'>, own: OwnAddress): Probe<'tcp'> {
   return {
     kind: 'tcp',
-    ...target,
-    ...(tls === undefined ? {} : { tls: parseTls(`${option}.tls`, tls) }),
+    ...parseTarget(`${option}.tcp`, tcp, own),
+    ...(tls !== undefined && { tls: parseTls(`${option}.tls`, tls) }),
   };
 }
 
-function grpcProbe(option: string, input: Kind<'grpc'>, own: OwnAddress): CheckProbe {
-  const { grpc, tls } = input;
+function grpcProbe(option: string, { grpc, tls }: Input<'grpc'>, own: OwnAddress): Probe<'grpc'> {
   const slash = isText(grpc) ? grpc.indexOf('/') : -1;
   const isSplit = isText(grpc) && slash !== -1;
   const target = parseTarget(`${option}.grpc`, isSplit ? grpc.slice(0, slash) : grpc, own);
@@ -99,11 +117,11 @@ function grpcProbe(option: string, input: Kind<'grpc'>, own: OwnAddress): CheckP
     kind: 'grpc',
     ...target,
     service: isSplit ? grpc.slice(slash + 1) : '',
-    ...(tls === undefined ? {} : { tls: tls === true ? {} : parseTls(`${option}.tls`, tls) }),
+    ...(tls !== undefined && { tls: tls === true ? {} : parseTls(`${option}.tls`, tls) }),
   };
 }
 
-function scriptProbe(option: string, { script, cwd, env }: Kind<'script'>): CheckProbe {
+function scriptProbe(option: string, { script, cwd, env }: Input<'script'>): Probe<'script'> {
   const isCommand = Array.isArray(script) && script.length > 0 && script.length <= checkItemsMax;
   if (!isCommand || !script.every(isText) || script[0] === '') {
     const remedy = "Give the command and its arguments, such as ['/usr/lib/check', '-v'].";
@@ -114,12 +132,13 @@ function scriptProbe(option: string, { script, cwd, env }: Kind<'script'>): Chec
   return {
     kind: 'script',
     command: [...script],
-    ...(cwd === undefined ? {} : { cwd }),
-    ...(env === undefined ? {} : { env: parseTexts(`${option}.env`, env) }),
+    ...(cwd !== undefined && { cwd }),
+    ...(env !== undefined && { env: parseTexts(`${option}.env`, env) }),
   };
 }
 
-function aliasProbe(option: string, alias: unknown): CheckProbe {
+function aliasProbe(check: string, { alias }: Input<'alias'>): Probe<'alias'> {
+  const option = `${check}.alias`;
   const remedy = 'Give { service } with the id of a service, { node }, or both.';
   if (!isObject(alias)) throw optionError(option, alias, remedy);
   refuseUnknown(option, alias, ['service', 'node']);
@@ -129,7 +148,7 @@ function aliasProbe(option: string, alias: unknown): CheckProbe {
   throw optionError(option, alias, remedy);
 }
 
-function eventLoopProbe(option: string, { eventLoop }: Kind<'eventLoop'>): CheckProbe {
+function eventLoopProbe(option: string, { eventLoop }: Input<'event-loop'>): Probe<'event-loop'> {
   const thresholds: unknown = eventLoop === true ? {} : eventLoop;
   if (typeof thresholds !== 'object' || thresholds === null) {
     const remedy = 'Give true, or { warningMs, criticalMs }.';
@@ -187,16 +206,12 @@ function parseStatuses(option: string, input: unknown): readonly number[] {
 
 function parseMatch(option: string, input: unknown): string {
   try {
-    if (isText(input)) compileMatch(input);
-    if (isText(input)) return input;
+    if (isText(input) && compileMatch(input)) return input;
   } catch {
     // The error is thrown below.
   }
-  throw optionError(
-    option,
-    input,
-    "Give a regular expression in RE2's syntax (no backreferences), not too large.",
-  );
+  const remedy = "Give a regular expression in RE2's syntax (no backreferences), not too large.";
+  throw optionError(option, input, remedy);
 }
 
 function hostPort({ address, port }: OwnAddress): string {

@@ -21,33 +21,19 @@ export function inFlags(reason: string): string {
   return `-${flag} is not valid: ${said}`;
 }
 
+/** Options of the API whose flags have the same name. */
+const sameNames =
+  'advertise bind label name id port address meta zone weight service http tcp grpc strategy near key status check';
+
 /** Names of flags by the names of the API's options. */
 const flagNames: Readonly<Record<string, string | undefined>> = {
+  ...Object.fromEntries(sameNames.split(' ').map((name) => [name, name])),
   addresses: 'join',
-  advertise: 'advertise',
-  bind: 'bind',
   encryptKey: 'encrypt',
-  label: 'label',
-  name: 'name',
-  id: 'id',
-  port: 'port',
-  address: 'address',
   tags: 'tag',
-  meta: 'meta',
-  zone: 'zone',
-  weight: 'weight',
   warningWeight: 'warning-weight',
   taggedAddresses: 'tagged-address',
-  service: 'service',
-  http: 'http',
-  tcp: 'tcp',
-  grpc: 'grpc',
   ttlMs: 'ttl',
   intervalMs: 'interval',
-  strategy: 'strategy',
-  near: 'near',
-  key: 'key',
   settleMs: 'settle',
-  status: 'status',
-  check: 'check',
 };

@@ -1,14 +1,12 @@
 /** The registrar of a simulated node. It refuses checks that need the outside world. */
 
-import type { CheckProbe } from '../../checks/check-spec.ts';
+import type { RegistrationSpec } from '../../checks/check-spec.ts';
 import type { RegistrarReply } from '../../checks/registrar-protocol.ts';
 import { Registrar } from '../../checks/registrar.ts';
 import type { RegistrarOptions } from '../../checks/registrar.ts';
+import { isFrom } from '../../model/check-kinds.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { DrivenRegistrar } from '../../workers/registrar-host.ts';
-
-/** Checks whose targets do not exist in virtual time. */
-const outside: ReadonlySet<CheckProbe['kind']> = new Set(['http', 'tcp', 'grpc', 'script']);
 
 export function simulatedRegistrar(options: RegistrarOptions): Promise<DrivenRegistrar> {
   const registrar = new Registrar(options);
@@ -23,19 +21,11 @@ export function simulatedRegistrar(options: RegistrarOptions): Promise<DrivenReg
   });
 }
 
-function refusal({
-  checks,
-}: {
-  readonly checks: readonly CheckLike[];
-}): RegistrarReply | undefined {
-  const check = checks.find(({ probe }) => outside.has(probe.kind));
+function refusal({ checks }: RegistrationSpec): RegistrarReply | undefined {
+  const check = checks.find(({ probe }) => isFrom(probe, 'network', 'process'));
   if (check === undefined) return undefined;
   const { kind } = check.probe;
-  const text = `A simulated node has no ${kind} checks, for there is no network but the cluster's. Give a function check (run) or a TTL.`;
+  const text = `A simulated node has no ${kind} checks, because it has no real network and starts no processes. Give a function check (run) or a TTL.`;
   const error = new FolkmootError('ERR_OPTION', text, { option: 'checks', value: kind });
   return { ok: false, error: error.toRecord() };
-}
-
-interface CheckLike {
-  readonly probe: Pick<CheckProbe, 'kind'>;
 }

@@ -14,6 +14,7 @@ import type {
 } from '../../../registry/api.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import { checkStatusOf } from '../../../model/check-result.ts';
+import { checkKinds } from '../../../model/check-kinds.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { writtenChecks } from '../../../model/service-node-check.ts';
 import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
@@ -51,7 +52,9 @@ export interface RegisteredAnswer {
  * the RPC port, which on loopback is every user of the machine, could run commands as the agent's
  * user.
  */
-const checkKinds = ['http', 'tcp', 'grpc', 'ttlMs', 'alias'] as const;
+const allowedKeys: readonly string[] = Object.values(checkKinds)
+  .filter(({ source }) => source === 'network' || source === 'report')
+  .map(({ key }) => key);
 
 export type Register = (input: ServiceInput) => Promise<Registration>;
 
@@ -132,9 +135,9 @@ function demandChecks({ checks = [] }: BodyFields): void {
 }
 
 function demandCheck(check: unknown): void {
-  const isAllowed = isFields(check) && checkKinds.some((kind) => kind in check);
-  if (isAllowed && !('script' in check) && !('run' in check)) return;
-  const text = `Over RPC a check is one of ${checkKinds.join(', ')}. Scripts are declared in the configuration of the agent ("services"): who reaches its RPC port is not to run commands.`;
+  const given = Object.values(checkKinds).filter(({ key }) => isFields(check) && key in check);
+  if (given.length > 0 && given.every(({ key }) => allowedKeys.includes(key))) return;
+  const text = `Over RPC a check is one of ${allowedKeys.join(', ')}. Declare scripts in the configuration of the agent ("services"): RPC clients are allowed to register services, but not to run commands.`;
   throw bodyError(text, check);
 }
 

@@ -1,0 +1,48 @@
+/**
+ * The table of the kinds of health checks. To add a kind, add a row. The compiler then asks for the rest: its
+ * types (`CheckInput`, `CheckProbe`), its parser (`registry/probe-options.ts`) and its runner (`checks/`).
+ */
+
+/**
+ * Where the result of a check comes from: a network connection, a child process, a function on the main
+ * thread, a measurement beside the engine, or a report. A check that gets reports never runs.
+ */
+type CheckSource = 'network' | 'process' | 'main' | 'engine' | 'report';
+
+interface CheckKindRow {
+  /** The option that selects this kind. */
+  readonly key: string;
+  /** Further options that it takes, besides those of all checks. */
+  readonly options: readonly string[];
+  readonly source: CheckSource;
+}
+
+export const checkKinds = {
+  http: {
+    key: 'http',
+    options: ['method', 'headers', 'body', 'statuses', 'match', 'http2', 'redirects', 'tls'],
+    source: 'network',
+  },
+  tcp: { key: 'tcp', options: ['tls'], source: 'network' },
+  grpc: { key: 'grpc', options: ['tls'], source: 'network' },
+  script: { key: 'script', options: ['cwd', 'env'], source: 'process' },
+  ttl: { key: 'ttlMs', options: [], source: 'report' },
+  alias: { key: 'alias', options: [], source: 'report' },
+  function: { key: 'run', options: [], source: 'main' },
+  'event-loop': { key: 'eventLoop', options: [], source: 'engine' },
+} as const satisfies Record<string, CheckKindRow>;
+
+export type CheckKind = keyof typeof checkKinds;
+
+/** The kinds whose results come from one of the sources `S`. */
+export type KindFrom<S extends CheckSource> = {
+  [K in CheckKind]: (typeof checkKinds)[K]['source'] extends S ? K : never;
+}[CheckKind];
+
+/** Whether the results of a check come from one of `sources`. */
+export function isFrom<P extends { readonly kind: CheckKind }, S extends CheckSource>(
+  probe: P,
+  ...sources: readonly S[]
+): probe is Extract<P, { kind: KindFrom<S> }> {
+  return sources.some((source) => source === checkKinds[probe.kind].source);
+}
