@@ -8,6 +8,7 @@ import { Socket } from 'node:net';
 import { resolve as resolvePath } from 'node:path';
 
 import { errorCode } from '../model/error-message.ts';
+import { killGroup, ownGroup } from '../system/process-group.ts';
 import { scriptFault } from '../system/script-fault.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckProbe } from './check-spec.ts';
@@ -40,8 +41,7 @@ export async function runScriptProbe(
       cwd: probe.cwd,
       env: { ...process.env, ...probe.env },
       stdio: ['ignore', 'pipe', 'pipe'],
-      // Starts a new process group, so that child processes can be killed as well.
-      detached: true,
+      ...ownGroup,
     });
     if (child.pid === undefined) return critical(file, await whyNotStarted(child, probe));
     unref(child);
@@ -109,15 +109,6 @@ function drained(closed: Promise<void>): Promise<void> {
       resolve();
     });
   });
-}
-
-function killGroup({ pid }: ChildProcess, name: NodeJS.Signals): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, name);
-  } catch {
-    // No process is left in the group.
-  }
 }
 
 function statusOf(code: number | null): CheckOutcome['status'] {

@@ -1,7 +1,8 @@
 /** The seed source `exec=COMMAND`: the addresses that a shell command prints. */
 
 import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+
+import { killGroup, ownGroup } from '../system/process-group.ts';
 
 /** Output of the command; 40,000 addresses fit. */
 export const execOutputBytesMax = 1024 * 1024;
@@ -9,22 +10,17 @@ export const execOutputBytesMax = 1024 * 1024;
 /** How much of the end of standard error an error message shows. */
 const errorCharactersMax = 300;
 
-const hasProcessGroups = process.platform !== 'win32';
-
-/** Runs the command in the system's shell, and resolves to the words of its output. */
+/** Runs the command with `/bin/sh` (on Windows `cmd`), and resolves to the words of its output. */
 export function runForSeeds(command: string, signal: AbortSignal): Promise<readonly string[]> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    const child = spawn(command, {
-      shell: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
-      detached: hasProcessGroups,
-      windowsHide: true,
-    });
+    const child = spawn(command, { ...ownGroup, shell: true, stdio: ['ignore', 'pipe', 'pipe'] });
     let [output, errors] = ['', ''];
     const fail = (error: Error): void => {
       signal.removeEventListener('abort', aborted);
-      end(child);
+      child.stdout.destroy();
+      child.stderr.destroy();
+      killGroup(child, 'SIGKILL');
       reject(error);
     };
     const aborted = (): void => fail(new Error('the command was ended'));
@@ -46,16 +42,4 @@ export function runForSeeds(command: string, signal: AbortSignal): Promise<reado
       return reject(new Error(`the command ${how}${said === '' ? '' : `: ${said}`}`));
     });
   });
-}
-
-/** Ends the shell and what it has started, which would otherwise hold the pipes open. */
-function end(child: ChildProcess): void {
-  child.stdout?.destroy();
-  child.stderr?.destroy();
-  try {
-    if (hasProcessGroups && child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-    else child.kill();
-  } catch {
-    // It has ended already.
-  }
 }

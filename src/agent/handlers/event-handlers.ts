@@ -4,6 +4,7 @@ import type { Buffer } from 'node:buffer';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { scriptFault } from '../../system/script-fault.ts';
+import { within } from '../../system/within.ts';
 import type { AgentEvent } from '../../ports/rpc/backend.ts';
 import { matchesEvent } from '../../ports/rpc/event-filter.ts';
 import type { EventHandlers, EventHandlersOptions } from '../agent-parts.ts';
@@ -74,7 +75,7 @@ class ScriptHandlers implements EventHandlers {
       this.#events.length = 0;
       this.#jobs = [];
     }
-    await this.#allEnded(this.#limits.handlerCloseMs);
+    await within(this.#limits.handlerCloseMs, this.#allEnded());
     for (const [running, { script }] of this.#running) {
       if (this.#options.timeoutMs > 0) {
         running.kill();
@@ -85,7 +86,7 @@ class ScriptHandlers implements EventHandlers {
         running.abandon();
       }
     }
-    await Promise.all([...this.#running.keys()].map(({ ended }) => ended));
+    await this.#allEnded();
   }
 
   #drop(event: AgentEvent): void {
@@ -175,15 +176,8 @@ class ScriptHandlers implements EventHandlers {
     }
   }
 
-  /** Resolves when no script runs any more, or after `withinMs`. */
-  async #allEnded(withinMs: number): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const tooLong = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, withinMs);
-    });
-    const all = Promise.all([...this.#running.keys()].map(({ ended }) => ended));
-    await Promise.race([all, tooLong]);
-    clearTimeout(timer);
+  #allEnded(): Promise<unknown> {
+    return Promise.all([...this.#running.keys()].map(({ ended }) => ended));
   }
 
   #log(level: 'debug' | 'warn' | 'error', text: string): void {

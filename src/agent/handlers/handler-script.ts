@@ -6,7 +6,7 @@ import { parseEventFilters } from '../../ports/rpc/event-filter.ts';
 
 export interface HandlerScript {
   readonly filter: EventFilter;
-  /** The command for `/bin/sh -c`. */
+  /** The command for `/bin/sh -c`, or on Windows for `cmd /C`. */
   readonly script: string;
 }
 

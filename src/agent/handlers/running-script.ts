@@ -4,11 +4,11 @@
  */
 
 import { spawn } from 'node:child_process';
-import type { ChildProcessByStdio } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Socket } from 'node:net';
-import type { Readable, Writable } from 'node:stream';
 
 import { errorMessage } from '../../model/error-message.ts';
+import { isWindows, killGroup, ownGroup } from '../../system/process-group.ts';
 import type { HandlerLimits } from './handler-limits.ts';
 import { OutputTail } from './output-tail.ts';
 
@@ -38,8 +38,6 @@ export interface ScriptResult {
  */
 const outerScript = 'exec /bin/sh -c "$0" 2>&1';
 
-type ScriptProcess = ChildProcessByStdio<Writable, Readable, null>;
-
 export class RunningScript {
   /** Resolves when the script has ended and no process holds its output open. Never rejects. */
   readonly ended: Promise<ScriptResult>;
@@ -47,7 +45,7 @@ export class RunningScript {
   readonly #output: OutputTail;
   readonly #startedAt = performance.now();
   readonly #timers = new Set<NodeJS.Timeout>();
-  #process: ScriptProcess | undefined;
+  #process: ChildProcessWithoutNullStreams | undefined;
   #timedOut = false;
   #isAbandoned = false;
   #settle: ((result: ScriptResult) => void) | undefined;
@@ -86,16 +84,18 @@ export class RunningScript {
 
   #start(): void {
     const { script, environment, input, timeoutMs, limits, slow } = this.#run;
-    const child = spawn('/bin/sh', ['-c', outerScript, script], {
-      env: environment,
-      stdio: ['pipe', 'pipe', 'ignore'],
-      detached: true, // Leads a process group, so that its child processes can be killed too.
-    });
+    const options = { ...ownGroup, env: environment };
+    // On Windows, `shell` runs the script with `cmd /C`, as Serf does.
+    const child = isWindows
+      ? spawn(script, { ...options, shell: true })
+      : spawn('/bin/sh', ['-c', outerScript, script], options);
     child.once('error', (error) => this.#end(error.message));
     // The `error` event follows. When no file descriptors are left, the pipes do not exist either.
     if (child.pid === undefined) return;
     this.#process = child;
-    child.stdout.on('data', (piece: Buffer) => this.#output.push(piece));
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (piece: Buffer) => this.#output.push(piece));
+    }
     // Ignored, because a script need not read its input.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input);
@@ -112,8 +112,7 @@ export class RunningScript {
   #end(failure: string | undefined): void {
     for (const timer of this.#timers) clearTimeout(timer);
     this.#timers.clear();
-    const { stdin, stdout } = this.#process ?? {};
-    for (const stream of [stdin, stdout]) {
+    for (const stream of this.#process?.stdio ?? []) {
       stream?.destroy();
       // A pipe is a socket, though its type does not say so.
       if (stream instanceof Socket) stream.unref();
@@ -129,13 +128,7 @@ export class RunningScript {
   }
 
   #signalGroup(name: NodeJS.Signals): void {
-    const { pid } = this.#process ?? {};
-    if (pid === undefined) return;
-    try {
-      process.kill(-pid, name);
-    } catch {
-      // The group has no processes left.
-    }
+    if (this.#process !== undefined) killGroup(this.#process, name);
   }
 
   #after(ms: number, action: () => void): void {
