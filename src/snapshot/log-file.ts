@@ -4,9 +4,20 @@
  * newline would make it count.
  */
 
+import { errorCode } from '../model/error-message.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 const chunkBytes = 64 * 1024;
+
+/** How a file ends. */
+export interface FileEnd {
+  /** The size of the file up to the end of its last complete line. */
+  readonly wholeBytes: number;
+  /** The size of the incomplete line after that, which was torn when the writer died. It is not replayed. */
+  readonly tornBytes: number;
+  /** Whether the last line is complete but has no line break, as some editors save it. */
+  readonly lacksLineBreak: boolean;
+}
 
 /** Methods reject when the disk fails; the file is then unchanged except for a torn last line. */
 export class LogFile {
@@ -16,6 +27,7 @@ export class LogFile {
   #identity: FileIdentity;
   #bytes = 0;
   #isTorn = false;
+  #lacksLineBreak = false;
 
   private constructor(
     location: { readonly disk: Disk; readonly path: string },
@@ -58,18 +70,21 @@ export class LogFile {
   }
 
   /** Takes the result of reading: where the complete lines end, and whether a torn one follows. */
-  found(end: { readonly wholeBytes: number; readonly tornBytes: number }): void {
+  found(end: FileEnd): void {
     this.#bytes = end.wholeBytes;
     this.#isTorn = end.tornBytes > 0;
+    this.#lacksLineBreak = end.lacksLineBreak;
   }
 
   /** Appends whole lines. */
   async append(lines: Uint8Array): Promise<void> {
     if (this.#isTorn) await this.#file.truncate(this.#bytes);
+    const bytes = this.#lacksLineBreak ? Uint8Array.from([0x0a, ...lines]) : lines;
     this.#isTorn = true;
-    await this.#file.append(lines);
+    await this.#file.append(bytes);
     this.#isTorn = false;
-    this.#bytes += lines.length;
+    this.#lacksLineBreak = false;
+    this.#bytes += bytes.length;
   }
 
   /** Replaces the file atomically. The old file stays until the new one is completely on the disk. */
@@ -84,12 +99,12 @@ export class LogFile {
       }
       await file.sync();
       const identity = await file.identity();
-      await this.#disk.rename(path, this.#path);
-      await quietly(this.#file.close());
+      await this.#renameOver(path);
       this.#file = file;
       this.#identity = identity;
       this.#bytes = bytes;
       this.#isTorn = false;
+      this.#lacksLineBreak = false;
     } catch (error) {
       await quietly(file.close());
       await quietly(this.#disk.remove(path));
@@ -97,6 +112,22 @@ export class LogFile {
     }
     // Not every file system supports this. Then a power failure may bring the old file back.
     await quietly(this.#disk.syncFolderOf(this.#path));
+  }
+
+  /** Gives the file at `path` the name of this file, and closes this one. */
+  async #renameOver(path: string): Promise<void> {
+    try {
+      await this.#disk.rename(path, this.#path);
+      await this.close();
+    } catch (error) {
+      if (errorCode(error) !== 'EPERM') throw error;
+      // Windows does not replace a file while it is open.
+      await this.close();
+      await this.#disk.rename(path, this.#path).catch(async (again: unknown) => {
+        this.#file = await this.#disk.open(this.#path, this.#identity.mode);
+        throw again;
+      });
+    }
   }
 
   /** Whether the path still refers to this file. */

@@ -1,5 +1,6 @@
 /** Implements `Disk` with Node.js's file system functions. */
 
+import { constants } from 'node:fs';
 import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -17,16 +18,17 @@ export const nodeDisk: Disk = {
     }
   },
   async open(path, mode) {
-    const handle = await open(path, 'a+', mode);
+    // Not opened for appending, because Windows cannot truncate such a file.
+    const handle = await open(path, constants.O_RDWR | constants.O_CREAT, mode);
     const isFile = (await handle.stat()).isFile();
     if (isFile) return new NodeDiskFile(handle);
     await handle.close();
-    throw new Error('it is no plain file');
+    throw new Error('it is not a regular file');
   },
   async create(path, mode) {
     // Remove the old file first, so as not to write through a link that someone else created.
     await rm(path, { force: true });
-    const handle = await open(path, 'ax', mode);
+    const handle = await open(path, 'wx', mode);
     try {
       await handle.chmod(mode); // The umask must not remove permissions of the old file.
       return new NodeDiskFile(handle);
@@ -69,8 +71,9 @@ class NodeDiskFile implements DiskFile {
   }
 
   async append(bytes: Uint8Array): Promise<void> {
+    const { size } = await this.#handle.stat();
     for (let at = 0; at < bytes.length;) {
-      const { bytesWritten } = await this.#handle.write(bytes, at);
+      const { bytesWritten } = await this.#handle.write(bytes, at, bytes.length - at, size + at);
       if (bytesWritten === 0) throw new Error('the disk takes no more bytes');
       at += bytesWritten;
     }

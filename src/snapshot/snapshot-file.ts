@@ -78,7 +78,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
   const { path } = options;
   const details = { option: 'snapshot.path', value: path };
   const log = await LogFile.open(options, fileMode).catch((cause: unknown) => {
-    const message = `the snapshot file ${path} cannot be opened (${errorMessage(cause)}); it has to be a plain file that this process may read and write`;
+    const message = `the snapshot file ${path} cannot be opened (${errorMessage(cause)}); it has to be a regular file that this process may read and write`;
     throw new FolkmootError('ERR_OPTION', message, details, { cause });
   });
   const replay = new SnapshotReplay(options);
@@ -137,7 +137,7 @@ export class SnapshotFile {
     this.#isLost = readError !== undefined;
     this.#checkAt = options.now() + recoveryIntervalMs;
     if (this.#isLost) this.#failed('the snapshot file cannot be read further', readError);
-    this.#noteState();
+    this.#noteState(replay.tornLine);
   }
 
   /** The latest time at which to call {@link expire}. */
@@ -327,15 +327,19 @@ export class SnapshotFile {
     for (const part of parts) yield this.#options.text.encode(part);
   }
 
-  #noteState(): void {
+  #noteState(tornLine: string): void {
     const { left, nodes, warnings, tornBytes } = this.state;
     if (left && this.#options.rejoinAfterLeave) {
       this.#note('info', 'this node had left, and rejoins nevertheless', { nodes: nodes.size });
     }
-    if (warnings.size > 0 || tornBytes > 0) {
-      const faults = { ...Object.fromEntries(warnings), tornBytes };
-      const what = warnings.size > 0 ? 'are not valid' : 'lack their line break';
-      this.#note('warn', `parts of the snapshot file ${what} and were ignored`, faults);
+    if (warnings.size > 0) {
+      const text = 'parts of the snapshot file are not valid and were ignored';
+      this.#note('warn', text, Object.fromEntries(warnings));
+    }
+    if (tornBytes > 0) {
+      const text =
+        'the last line of the snapshot file was ignored: it has no line break, and may be cut short';
+      this.#note('warn', text, { line: tornLine, tornBytes });
     }
   }
 
@@ -359,6 +363,7 @@ async function read(log: LogFile, replay: SnapshotReplay): Promise<unknown> {
       replay.push(chunk);
       return position < sniffedBytes || !isForeign(replay);
     });
+    replay.end();
     return undefined;
   } catch (error) {
     return error;

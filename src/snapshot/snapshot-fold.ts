@@ -1,6 +1,7 @@
 /** Computes the state that the records of a snapshot file describe. */
 
 import type { Address } from '../model/address.ts';
+import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
@@ -82,6 +83,33 @@ export class SnapshotFold implements SnapshotClocks {
         return true;
       case 'leave':
         this.#leave();
+        return true;
+      default:
+        return record satisfies never;
+    }
+  }
+
+  /** Whether a record is safe to apply although the end of its line may be missing. */
+  isSafeIfCut(record: SnapshotRecord): boolean {
+    switch (record.kind) {
+      case 'alive':
+      case 'failed':
+        // Port 794 may be the start of 7946, but 7946 is not the start of any port.
+        return record.address.port * 10 > portMax;
+      case 'not-alive': {
+        // `web-1` may be the start of `web-10`.
+        const known = [...this.nodes.keys(), ...this.failed.keys()];
+        const meant = known.filter((name) => name.startsWith(record.name));
+        return meant.length === 1 && meant[0] === record.name;
+      }
+      // A cut time is too low, which does harm only if it sets the clock back.
+      case 'clock':
+        return record.time >= this.memberTime;
+      case 'event-clock':
+        return record.time >= this.eventTime;
+      case 'query-clock':
+        return record.time >= this.queryTime;
+      case 'leave':
         return true;
       default:
         return record satisfies never;

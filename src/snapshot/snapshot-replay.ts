@@ -1,6 +1,7 @@
 /** Parses a snapshot file chunk by chunk, in limited memory whatever it contains. */
 
 import type { Address } from '../model/address.ts';
+import type { FileEnd } from './log-file.ts';
 import { SnapshotFold } from './snapshot-fold.ts';
 import type { FoldOptions, SnapshotClocks } from './snapshot-fold.ts';
 import { lineBytesMax, parseLine } from './snapshot-line.ts';
@@ -10,7 +11,7 @@ import type { LineFault, ParsedLine, TextCodec } from './snapshot-line.ts';
 export type SnapshotWarning = LineFault | 'line-too-long' | 'too-many-nodes';
 
 /** The state that a file describes. */
-export interface SnapshotState extends SnapshotClocks {
+export interface SnapshotState extends SnapshotClocks, FileEnd {
   /** The members that were alive last, including this node. */
   readonly nodes: ReadonlyMap<string, Address>;
   /** The members that failed last, in the order in which they did. */
@@ -19,10 +20,6 @@ export interface SnapshotState extends SnapshotClocks {
   readonly left: boolean;
   /** The number of occurrences of each warning. */
   readonly warnings: ReadonlyMap<SnapshotWarning, number>;
-  /** The size of the file up to the end of its last complete line. */
-  readonly wholeBytes: number;
-  /** The size of the incomplete line after that, which was torn when the writer died. It is not replayed. */
-  readonly tornBytes: number;
 }
 
 export interface SnapshotReplayOptions extends FoldOptions {
@@ -33,10 +30,11 @@ export interface SnapshotReplayOptions extends FoldOptions {
 export function replaySnapshot(bytes: Uint8Array, options: SnapshotReplayOptions): SnapshotState {
   const replay = new SnapshotReplay(options);
   replay.push(bytes);
+  replay.end();
   return replay.state;
 }
 
-/** Push the chunks in order, then read the state. Never throws, whatever the chunks contain. */
+/** Push the chunks in order, call `end`, then read the state. Never throws, whatever the chunks contain. */
 export class SnapshotReplay {
   readonly #options: SnapshotReplayOptions;
   readonly #fold: SnapshotFold;
@@ -47,10 +45,12 @@ export class SnapshotReplay {
   #isSkipping = false;
   #wholeBytes = 0;
   #tornBytes = 0;
+  #lacksLineBreak = false;
   /** The start of the file. */
   #head = '';
   #records = 0;
   #faults = 0;
+  #hasComments = false;
   /** Whether an editor has left CR or blanks at the ends of lines. */
   #isPadded = false;
 
@@ -71,13 +71,14 @@ export class SnapshotReplay {
       warnings: this.#warnings,
       wholeBytes: this.#wholeBytes,
       tornBytes: this.#tornBytes,
+      lacksLineBreak: this.#lacksLineBreak,
     };
   }
 
   /** Whether what was pushed is something else than a snapshot, even a damaged one. */
   get isForeign(): boolean {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
-    if (this.#faults > 0 || this.#tornBytes > tornFileBytesMax) return true;
+    if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
     if (this.#wholeBytes > 0) return false;
     // A crash may leave a part of the first line, or zeros.
     const head = this.#head.replace(/\0+$/, '');
@@ -104,6 +105,23 @@ export class SnapshotReplay {
     else this.#skip();
   }
 
+  /** Replays a last line without a line break, unless a crash may have cut it short. */
+  end(): void {
+    if (this.#rest.length === 0) return;
+    const parsed = this.#parse(this.#options.text.decode(this.#rest));
+    if (parsed.kind === 'faulty' || parsed.kind === 'ignored') return;
+    if (!this.#fold.isSafeIfCut(parsed)) return;
+    this.#line(new Uint8Array(0));
+    this.#wholeBytes += this.#tornBytes;
+    this.#tornBytes = 0;
+    this.#lacksLineBreak = true;
+  }
+
+  /** The start of the last line, if that was not replayed. */
+  get tornLine(): string {
+    return this.#options.text.decode(this.#rest.subarray(0, headBytes));
+  }
+
   #line(end: Uint8Array): void {
     if (!this.#isSkipping && this.#rest.length + end.length > lineBytesMax) this.#skip();
     if (this.#isSkipping) {
@@ -114,6 +132,7 @@ export class SnapshotReplay {
     const line = this.#rest.length === 0 ? end : joined(this.#rest, end);
     this.#rest = new Uint8Array(0);
     const parsed = this.#parse(this.#options.text.decode(line));
+    this.#hasComments ||= line[0] === commentMark;
     if (parsed.kind === 'faulty') this.#warn(parsed.fault);
     else if (parsed.kind !== 'ignored') {
       this.#records += 1;
@@ -156,11 +175,12 @@ const lineStarts = [
   'clock: ',
   'event-clock: ',
   'query-clock: ',
-  'leave',
+  'leave\n',
   '# failed: ',
 ];
 
 const lineEnd = 0x0a;
+const commentMark = 0x23;
 
 function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(first.length + second.length);

@@ -53,6 +53,7 @@ export const target: FuzzTarget = {
       const inPieces = new SnapshotReplay(options);
       const step = 1 + (input.length % 97);
       for (let at = 0; at < input.length; at += step) inPieces.push(input.subarray(at, at + step));
+      inPieces.end();
       demand(isDeepStrictEqual(inPieces.state, state), 'in pieces it says something else');
       const lines = [...state.nodes].map(([name, address]) =>
         formatLine({ kind: 'alive', name, address }),

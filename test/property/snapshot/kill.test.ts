@@ -109,7 +109,7 @@ describe('a node that is killed', () => {
   });
 
   it('has been compacted in such lives, or they prove nothing of that', async () => {
-    const many = fc.sample(lives, { numRuns: 25, seed: 1 });
+    const many = fc.sample(lives, { numRuns: 25 });
     let compactions = 0;
     for (const life of many)
       compactions += (await run(life, Infinity)).world.file.stats.compactions;

@@ -18,15 +18,16 @@ import {
   replayOptions,
   text,
 } from '../../unit/snapshot/world.ts';
+import type { PlainState } from '../../unit/snapshot/world.ts';
 import { forgedNames, records, statesOf } from './histories.ts';
 
 const histories = fc.array(records, { maxLength: 40, size: 'max' });
-const shortHistories = fc.array(records, { maxLength: 12, size: 'max' });
+const shortHistories = fc.array(records, { maxLength: 12, size: 'max' }).map(asWritten);
 
 describe('a file that ends at any byte', () => {
-  it('says what its whole lines say, and no more', () => {
+  it('says what its whole lines say, and at most what its last line was going to say', () => {
     fc.assert(
-      fc.property(histories, fc.boolean(), (history, rejoinAfterLeave) => {
+      fc.property(histories.map(asWritten), fc.boolean(), (history, rejoinAfterLeave) => {
         const states = statesOf(history, rejoinAfterLeave);
         const ends = endsOf(history);
         const file = fileOf(history);
@@ -35,8 +36,9 @@ describe('a file that ends at any byte', () => {
           if (ends[whole + 1] === length) whole += 1;
           const options = { ...replayOptions, rejoinAfterLeave };
           const state = replaySnapshot(file.subarray(0, length), options);
-          expect(plain(state)).toEqual(states[whole]);
-          expect(state.wholeBytes).toBe(ends[whole]);
+          if (state.lacksLineBreak) expectBetween(plain(state), states[whole], states[whole + 1]);
+          else expect(plain(state)).toEqual(states[whole]);
+          expect(state.wholeBytes).toBe(state.lacksLineBreak ? length : ends[whole]);
           expect(state.tornBytes).toBe(length - state.wholeBytes);
           expect(state.warnings.size).toBe(0);
         }
@@ -45,11 +47,9 @@ describe('a file that ends at any byte', () => {
     );
   });
 
-  it('is gone on with as if its torn line had never been', async () => {
+  it('is continued from exactly the state that was read', async () => {
     await fc.assert(
       fc.asyncProperty(shortHistories, async (history) => {
-        const states = statesOf(history, false);
-        const ends = endsOf(history);
         const file = fileOf(history);
         for (let length = 0; length <= file.length; length += 1) {
           const disk = new MemoryDisk();
@@ -58,10 +58,10 @@ describe('a file that ends at any byte', () => {
           await world.open();
           for (const fact of joined('new one', at(1))) world.file.fact(fact);
           await world.file.close();
-          const before = states[ends.findLastIndex((end) => end <= length)];
+          const before = plain(replaySnapshot(file.subarray(0, length), replayOptions));
           expect(world.state).toEqual({
-            nodes: { ...before?.nodes, 'new one': '127.0.0.1:1' },
-            clocks: before?.clocks,
+            nodes: { ...before.nodes, 'new one': '127.0.0.1:1' },
+            clocks: before.clocks,
           });
         }
       }),
@@ -82,6 +82,7 @@ describe('a file', () => {
           start += size;
         }
         replay.push(file.subarray(start));
+        replay.end();
         expect(replay.state).toEqual(replaySnapshot(file, replayOptions));
       }),
       { numRuns: 200 },
@@ -126,6 +127,25 @@ describe('a file', () => {
     );
   });
 });
+
+/** A node writes `not-alive` for members that its file lists. */
+function asWritten(history: readonly SnapshotRecord[]): readonly SnapshotRecord[] {
+  const states = statesOf(history, false);
+  return history.filter(
+    (record, index) =>
+      record.kind !== 'not-alive' || Object.hasOwn(states[index]?.nodes ?? {}, record.name),
+  );
+}
+
+/** The members are those after the line. A clock whose number was cut lies between the two states. */
+function expectBetween(state: PlainState, before?: PlainState, after?: PlainState): void {
+  expect(state.nodes).toEqual(after?.nodes);
+  for (const [index, time] of state.clocks.entries()) {
+    if (time === after?.clocks[index]) continue;
+    expect(time).toBeGreaterThanOrEqual(before?.clocks[index] ?? NaN);
+    expect(time).toBeLessThan(after?.clocks[index] ?? NaN);
+  }
+}
 
 function fileOf(history: readonly SnapshotRecord[]): Buffer {
   return Buffer.concat(history.map((record) => text.encode(formatLine(record) ?? '')));

@@ -43,6 +43,8 @@ describe('a snapshot that an editor has saved', () => {
     ['with CR LF', clean.replaceAll('\n', '\r\n')],
     ['with a byte order mark', `\uFEFF${clean}`],
     ['with blanks at the ends of lines', clean.replaceAll('\n', ' \t\n')],
+    ['without its last line break', clean.trimEnd()],
+    ['with CR LF, but not after the last line', clean.trimEnd().replaceAll('\n', '\r\n')],
     ['with empty lines', `\n${clean.replaceAll('\n', '\n\n')}`],
   ])('%s is read whole', async (_, content) => {
     expect(await open(content)).toEqual({
@@ -50,11 +52,31 @@ describe('a snapshot that an editor has saved', () => {
       warnings: [],
     });
   });
+});
 
-  it('without its last line break looks torn, and a warning says so', async () => {
-    const { state, warnings } = await open(clean.trimEnd());
-    expect(state?.clocks).toEqual([7, 8, 0]);
-    expect(warnings).toMatchObject([{ tornBytes: 14 }]);
+describe('a last line without a line break', () => {
+  const before = 'alive: web-1 10.0.0.1:7946\nalive: web-10 10.0.0.2:7946\nclock: 120\n';
+
+  it.each([
+    'alive: db 10.0.0.3:7946',
+    '# failed: db 10.0.0.3:7946',
+    'not-alive: web-10',
+    'clock: 121',
+    'leave',
+  ])('counts if it cannot be the start of another line: %s', async (line) => {
+    expect(await open(before + line)).toEqual(await open(`${before}${line}\n`));
+  });
+
+  it.each([
+    'alive: db 10.0.0.3:794',
+    'alive: db 10.0.0',
+    'not-alive: web-1',
+    'not-alive: we',
+    'clock: 12',
+  ])('is ignored and quoted in a warning if it may be cut short: %s', async (line) => {
+    const { state, warnings } = await open(before + line);
+    expect(state).toEqual((await open(before)).state);
+    expect(warnings).toMatchObject([{ line, tornBytes: line.length }]);
   });
 });
 
@@ -64,6 +86,8 @@ describe('a file that is no snapshot', () => {
     ['one line of JSON', '["cg8StVXbQJ0gPvMd9o7yrg=="]'],
     ['a script', '#!/bin/sh\n# starts it\nexec server\n'],
     ['a text with one line that could be of a snapshot', `leave\n${'some words\n'.repeat(200)}`],
+    ['nothing but comments', '# Notes\n\n# Call Ann\n'],
+    ['a sentence that begins like a line', 'leave this file alone'],
     ['a disk image', '\0'.repeat(2 * 1024 * 1024)],
     ['a snapshot with CR alone', clean.replaceAll('\n', '\r')],
     ['a snapshot in UTF-16', clean.replaceAll(/[^]/g, '$&\0')],

@@ -9,6 +9,8 @@ interface Inode {
   readonly id: string;
   readonly mode: number;
   bytes: Buffer;
+  /** How often it is open. */
+  handles?: number;
 }
 
 export type DiskOperation =
@@ -27,6 +29,8 @@ export class MemoryDisk implements Disk {
   room = Infinity;
   /** Operations that fail. */
   readonly broken = new Set<DiskOperation>();
+  /** As on Windows, an open file cannot be replaced. */
+  locksOpenFiles = false;
   #nextId = 1;
   #gate: Promise<void> | undefined;
   #held: DiskOperation | undefined;
@@ -88,6 +92,9 @@ export class MemoryDisk implements Disk {
     await this.#do('rename', from);
     const inode = this.files.get(from);
     if (inode === undefined) throw new Error('ENOENT: no such file');
+    if (this.locksOpenFiles && (this.files.get(to)?.handles ?? 0) > 0) {
+      throw Object.assign(new Error('EPERM: operation not permitted'), { code: 'EPERM' });
+    }
     this.files.set(to, inode);
     this.files.delete(from);
   }
@@ -109,6 +116,7 @@ export class MemoryDisk implements Disk {
   }
 
   #file(inode: Inode, path: string): DiskFile {
+    inode.handles = (inode.handles ?? 0) + 1;
     return {
       read: (buffer, position) =>
         Promise.resolve(inode.bytes.copy(buffer, 0, position, position + buffer.length)),
@@ -127,7 +135,10 @@ export class MemoryDisk implements Disk {
       },
       sync: () => this.#do('sync', path),
       identity: () => Promise.resolve(inode),
-      close: () => Promise.resolve(),
+      close: () => {
+        inode.handles = (inode.handles ?? 1) - 1;
+        return Promise.resolve();
+      },
     };
   }
 
