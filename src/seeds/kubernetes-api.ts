@@ -1,12 +1,11 @@
 /** Lists pods at the Kubernetes API server, with the service account of the pod that this process runs in. */
 
-import { readFile } from 'node:fs/promises';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 
 import { formatAddress } from '../model/address.ts';
-import { errorMessage } from '../model/error-message.ts';
-import { decodeText } from '../system/read-text.ts';
+import { errorCode, errorMessage } from '../model/error-message.ts';
+import { readTextFile } from '../system/read-text.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
 /** Pods that one request to the Kubernetes API server asks for. A page is parsed in one go, on the main thread. */
@@ -57,8 +56,8 @@ export async function* listPods(
   signal: AbortSignal,
 ): AsyncGenerator<Pod> {
   // The kubelet replaces the token before it expires, so every look-up reads it anew.
-  const access = await accessOf(environment);
-  const namespace = query.namespace ?? (await accountFile(environment, 'namespace'));
+  const access = accessOf(environment);
+  const namespace = query.namespace ?? accountFile(environment, 'namespace');
   // Loading TLS takes time that programs outside Kubernetes need not spend.
   const https = await import('node:https');
   // With an agent of its own, all pages share one connection, and no proxy of the program gets the token.
@@ -90,22 +89,25 @@ export async function* listPods(
   }
 }
 
-async function accessOf(environment: PodEnvironment): Promise<Access> {
+function accessOf(environment: PodEnvironment): Access {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment.variables;
   if (!host || !port) {
     throw new Error(
       'this process runs in no Kubernetes pod: KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is not set',
     );
   }
-  const token = await accountFile(environment, 'token');
-  return { host, port, token, ca: await accountFile(environment, 'ca.crt') };
+  const token = accountFile(environment, 'token');
+  return { host, port, token, ca: accountFile(environment, 'ca.crt') };
 }
 
-async function accountFile({ accountFolder }: PodEnvironment, name: string): Promise<string> {
+/** Maximum size of the service account's token, and of its CA certificates. */
+export const accountFileBytesMax = 1024 * 1024;
+
+function accountFile({ accountFolder }: PodEnvironment, name: string): string {
   try {
-    return decodeText(await readFile(join(accountFolder, name))).trim();
+    return readTextFile(join(accountFolder, name), accountFileBytesMax).trim();
   } catch (cause) {
-    const isForbidden = (cause as NodeJS.ErrnoException).code === 'EACCES';
+    const isForbidden = errorCode(cause) === 'EACCES';
     const remedy = isForbidden ? 'securityContext.fsGroup' : 'automountServiceAccountToken: true';
     throw new Error(
       `the service account's ${name} cannot be read (${errorMessage(cause)}): set ${remedy} in the pod`,

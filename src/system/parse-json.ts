@@ -13,11 +13,34 @@ import { TextFault } from './read-text.ts';
  */
 export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   try {
+    demandShallow(text);
     return JSON.parse(text);
   } catch {
     // Comments are replaced by spaces, so that positions do not change.
-    const plain = stripJsonComments(text, { trailingCommas: true });
-    return parsePlain(plain.replace(textOrBlank, blanked), mayHaveMore);
+    const plain = stripJsonComments(text, { trailingCommas: true }).replace(textOrBlank, blanked);
+    demandShallow(plain);
+    return parsePlain(plain, mayHaveMore);
+  }
+}
+
+/** Maximum nesting of arrays and objects. Code that walks a deeper value could overflow the stack. */
+export const jsonDepthMax = 64;
+
+/** Throws if the first value of a text is nested too deeply. */
+function demandShallow(text: string): void {
+  let depth = 0;
+  let isInString = false;
+  for (let at = 0; at < text.length; at += 1) {
+    const character = text[at];
+    if (character === '"') isInString = !isInString;
+    else if (isInString) at += character === '\\' ? 1 : 0;
+    else if (character === '[' || character === '{') depth += 1;
+    else if ((character === ']' || character === '}') && --depth === 0) return;
+    if (depth > jsonDepthMax) {
+      throw new TextFault(
+        `it is nested more than ${jsonDepthMax} deep in line ${lineAt(text, at)}`,
+      );
+    }
   }
 }
 

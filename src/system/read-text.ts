@@ -4,7 +4,9 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+
+import { errorCode } from '../model/error-message.ts';
 
 /**
  * The reason why a file cannot be read as text. The message is meant for users, and quotes nothing from the
@@ -24,29 +26,59 @@ export function readTextFile(path: string, bytesMax: number): string {
 
 const chunkBytes = 64 * 1024;
 
+/** The longest wait for a process to open a named pipe for writing. */
+export const pipeWriterMsMax = 2_000;
+
+/** The longest wait for the end of a pipe. Its writer may have to ask for a password first. */
+export const pipeMsMax = 60_000;
+
 /**
  * Reads a file, a pipe or a device to its end.
  *
- * @throws TextFault if it has more than `bytesMax` bytes; otherwise the error of the file system.
+ * @throws TextFault if it has more than `bytesMax` bytes or does not end; otherwise the error of the file
+ *   system.
  */
 export function readBytes(path: string, bytesMax: number): Buffer {
-  const file = openSync(path, 'r');
+  // Without `O_NONBLOCK`, a pipe that nobody writes to would block the process for ever.
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
-    const { size } = fstatSync(file);
+    const stats = fstatSync(file);
+    const { size } = stats;
+    if (stats.isDirectory()) throw new TextFault('it is a directory, not a file');
     if (size > bytesMax) throw new TextFault(`it has ${size} bytes, at most ${bytesMax} are read`);
     // The size of a pipe is 0, whatever comes through it.
     const chunk = Buffer.allocUnsafe(chunkBytes);
     const chunks: Buffer[] = [];
+    const startedAt = performance.now();
     let total = 0;
-    for (let count = readSync(file, chunk); count > 0; count = readSync(file, chunk)) {
-      total += count;
+    for (;;) {
+      const count = readAvailable(file, chunk);
+      const waitedMs = performance.now() - startedAt;
+      if (count === 0 && (total > 0 || !stats.isFIFO())) return Buffer.concat(chunks);
+      if (count === 0 && waitedMs > pipeWriterMsMax) {
+        throw new TextFault('it is a pipe, and no process writes to it');
+      }
+      if (count === undefined && waitedMs > pipeMsMax) {
+        throw new TextFault(`its writer has not finished after ${pipeMsMax / 1000} s`);
+      }
+      if (count) chunks.push(Buffer.from(chunk.subarray(0, count)));
+      else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2); // Sleeps for 2 ms.
+      total += count ?? 0;
       if (total > bytesMax)
         throw new TextFault(`it has more than the ${bytesMax} bytes that are read`);
-      chunks.push(Buffer.from(chunk.subarray(0, count)));
     }
-    return Buffer.concat(chunks);
   } finally {
     closeSync(file);
+  }
+}
+
+/** Returns the number of bytes read: 0 if there is no writer (any more), `undefined` if it is silent. */
+function readAvailable(file: number, buffer: Buffer): number | undefined {
+  try {
+    return readSync(file, buffer);
+  } catch (error) {
+    if (errorCode(error) === 'EAGAIN') return undefined;
+    throw error;
   }
 }
 

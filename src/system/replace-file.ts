@@ -27,7 +27,8 @@ export function replaceFile(path: string, content: string): void {
   // As root, the rename would replace even /dev/null, for the whole machine.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
-  const temporary = `${target}.new`;
+  // A file named `PATH.new` may well be the user's.
+  const temporary = `${target}.folkmoot.new`;
   rmSync(temporary, { force: true });
   try {
     writeWhole(temporary, content);

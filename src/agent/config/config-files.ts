@@ -15,6 +15,9 @@ export const configFileBytesMax = 1024 * 1024;
 /** Maximum number of configuration files. More of them mean that a directory was given by mistake. */
 export const configFilesMax = 1_024;
 
+/** Maximum size of all configuration files together. */
+export const configBytesMax = 32 * 1024 * 1024;
+
 /**
  * Reads files, and the `*.json` files of directories in lexical order, without subdirectories.
  *
@@ -22,12 +25,20 @@ export const configFilesMax = 1_024;
  */
 export async function readConfigFiles(paths: readonly string[]): Promise<readonly ConfigSource[]> {
   const sources: ConfigSource[] = [];
+  let bytes = 0;
   for (const path of paths) {
-    for (const file of await filesAt(path)) {
+    for await (const file of filesAt(path)) {
       if (sources.length === configFilesMax) {
         throw configError(path, `there are more than ${configFilesMax} files of configuration.`);
       }
-      sources.push(await readConfigFile(file));
+      const text = await reading(file, () => readTextFile(file, configFileBytesMax));
+      bytes += Buffer.byteLength(text);
+      if (bytes > configBytesMax) {
+        throw configError(path, `the configuration files have more than ${configBytesMax} bytes.`);
+      }
+      // HCL may also be written as JSON.
+      if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));
+      sources.push({ where: file, config: decodeConfig(text, file) });
     }
   }
   return sources;
@@ -40,11 +51,12 @@ export async function overlookedFiles(paths: readonly string[]): Promise<readonl
     // Windows hides the last extension and may capitalise others; editors use `.jsonc` and `.json5`
     // for JSON with comments.
     const names = (await isFolder(path)) ? await reading(path, () => readdir(path)) : [];
+    const present = new Set(names);
     for (const name of names.sort()) {
       const file = join(path, name);
       if (isHcl(name)) {
         // One that has been converted may stay, for Consul or for its comments.
-        if (!names.includes(jsonFor(name))) lines.push(`${file} is not read: ${hclRemedy(file)}`);
+        if (!present.has(jsonFor(name))) lines.push(`${file} is not read: ${hclRemedy(file)}`);
       } else if (/\.json(?:c|5|\.txt)?$/i.test(name) && !name.endsWith('.json')) {
         lines.push(`${file} is not read: of a directory only *.json is. Rename it.`);
       }
@@ -57,22 +69,13 @@ async function isFolder(path: string): Promise<boolean> {
   return (await reading(path, () => stat(path))).isDirectory();
 }
 
-async function filesAt(path: string): Promise<readonly string[]> {
-  if (!(await isFolder(path))) return [path];
+async function* filesAt(path: string): AsyncGenerator<string> {
+  if (!(await isFolder(path))) return yield path;
   const names = await reading(path, () => readdir(path));
-  const files: string[] = [];
   for (const name of names.filter((text) => text.endsWith('.json')).sort()) {
     const file = join(path, name);
-    if (!(await isFolder(file))) files.push(file);
+    if (!(await isFolder(file))) yield file;
   }
-  return files;
-}
-
-async function readConfigFile(file: string): Promise<ConfigSource> {
-  const text = await reading(file, () => readTextFile(file, configFileBytesMax));
-  // HCL may also be written as JSON.
-  if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));
-  return { where: file, config: decodeConfig(text, file) };
 }
 
 function isHcl(file: string): boolean {

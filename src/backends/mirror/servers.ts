@@ -1,7 +1,5 @@
 /** How to connect to each kind of server, by the scheme of its URL. Each kind is one entry of a table. */
 
-import { readFileSync } from 'node:fs';
-
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { connectConsul } from '../consul/connect-consul.ts';
@@ -9,6 +7,7 @@ import { connectEtcd } from '../etcd/connect-etcd.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Registry } from '../../registry/api.ts';
 import type { CheckTlsInput } from '../../registry/check-input.ts';
+import { readBytes } from '../../system/read-text.ts';
 import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -96,12 +95,15 @@ function loginOf(
   return name === '' ? {} : { user: name, password: password ?? rest };
 }
 
+/** Maximum size of a file of CA certificates. A system's whole bundle has about a quarter of that. */
+export const caFileBytesMax = 1024 * 1024;
+
 /** The certificate of the authority, whose file a variable names. */
 function tlsOf(environment: Variables, variable: string): { readonly tls?: CheckTlsInput } {
   const path = environment[variable] ?? '';
   if (path === '') return {};
   try {
-    return { tls: { ca: readFileSync(path) } };
+    return { tls: { ca: readBytes(path, caFileBytesMax) } };
   } catch (cause) {
     const reason = errorMessage(cause);
     throw new FolkmootError('ERR_OPTION', `$${variable} cannot be read: ${reason}`, {

@@ -24,3 +24,8 @@ it.each([
     message: expect.stringMatching(reason),
   });
 });
+
+it('refuses a CA file that has no end', async () => {
+  const endless = { ...tools, environment: { CONSUL_CACERT: '/dev/zero' } };
+  await expect(openSide('consul://a', endless)).rejects.toThrow('more than the 1048576 bytes');
+});

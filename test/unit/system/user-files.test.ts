@@ -1,5 +1,7 @@
 /** Files as people and their editors save them: the same value as a clean one, or a word on what is the matter. */
 
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,9 +10,9 @@ import { afterAll, describe, expect, it } from 'vitest';
 
 import { loadTagsFile } from '../../../src/agent/daemon/tags-file.ts';
 import { readConfigFiles } from '../../../src/agent/config/config-files.ts';
-import { parseJson } from '../../../src/system/parse-json.ts';
+import { jsonDepthMax, parseJson } from '../../../src/system/parse-json.ts';
 import { decodeText, readTextFile } from '../../../src/system/read-text.ts';
-import { loadKeyringFile } from '../../../src/workers/keyring-file.ts';
+import { loadKeyringFile, saveKeyringFile } from '../../../src/workers/keyring-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'folkmoot-user-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -82,4 +84,52 @@ describe('what is said of a fault in JSON', () => {
 
 it('a pipe or a device is not read beyond the limit, although its size is 0', async () => {
   await expect(readConfigFiles(['/dev/zero'])).rejects.toThrow('more than the 1048576 bytes');
+});
+
+it('a folder is refused as such', () => {
+  expect(() => loadKeyringFile(folder)).toThrow('it is a directory, not a file');
+});
+
+describe('a named pipe', () => {
+  const pipe = join(folder, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+
+  it('is read to its end, although its writer pauses', async () => {
+    const script = 'echo; exec > "$0"; printf one; sleep 0.05; printf two';
+    await once(spawn('sh', ['-c', script, pipe]).stdout, 'data');
+    expect(readTextFile(pipe, 100)).toBe('onetwo');
+  });
+
+  it('is refused if nobody writes to it', () => {
+    expect(() => loadTagsFile(pipe)).toThrow('it is a pipe, and no process writes to it');
+  });
+});
+
+describe('nesting in JSON', () => {
+  const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
+
+  it('is refused beyond the limit, also behind a comment', async () => {
+    expect(JSON.stringify(parseJson(nested(jsonDepthMax)))).toBe(nested(jsonDepthMax));
+    expect(() => parseJson(nested(jsonDepthMax + 1))).toThrow('nested more than 64 deep in line 1');
+    writeFileSync(path, `// 19" rack []\n{ "node_name": ${nested(100_000)} }`);
+    await expect(readConfigFiles([path])).rejects.toThrow('nested more than 64 deep in line 2');
+  });
+
+  it('does not count brackets in strings, comments and notes', () => {
+    const many = '['.repeat(100);
+    const text = `/* ${many} */ ["\\"${many}"] ${many}`;
+    expect(parseJson(text, { mayHaveMore: true })).toEqual([`"${many}`]);
+  });
+});
+
+it('configuration files are refused if they are too large together', async () => {
+  writeFileSync(path, JSON.stringify({ node_name: 'x'.repeat(1_000_000) }));
+  const paths = Array.from({ length: 34 }, () => path);
+  await expect(readConfigFiles(paths)).rejects.toThrow('have more than 33554432 bytes');
+});
+
+it("saving a file leaves the user's PATH.new alone", () => {
+  writeFileSync(`${path}.new`, 'the next keys');
+  saveKeyringFile(path, [new Uint8Array(16)]);
+  expect(readTextFile(`${path}.new`, 100)).toBe('the next keys');
 });

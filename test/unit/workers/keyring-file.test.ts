@@ -118,7 +118,7 @@ describe('saving a keyring file', () => {
 
   it('keeps the permissions of a file that is there, and leaves nothing beside it', () => {
     writeFileSync(path, '[]');
-    writeFileSync(`${path}.new`, 'left by one that was killed');
+    writeFileSync(`${path}.folkmoot.new`, 'left by one that was killed');
     chmodSync(path, 0o640);
     saveKeyringFile(path, [keyOf(16, 1)]);
     expect(statSync(path).mode & 0o777).toBe(0o640);
@@ -136,7 +136,7 @@ describe('saving a keyring file', () => {
 
   it('leaves the old file whole when the new one cannot be made', () => {
     saveKeyringFile(path, [keyOf(16, 1)]);
-    mkdirSync(`${path}.new`);
+    mkdirSync(`${path}.folkmoot.new`);
     expect(() => saveKeyringFile(path, [keyOf(16, 2)])).toThrow(/cannot be written/);
     expect(loadKeyringFile(path)).toEqual([keyOf(16, 1)]);
   });
