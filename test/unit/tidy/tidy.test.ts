@@ -27,7 +27,6 @@ const onTop = [
 const layers: Readonly<Record<string, readonly string[]>> = {
   model: [],
   system: ['model'],
-  loader: [],
   coordinates: ['model'],
   machines: ['model'],
   catalogue: ['model'],
@@ -46,7 +45,6 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   serving: ['system', 'model', 'node', 'clients', 'types:registry'],
   index: [...onTop, 'seeds', 'node', 'serving'],
   agent: [
-    'loader',
     'system',
     'model',
     'coordinates',
