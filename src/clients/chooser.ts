@@ -1,30 +1,26 @@
-/** Chooses the instance for the next attempt of a request, and remembers those that failed. */
+/** Chooses the instances for the requests to one host name: the first attempt, retries, and hedged copies. */
 
+import { errorCode, errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
-import type { Random } from '../model/random.ts';
+import { isServiceName } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from '../registry/api.ts';
-import { askedForOptions, demandRegistry } from './client-options.ts';
-import type { ResolvedClientOptions, ServiceReader } from './client-options.ts';
-import { addressOf, Ejections } from './ejections.ts';
-import type { Trial } from './outlier-detector.ts';
+import type { PreparedQuery } from '../registry/prepared-query.ts';
+import { addressOf } from './address-of.ts';
+import type { ResolvedClientOptions } from './client-options.ts';
+import type { Ejections } from './ejections.ts';
 import { readyOrLate } from './registry-ready.ts';
+import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
 import type { ServiceHost, ServiceName } from './service-host.ts';
-import { Standing, isSelective } from './standing.ts';
-import { countInZone } from './zone-preference.ts';
+import { ranks, Standing } from './standing.ts';
+import type { StandingContext } from './standing.ts';
 
-/** Maximum number of requests that wait for an instance at one time; further ones are refused. */
+/** Maximum number of requests of one client that wait for an instance. Further requests fail. */
 const waitingMax = 1_024;
 
-/** Maximum number of names whose instances are compared; beyond it, the oldest is forgotten. */
-const standingsMax = 1_024;
-
-/** After all ranks of a {@link Standing}. */
-const refusingRank = 4;
-
 /**
- * How an attempt ended without an answer. `refused`: no connection, so nothing was sent; `broken`: the
- * connection was lost after something may have been sent.
+ * How an attempt ended without a response. `refused`: there was no connection, so nothing was sent. `broken`: the
+ * attempt was lost or given up, and the instance may be tried again.
  */
 export type Failure = 'refused' | 'broken';
 
@@ -34,126 +30,128 @@ export interface FailedAttempt {
   readonly error: unknown;
 }
 
-/** Chooses instances for one client, by the registry's order and the client's own failed attempts. */
+/** The state that all choosers of one client share. */
+export interface SharedState extends StandingContext {
+  readonly options: ResolvedClientOptions;
+  readonly ejections: Ejections;
+  /** The number of requests that wait for an instance. */
+  waiting: number;
+}
+
 export class Chooser {
-  readonly #registry: ServiceReader;
-  readonly #options: ResolvedClientOptions;
-  readonly #ejections: Ejections;
-  readonly #now: () => number;
-  readonly #random: Random;
-  /** By the name in the URL, since that decides which instances are compared. */
-  readonly #standings = new Map<string, Standing>();
-  #waiting = 0;
-
-  /** @throws FolkmootError `ERR_OPTION` for options that the registry refuses. */
-  constructor(
-    registry: ServiceReader,
-    options: ResolvedClientOptions,
-    now: () => number,
-    random: Random = Math.random,
-  ) {
-    this.#registry = demandRegistry(registry, 'resolve');
-    // Checks the options now, so that invalid ones are not first noticed by a request.
-    registry.resolve(askedForOptions, { ...options.selection, ...options.order });
-    this.#options = options;
-    this.#ejections = new Ejections(options.ejectMs, now);
-    this.#now = now;
-    this.#random = random;
-  }
-
+  readonly target: ServiceHost;
+  readonly standing: Standing;
+  /** `undefined` if retries have no budget. */
+  readonly budget: RetryBudget | undefined;
+  readonly #shared: SharedState;
   /**
-   * The instance to try after `attempts`: first one that was not tried yet, ejected ones last; then one whose
-   * connection broke, because an idle connection may break although its server is healthy. An instance that
-   * refused a connection is not tried again. `undefined` if no instance is left, or `attemptsMax` is reached.
+   * One query for each way to split the name into a tag and a service. Empty if the registry cannot prepare queries.
    */
-  next(
-    target: ServiceHost,
-    attempts: readonly FailedAttempt[],
-    key?: string,
-  ): ServiceInstance | undefined {
-    if (attempts.length >= this.#options.attemptsMax) return undefined;
-    const standing = this.#standingOf(target);
-    const instances = this.#resolve(target, key, standing);
-    if (attempts.length === 0) return this.#best(instances, standing);
-    const failures = new Map(
-      attempts.map(({ instance, failure }) => [addressOf(instance), failure]),
+  readonly #queries: readonly PreparedQuery[];
+
+  constructor(target: ServiceHost, shared: SharedState) {
+    const { registry, options, now } = shared;
+    this.target = target;
+    this.#shared = shared;
+    this.standing = new Standing(target, shared);
+    this.budget = options.retryBudget && new RetryBudget(options.retryBudget, now);
+    // For an invalid name, `resolve` throws later, where the error reaches the request.
+    const readings = isServiceName(target.service) ? readingsOf(target) : [];
+    this.#queries = readings.flatMap(
+      (name) => registry.prepare?.(name.service, this.#resolveOptions(name)) ?? [],
     );
-    const fresh = instances.filter((instance) => !failures.has(addressOf(instance)));
-    if (fresh.length > 0) return this.#best(fresh, standing);
-    return instances.find((instance) => failures.get(addressOf(instance)) === 'broken');
   }
 
-  /** The instance for a hedged copy of a request; `undefined` if all were `asked` already. */
-  beside(
-    target: ServiceHost,
-    asked: readonly ServiceInstance[],
-    key?: string,
-  ): ServiceInstance | undefined {
-    const standing = this.#standingOf(target);
-    const addresses = new Set(asked.map(addressOf));
-    const fresh = this.#resolve(target, key, standing).filter(
-      (one) => !addresses.has(addressOf(one)),
-    );
-    return this.#best(fresh, standing);
+  /** The instance for the first attempt of a request. `key` is the key for rendezvous hashing. */
+  first(key?: string): ServiceInstance | undefined {
+    const query = key === undefined ? this.#query() : undefined;
+    if (query === undefined) return this.#best(this.#observed(key));
+    this.standing.observe(query.instances);
+    const picked = query.pick();
+    if (picked === undefined) return undefined;
+    // Usually the strategy's first choice is fine, and the other instances need not be put in order.
+    const rank = this.#rank(picked);
+    if (rank === ranks.fine) return picked;
+    const others = this.#resolve(key).filter((instance) => instance !== picked);
+    return this.#best(others, picked, rank);
   }
 
   /**
-   * Waits for the registry to be ready, and then for an instance, for `waitMs` at most.
+   * The instance for a retry, which counts against the budget. Instances that were not tried yet come first. Next
+   * comes an instance whose connection broke, because an idle connection may break although its server is healthy.
+   * An instance that refused a connection is not tried again.
+   */
+  retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
+    if (failures.length >= this.#shared.options.attemptsMax) return undefined;
+    const tried = new Map(failures.map(({ instance, failure }) => [addressOf(instance), failure]));
+    const instances = this.#observed(key);
+    const instance =
+      this.#best(instances.filter((one) => !tried.has(addressOf(one)))) ??
+      instances.find((one) => tried.get(addressOf(one)) === 'broken');
+    return this.#withinBudget(instance);
+  }
+
+  /**
+   * Chooses the instance for a hedged copy of a request, leaving out the instances in `asked`. The copy counts against
+   * the retry budget.
+   */
+  beside(asked: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
+    const addresses = new Set(asked.map(addressOf));
+    const isCandidate = (instance: ServiceInstance): boolean =>
+      !addresses.has(addressOf(instance)) && !this.#shared.silences.isAvoided(instance);
+    return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate)));
+  }
+
+  /** Chooses an instance to replace the `silent` one. Returns `undefined` if the attempt should stay where it is. */
+  instead(
+    silent: ServiceInstance,
+    failures: readonly FailedAttempt[],
+    key?: string,
+  ): ServiceInstance | undefined {
+    const asked = [silent, ...failures.map(({ instance }) => instance)];
+    return asked.length < this.#shared.options.attemptsMax ? this.beside(asked, key) : undefined;
+  }
+
+  /**
+   * Waits until the registry is ready, and then at most `waitMs` for an instance.
    *
-   * @throws FolkmootError `ERR_NO_INSTANCE` when none came, `ERR_OVERLOAD` when too many requests wait; the
+   * @throws FolkmootError `ERR_NO_INSTANCE` if no instance appears, `ERR_OVERLOAD` if too many requests wait; the
    *   signal's reason.
    */
-  async wait(target: ServiceHost, signal: AbortSignal): Promise<void> {
-    const { waitMs, connectTimeoutMs } = this.#options;
-    const isReady = this.#registry.isReady !== false;
-    if (waitMs === 0 && isReady) throw this.noInstance(target, []);
-    if (this.#waiting >= waitingMax) {
-      const message = `${waitingMax} requests wait for instances already. Wait less long (waitMs), or ask less often.`;
+  async wait(signal: AbortSignal): Promise<void> {
+    const shared = this.#shared;
+    const { waitMs, connectTimeoutMs } = shared.options;
+    const isReady = shared.registry.isReady !== false;
+    if (waitMs === 0 && isReady) throw this.noInstance([]);
+    if (shared.waiting >= waitingMax) {
+      const message = `${waitingMax} requests are already waiting for an instance. Lower waitMs, or send fewer requests.`;
       throw new FolkmootError('ERR_OVERLOAD', message, { limit: 'waitingMax', max: waitingMax });
     }
-    this.#waiting += 1;
+    shared.waiting += 1;
     try {
-      if (!isReady) await readyOrLate(this.#registry, connectTimeoutMs, signal);
-      await this.#waitForInstance(target, signal);
+      if (!isReady) await readyOrLate(shared.registry, connectTimeoutMs, signal);
+      await this.#waitForInstance(signal);
     } finally {
-      this.#waiting -= 1;
+      shared.waiting -= 1;
     }
   }
 
-  /** Called when a request is sent to an instance; `undefined` if instances are not compared. */
-  begin(target: ServiceHost, instance: ServiceInstance): Trial | undefined {
-    return this.#standingOf(target)?.begin(instance);
-  }
-
-  /** Notes that connecting to an instance has failed. */
-  refused(instance: ServiceInstance): void {
-    this.#ejections.add(addressOf(instance));
-  }
-
-  /** Whether connecting to an instance has failed recently. */
-  isEjected(instance: ServiceInstance): boolean {
-    return this.#ejections.has(addressOf(instance));
-  }
-
-  answered(instance: ServiceInstance): void {
-    this.#ejections.delete(addressOf(instance));
-  }
-
-  /** The error of a request for which there was no instance, or none that could be reached. */
-  noInstance(target: ServiceHost, attempts: readonly FailedAttempt[]): FolkmootError {
-    const { host } = target;
-    const { service, tag } = meaningOf(target, this.#registry);
-    const known = this.#registry.resolve(service, { healthy: false }).length;
-    const failures = attempts.map(({ instance: { node, id, ...where }, error }) => ({
-      node,
-      id,
-      address: addressOf(where),
-      reason: reasonOf(error),
+  /** The error of a request that found no instance, or could not connect to any. */
+  noInstance(attempts: readonly FailedAttempt[]): FolkmootError {
+    const { registry } = this.#shared;
+    const { host } = this.target;
+    const { service, tag } = meaningOf(this.target, registry);
+    const known = registry.resolve(service, { healthy: false }).length;
+    const failures = attempts.map(({ instance, error }) => ({
+      node: instance.node,
+      id: instance.id,
+      address: addressOf(instance),
+      reason: errorCode(error) ?? errorMessage(error),
     }));
     const details = { service, known, ...(tag !== undefined && { tag }), failures };
     const cause = attempts.at(-1)?.error;
     const remedy =
-      this.#registry.isReady === false
+      registry.isReady === false
         ? 'The registry does not have the services of its cluster yet: await registry.ready() first'
         : 'See whether it is registered and its checks pass';
     const message =
@@ -163,78 +161,68 @@ export class Chooser {
     return new FolkmootError('ERR_NO_INSTANCE', message, details, { cause });
   }
 
-  async #waitForInstance(target: ServiceHost, signal: AbortSignal): Promise<void> {
+  async #waitForInstance(signal: AbortSignal): Promise<void> {
+    const { registry, options } = this.#shared;
     const over = new AbortController();
-    const timer = setTimeout(() => {
-      over.abort(this.noInstance(target, []));
-    }, this.#options.waitMs);
-    const options = { signal: AbortSignal.any([signal, over.signal]) };
+    const timer = setTimeout(() => over.abort(this.noInstance([])), options.waitMs);
+    const either = AbortSignal.any([signal, over.signal]);
+    const waitFor = (name: ServiceName): Promise<unknown> =>
+      registry.waitFor(name.service, { ...this.#resolveOptions(name, {}), signal: either });
     try {
-      await Promise.race(
-        readingsOf(target).map((name) =>
-          this.#registry.waitFor(name.service, { ...this.#selection(name), ...options }),
-        ),
-      );
+      await Promise.race(readingsOf(this.target).map(waitFor));
     } finally {
       clearTimeout(timer);
       over.abort();
     }
   }
 
-  /** Called for each attempt, because the instances may have changed since the last one. */
-  #resolve(
-    target: ServiceHost,
-    key: string | undefined,
-    standing: Standing | undefined,
-  ): readonly ServiceInstance[] {
-    const name = meaningOf(target, this.#registry);
-    const instances = this.#registry.resolve(name.service, {
-      ...this.#selection(name),
-      ...(key === undefined ? this.#options.order : { strategy: 'rendezvous', key }),
-    });
-    standing?.observe(instances);
+  /** The query for the longest service name that is registered, as in {@link meaningOf}. */
+  #query(): PreparedQuery | undefined {
+    const queries = this.#queries;
+    if (queries.length < 2) return queries[0];
+    return queries.find((query) => query.isRegistered) ?? queries.at(-1);
+  }
+
+  #observed(key: string | undefined): readonly ServiceInstance[] {
+    const instances = this.#resolve(key);
+    this.standing.observe(this.#query()?.instances ?? instances);
     return instances;
   }
 
-  /** The first instance of the best rank. One that could not be connected to comes last. */
+  #resolve(key: string | undefined): readonly ServiceInstance[] {
+    const { registry, options } = this.#shared;
+    const name = meaningOf(this.target, registry);
+    const order = key === undefined ? options.order : ({ strategy: 'rendezvous', key } as const);
+    return registry.resolve(name.service, this.#resolveOptions(name, order));
+  }
+
+  #resolveOptions(
+    { tag }: ServiceName,
+    order: ResolveOptions = this.#shared.options.order,
+  ): ResolveOptions {
+    return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
+  }
+
+  /** The first instance of the lowest rank, or `best` if no instance has a lower rank than `bestRank`. */
   #best(
     instances: readonly ServiceInstance[],
-    standing: Standing | undefined,
+    best?: ServiceInstance,
+    bestRank = Infinity,
   ): ServiceInstance | undefined {
-    if (this.#ejections.size === 0 && standing === undefined) return instances[0];
-    let best: ServiceInstance | undefined;
-    let bestRank = Infinity;
     for (const instance of instances) {
-      const isRefusing = this.#ejections.has(addressOf(instance));
-      const rank = isRefusing ? refusingRank : (standing?.rank(instance) ?? 0);
-      if (rank === 0) return instance;
+      const rank = this.#rank(instance);
+      if (rank === ranks.fine) return instance;
       if (rank < bestRank) [best, bestRank] = [instance, rank];
     }
     return best;
   }
 
-  #standingOf(target: ServiceHost): Standing | undefined {
-    const { host } = target;
-    if (!isSelective(this.#options)) return undefined;
-    const known = this.#standings.get(host);
-    if (known !== undefined) return known;
-    const [oldest] = this.#standings.keys();
-    if (this.#standings.size >= standingsMax && oldest !== undefined) {
-      this.#standings.delete(oldest);
-    }
-    const countAll = (zone: string): number =>
-      countInZone(this.#registry, meaningOf(target, this.#registry), zone);
-    const standing = new Standing(this.#options, countAll, this.#now, this.#random);
-    this.#standings.set(host, standing);
-    return standing;
+  #rank(instance: ServiceInstance): number {
+    const rank = this.standing.rank(instance);
+    return this.#shared.ejections.has(instance) ? Math.max(rank, ranks.refusing) : rank;
   }
 
-  #selection({ tag }: ServiceName): ResolveOptions {
-    return tag === undefined ? this.#options.selection : { ...this.#options.selection, tag };
+  #withinBudget(instance: ServiceInstance | undefined): ServiceInstance | undefined {
+    return instance !== undefined && (this.budget?.retry() ?? true) ? instance : undefined;
   }
-}
-
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return 'code' in error && typeof error.code === 'string' ? error.code : error.message;
 }

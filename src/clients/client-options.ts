@@ -1,8 +1,9 @@
 /** The options that all clients of the registry have, and their defaults. */
 
 import { optionError } from '../model/option-error.ts';
+import { parseInteger } from '../model/parse-option.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
-import { atLeast } from './at-least.ts';
+import type { PreparedQuery } from '../registry/prepared-query.ts';
 import { resolveOutlierDetection } from './outlier-options.ts';
 import type { OutlierDetectionOptions, ResolvedOutlierDetection } from './outlier-options.ts';
 import { resolveRetryBudget } from './retry-budget.ts';
@@ -13,9 +14,12 @@ import type { ResolvedSlowStart, SlowStartOptions } from './slow-start.ts';
 import { resolveZonePreference } from './zone-preference.ts';
 import type { ResolvedZonePreference, ZonePreferenceOptions } from './zone-preference.ts';
 
-/** What a client needs of a registry. */
+/** The parts of a registry that a client uses. */
 export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
-  Partial<Pick<Registry, 'isReady' | 'ready'>>;
+  Partial<Pick<Registry, 'isReady' | 'ready' | 'reachability'>> & {
+    /** @internal Without this method, a client calls `resolve` for each request. */
+    prepare?(service: string, options: ResolveOptions): PreparedQuery;
+  };
 
 /** Which instances are used, in which order, and what happens when one cannot be reached. */
 export interface ClientOptions extends Pick<
@@ -27,55 +31,55 @@ export interface ClientOptions extends Pick<
   /** Maximum number of attempts for one request or connection, including the first. Default 3, at least 1. */
   readonly attemptsMax?: number;
   /**
-   * How long an instance that could not be connected to is used only if there is no other, in milliseconds.
-   * Default 10,000; 0 turns this off.
+   * How long the client prefers other instances after a connection to an instance has failed, in milliseconds. Default
+   * 10,000. 0 turns this off.
    */
   readonly ejectMs?: number;
   /**
-   * How long to wait for an instance if there is none, in milliseconds. Default 0: not at all. For a registry
-   * that is not ready yet, a request waits up to `connectTimeoutMs` before that.
+   * How long a request waits for an instance if the service has none, in milliseconds. Default 0. If the registry is
+   * not ready yet, the request first waits up to `connectTimeoutMs` for the registry.
    */
   readonly waitMs?: number;
-  /** How long connecting to an instance may take, in milliseconds. Default 3,000. */
+  /** The timeout for connecting to an instance, in milliseconds. Default 3,000. */
   readonly connectTimeoutMs?: number;
   /**
-   * Aborts a request to an instance whose node has failed when no data was exchanged with the instance for
-   * this many milliseconds. Default 1,000.
+   * A request is aborted if its instance's node has failed and no data was exchanged for this many milliseconds.
+   * Default 1,000.
    */
   readonly silenceMs?: number;
   /**
-   * Uses an instance that answers with errors, or much more slowly than the others, only if there is no other,
-   * for some time. `true`: with the defaults. Default `false`.
+   * Avoids an instance for some time if it returns errors or is much slower than the others. `true` uses the default
+   * settings. Default `false`.
    */
   readonly outlierDetection?: boolean | OutlierDetectionOptions;
-  /** Gives new instances few requests at first. `true`: with the defaults. Default `false`. */
+  /** Sends only a few requests to a new instance at first. `true` uses the default settings. Default `false`. */
   readonly slowStart?: boolean | SlowStartOptions;
   /**
-   * The zone whose instances are used while enough of them are healthy; below, other zones get a share. Unlike
-   * the strategy `zone-first`, which leaves the zone only when it has no instance.
+   * Keeps requests in this zone while enough of its instances are healthy. Otherwise other zones get a share. In
+   * contrast, the strategy `zone-first` leaves the zone only when no instance is left there.
    */
   readonly preferZone?: string | ZonePreferenceOptions;
   /**
-   * Limits how often requests are sent again to a share of all requests. `true`: with the defaults. Default
-   * `false`: only `attemptsMax` limits it.
+   * Limits retries to a percentage of all requests. `true` uses the default settings. Default `false`, so only
+   * `attemptsMax` limits retries.
    */
   readonly retryBudget?: boolean | RetryBudgetOptions;
 }
 
-export interface ResolvedClientOptions {
+/** The options that HTTP and gRPC clients share. A feature that is off is `undefined`. */
+export interface StandingOptions {
   readonly suffix: string;
+  readonly silenceMs: number;
+  readonly outlierDetection: ResolvedOutlierDetection | undefined;
+  readonly slowStart: ResolvedSlowStart | undefined;
+  readonly preferZone: ResolvedZonePreference | undefined;
+}
+
+export interface ResolvedClientOptions extends StandingOptions {
   readonly attemptsMax: number;
   readonly ejectMs: number;
   readonly waitMs: number;
   readonly connectTimeoutMs: number;
-  readonly silenceMs: number;
-  /** `undefined`: it is off. */
-  readonly outlierDetection: ResolvedOutlierDetection | undefined;
-  /** `undefined`: it is off. */
-  readonly slowStart: ResolvedSlowStart | undefined;
-  /** `undefined`: all zones are alike. */
-  readonly preferZone: ResolvedZonePreference | undefined;
-  /** `undefined`: it is off. */
   readonly retryBudget: ResolvedRetryBudget | undefined;
   /** Which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
@@ -102,23 +106,21 @@ export const clientOptions = [
   'zone',
 ] as const satisfies readonly (keyof ClientOptions)[];
 
-/** The service name of a trial call that only checks options. The service need not exist. */
+/** A placeholder service name for calls that only validate options. The service need not exist. */
 export const askedForOptions = 'options';
 
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid. */
 export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
   const { healthy, minHealthy, near, strategy, zone } = options;
   return {
-    suffix: parseSuffix(options.suffix ?? defaultSuffix),
-    attemptsMax: atLeast(1, 'attemptsMax', options.attemptsMax ?? 3),
-    ejectMs: atLeast(0, 'ejectMs', options.ejectMs ?? 10_000),
-    waitMs: atLeast(0, 'waitMs', options.waitMs ?? 0),
-    connectTimeoutMs: atLeast(1, 'connectTimeoutMs', options.connectTimeoutMs ?? 3_000),
-    silenceMs: atLeast(1, 'silenceMs', options.silenceMs ?? 1_000),
-    slowStart: resolveSlowStart(options.slowStart),
-    preferZone: resolveZonePreference(options.preferZone),
+    ...resolveStandingOptions(options),
+    attemptsMax: parseInteger('attemptsMax', options.attemptsMax ?? 3, { min: 1 }),
+    ejectMs: parseInteger('ejectMs', options.ejectMs ?? 10_000, { min: 0 }),
+    waitMs: parseInteger('waitMs', options.waitMs ?? 0, { min: 0 }),
+    connectTimeoutMs: parseInteger('connectTimeoutMs', options.connectTimeoutMs ?? 3_000, {
+      min: 1,
+    }),
     retryBudget: resolveRetryBudget(options.retryBudget),
-    outlierDetection: resolveOutlierDetection(options.outlierDetection),
     selection: {
       hasPort: true,
       ...(healthy !== undefined && { healthy }),
@@ -130,6 +132,17 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
       // `rendezvous` needs a key; requests without one use the default order.
       ...(strategy !== undefined && strategy !== 'rendezvous' && { strategy }),
     },
+  };
+}
+
+/** @throws FolkmootError `ERR_OPTION` for a value that is not valid. */
+export function resolveStandingOptions(options: ClientOptions): StandingOptions {
+  return {
+    suffix: parseSuffix(options.suffix ?? defaultSuffix),
+    silenceMs: parseInteger('silenceMs', options.silenceMs ?? 1_000, { min: 1 }),
+    outlierDetection: resolveOutlierDetection(options.outlierDetection),
+    slowStart: resolveSlowStart(options.slowStart),
+    preferZone: resolveZonePreference(options.preferZone),
   };
 }
 
@@ -146,8 +159,8 @@ export function demandRegistry<Method extends keyof Registry, T extends Pick<Reg
   throw optionError('registry', registry, 'Give what createRegistry made.');
 }
 
-/** Normalises a suffix for the comparison with host names. An empty one is refused, since no name would match it. */
-export function parseSuffix(suffix: unknown): string {
+/** Normalises a suffix so that it can be compared with host names. An empty suffix is refused. */
+function parseSuffix(suffix: unknown): string {
   const text = typeof suffix === 'string' ? suffix.toLowerCase().replaceAll(/^\.|\.$/g, '') : '';
   if (text !== '') return text;
   throw optionError('suffix', suffix, `Give what names of services end in: '${defaultSuffix}'.`);

@@ -1,6 +1,6 @@
 /**
- * Deadlines that go from one service to the next, so that none works on for a caller who has given up. Requests
- * carry the time that is left, because the clocks of machines differ.
+ * Passes deadlines from one service to the next, so that no service keeps working for a caller that has given up. A
+ * request carries the remaining time and not a timestamp, because the clocks of machines differ.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -9,10 +9,10 @@ import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
 import { timerMsMax } from '../model/timer.ts';
 
-/** The header in which Envoy, too, gives a server the milliseconds that are left. */
+/** The header that tells a server how many milliseconds are left. Envoy uses the same header. */
 export const deadlineHeader = 'x-envoy-expected-rq-timeout-ms';
 
-/** What a server was asked: a request of `node:http`, of a framework or of `fetch`, or a call of grpc-js. */
+/** An incoming request from `node:http`, a framework or `fetch`, or an incoming call from grpc-js. */
 export type ServedRequest =
   | { readonly headers: Headers | Readonly<Record<string, string | readonly string[] | undefined>> }
   | { getDeadline(): Date | number };
@@ -29,7 +29,7 @@ export class Deadline {
     this.#at = performance.now() + timeoutMs;
   }
 
-  /** Whole milliseconds; 0 when it has passed. */
+  /** The remaining time in whole milliseconds, or 0 if the deadline has passed. */
   get leftMs(): number {
     return Math.max(0, Math.ceil(this.#at - performance.now()));
   }
@@ -39,7 +39,7 @@ export class Deadline {
     return String(Math.max(1, this.leftMs));
   }
 
-  /** The error of a request to `host` that is not done in time. */
+  /** The error for a request to `host` that has missed the deadline. */
   error(host: string): FolkmootError {
     const timeoutMs = this.#timeoutMs;
     const message = `The deadline of ${timeoutMs} ms has passed before ${host} had answered. See why it is slow, or allow more time.`;
@@ -48,10 +48,10 @@ export class Deadline {
 }
 
 /**
- * Runs `work`. Requests that it makes to services, also after an `await`, end `timeoutMs` from now, and pass on
- * the time that is left. Inside another deadline, the earlier one holds.
+ * Runs `work` with a deadline `timeoutMs` from now. The deadline applies to all requests to services that `work` makes,
+ * even after an `await`. If deadlines are nested, the earlier one applies.
  *
- * @throws FolkmootError `ERR_OPTION` if `timeoutMs` is no number.
+ * @throws FolkmootError `ERR_OPTION` if `timeoutMs` is not a number.
  */
 export function withDeadline<T>(timeoutMs: number, work: () => T): T {
   if (typeof timeoutMs !== 'number' || Number.isNaN(timeoutMs)) {
@@ -61,17 +61,17 @@ export function withDeadline<T>(timeoutMs: number, work: () => T): T {
   return storage.run(new Deadline(Math.max(0, timeoutMs)), work);
 }
 
-/** In a server: runs `work` as {@link withDeadline} does, with the time that the caller has left, if it says so. */
+/** Runs `work` with the deadline of an incoming request, if the request has one. See {@link withDeadline}. */
 export function withDeadlineOf<T>(request: ServedRequest, work: () => T): T {
   return withoutDeadline(() => withDeadline(timeoutMsOf(request), work));
 }
 
-/** Runs `work` outside any deadline: for what goes on after the caller has its answer. */
+/** Runs `work` without a deadline. Use it for work that continues after the response is sent. */
 export function withoutDeadline<T>(work: () => T): T {
   return storage.run(undefined, work);
 }
 
-/** The milliseconds until the present deadline: 0 when it has passed, `Infinity` without one. */
+/** Returns the milliseconds until the current deadline: 0 if it has passed, and `Infinity` if there is none. */
 export function timeLeftMs(): number {
   return storage.getStore()?.leftMs ?? Infinity;
 }

@@ -1,34 +1,56 @@
-/** Detects when addresses of a service disappear, for services to which there are connections. */
+/** Tells a client which of its connections lead to an instance that was removed or is no longer healthy. */
 
 import type { Subscription } from 'rxjs';
 
 import type { ServiceInstance } from '../registry/api.ts';
+import { addressOf } from './address-of.ts';
 import type { ServiceReader } from './client-options.ts';
-import { addressOf } from './ejections.ts';
 
-type Addresses = Pick<ReadonlySet<string>, 'has'>;
+interface Followed<Connection> {
+  readonly connections: Set<Connection>;
+  readonly subscription: Subscription;
+}
 
-export class Departures {
+/** Watches a service for as long as there is a connection, or a pool of connections, to one of its instances. */
+export class Departures<Connection extends { readonly instance: ServiceInstance }> {
   readonly #registry: Pick<ServiceReader, 'watch'>;
-  readonly #onChange: (service: string, addresses: Addresses) => void;
-  readonly #followed = new Map<string, Subscription>();
+  readonly #onDeparture: (connection: Connection) => void;
+  readonly #services = new Map<string, Followed<Connection>>();
 
-  /** `onChange` gets all addresses of a service that can be used, at once and after each change. */
   constructor(
     registry: Pick<ServiceReader, 'watch'>,
-    onChange: (service: string, addresses: Addresses) => void,
+    onDeparture: (connection: Connection) => void,
   ) {
     this.#registry = registry;
-    this.#onChange = onChange;
+    this.#onDeparture = onDeparture;
   }
 
-  /** How many services are followed. */
-  get size(): number {
-    return this.#followed.size;
+  /**
+   * A new connection is not checked until the service changes, because `minHealthy` may have chosen an unhealthy
+   * instance on purpose.
+   */
+  add(connection: Connection): void {
+    const { service } = connection.instance;
+    const followed = this.#services.get(service) ?? this.#follow(service);
+    followed.connections.add(connection);
   }
 
-  follow(service: string): void {
-    if (this.#followed.has(service)) return;
+  delete(connection: Connection): void {
+    const { service } = connection.instance;
+    const followed = this.#services.get(service);
+    followed?.connections.delete(connection);
+    if (followed?.connections.size !== 0) return;
+    followed.subscription.unsubscribe();
+    this.#services.delete(service);
+  }
+
+  close(): void {
+    for (const { subscription } of this.#services.values()) subscription.unsubscribe();
+    this.#services.clear();
+  }
+
+  #follow(service: string): Followed<Connection> {
+    const connections = new Set<Connection>();
     /** The number of instances at each address. */
     const counts = new Map<string, number>();
     const count = (instances: readonly ServiceInstance[], by: 1 | -1): void => {
@@ -41,18 +63,12 @@ export class Departures {
     const subscription = this.#registry.watch(service).subscribe((changes) => {
       count([...changes.added, ...changes.changed], 1);
       count([...changes.removed, ...changes.previous], -1);
-      this.#onChange(service, counts);
+      for (const connection of connections) {
+        if (!counts.has(addressOf(connection.instance))) this.#onDeparture(connection);
+      }
     });
-    this.#followed.set(service, subscription);
-  }
-
-  forget(service: string): void {
-    this.#followed.get(service)?.unsubscribe();
-    this.#followed.delete(service);
-  }
-
-  close(): void {
-    for (const subscription of this.#followed.values()) subscription.unsubscribe();
-    this.#followed.clear();
+    const followed = { connections, subscription };
+    this.#services.set(service, followed);
+    return followed;
   }
 }

@@ -1,21 +1,15 @@
-/** Remembers the addresses to which connecting has failed recently, so that they are tried last for some time. */
+/** Remembers the addresses to which a connection has failed recently, so that they are tried last for some time. */
 
 import type { ServiceInstance } from '../registry/api.ts';
+import { addressOf } from './address-of.ts';
+import { BoundedMap } from './bounded-map.ts';
 
-/** Maximum number of addresses that are remembered; beyond it, the oldest is forgotten. */
+/** Maximum number of addresses that are remembered. Beyond it, the oldest address is forgotten. */
 const ejectionsMax = 4_096;
 
-/**
- * The address of an instance as `host:port`. Failures are remembered by it, whichever instance is registered
- * there.
- */
-export function addressOf({ address, port }: Pick<ServiceInstance, 'address' | 'port'>): string {
-  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
-}
-
-/** The ejected addresses, each until a certain time of the clock `now`. */
 export class Ejections {
-  readonly #until = new Map<string, number>();
+  /** The time at which each ejection ends, by address. */
+  readonly #until = new BoundedMap<string, number>(ejectionsMax);
   readonly #ejectMs: number;
   readonly #now: () => number;
 
@@ -28,25 +22,20 @@ export class Ejections {
     return this.#until.size;
   }
 
-  add(address: string): void {
-    if (this.#ejectMs === 0) return;
-    // Deleted and set again, so that the first address is always the oldest.
-    this.#until.delete(address);
-    this.#until.set(address, this.#now() + this.#ejectMs);
-    const [oldest] = this.#until.keys();
-    if (this.#until.size > ejectionsMax && oldest !== undefined) this.#until.delete(oldest);
+  add(instance: ServiceInstance): void {
+    if (this.#ejectMs > 0) this.#until.set(addressOf(instance), this.#now() + this.#ejectMs);
   }
 
-  /** Called when an address answers again. */
-  delete(address: string): void {
-    this.#until.delete(address);
+  /** Called when an instance answers. */
+  delete(instance: ServiceInstance): void {
+    if (this.#until.size > 0) this.#until.delete(addressOf(instance));
   }
 
-  has(address: string): boolean {
-    const until = this.#until.get(address);
+  has(instance: ServiceInstance): boolean {
+    const until = this.#until.size > 0 ? this.#until.get(addressOf(instance)) : undefined;
     if (until === undefined) return false;
     if (this.#now() < until) return true;
-    this.#until.delete(address);
+    this.delete(instance);
     return false;
   }
 }

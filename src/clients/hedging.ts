@@ -1,20 +1,20 @@
-/** The option by which a slow read is also sent to another instance. Its names are those of gRPC's proposal A6. */
+/** Hedging: a slow read is also sent to another instance. The option names come from gRPC's proposal A6. */
 
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
+import { parseInteger } from '../model/parse-option.ts';
 import { timerMsMax } from '../model/timer.ts';
-import { atLeast } from './at-least.ts';
 
 /** Maximum number of copies of one request, as in gRPC. */
 const copiesMax = 5;
 
 export interface HedgingOptions {
   /**
-   * How long to wait for an answer before one more instance is asked, in milliseconds. With the 95th percentile
-   * of the usual time, one request in twenty is sent twice.
+   * How long to wait for a response before sending the request to another instance, in milliseconds. If you set this to
+   * the 95th percentile of the latency, one request in twenty is sent twice.
    */
   readonly hedgingDelayMs: number;
-  /** How many instances are asked at most, including the first. Default 2, at most 5. */
+  /** Maximum number of copies of a request, including the first. Default 2, at most 5. */
   readonly maxAttempts?: number;
 }
 
@@ -26,8 +26,8 @@ export function resolveHedging(given: HedgingOptions): ResolvedHedging {
     throw optionError('hedging', given, 'Give an object such as { hedgingDelayMs: 50 }.');
   }
   refuseUnknown('hedging', given, ['hedgingDelayMs', 'maxAttempts']);
-  const delayMs = atLeast(0, 'hedging.hedgingDelayMs', given.hedgingDelayMs);
-  const maxAttempts = atLeast(2, 'hedging.maxAttempts', given.maxAttempts ?? 2);
+  const delayMs = parseInteger('hedging.hedgingDelayMs', given.hedgingDelayMs, { min: 0 });
+  const maxAttempts = parseInteger('hedging.maxAttempts', given.maxAttempts ?? 2, { min: 2 });
   if (maxAttempts > copiesMax) {
     throw optionError('hedging.maxAttempts', maxAttempts, `Give at most ${copiesMax}.`);
   }

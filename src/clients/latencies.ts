@@ -1,6 +1,6 @@
-/** Counts times by their order of magnitude, which needs little memory however many there are. */
+/** A histogram of latencies with logarithmic buckets. Its size does not depend on the number of samples. */
 
-/** Buckets for each doubling of the time: a median is exact to 5 per cent. */
+/** The number of buckets for each doubling of the latency. With 8, the median is accurate to 5 per cent. */
 const bucketsPerDoubling = 8;
 /** The last bucket is for everything above about a minute. */
 const bucketsMax = 16 * bucketsPerDoubling;

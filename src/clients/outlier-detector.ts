@@ -5,31 +5,31 @@
  */
 
 import type { ServiceInstance } from '../registry/api.ts';
-import { addressOf } from './ejections.ts';
+import { addressOf } from './address-of.ts';
 import { Latencies } from './latencies.ts';
 import type { ResolvedOutlierDetection } from './outlier-options.ts';
 
 /**
- * How a request ended for its instance. `unknown`: its caller gave it up, which says how long it took at
- * least, but not whether the instance is at fault.
+ * The result of a request. `unknown` means that the caller cancelled it: the elapsed time counts as a latency, but the
+ * request counts as neither a success nor a failure.
  */
 export type TrialResult = 'success' | 'failure' | 'unknown';
 
 /** A request that was sent to an instance. */
 export interface Trial {
-  /** The answer begins, though it may still turn out to be an error: ends the time that is measured. */
+  /** Records the latency when the response begins. The request may still fail afterwards. */
   answered(): void;
-  /** Further calls have no effect. */
+  /** Records the result. Only the first call has an effect. */
   end(verdict: TrialResult): void;
 }
 
 interface Running {
   readonly startedAt: number;
-  /** Whether its time was counted: its answer has begun, or took so long that a comparison counted it. */
+  /** Whether the request's latency was recorded already. */
   isTimed: boolean;
 }
 
-/** What is known of one address. The counts are those since the last comparison. */
+/** The statistics of one address. `successes`, `failures` and `latencies` cover the current interval. */
 class Host {
   successes = 0;
   failures = 0;
@@ -37,7 +37,7 @@ class Host {
   readonly running = new Set<Running>();
   failuresInARow = 0;
   ejectedUntil = 0;
-  /** How often it was ejected; decreases with every interval in which it is not. */
+  /** The number of ejections. It decreases by one for each interval without an ejection. */
   ejections = 0;
 
   get volume(): number {
@@ -45,7 +45,7 @@ class Host {
   }
 }
 
-/** The detector for the instances that one client has for one name. */
+/** Detects outliers among the instances that one client uses for one host name. */
 export class OutlierDetector {
   readonly #options: ResolvedOutlierDetection;
   readonly #now: () => number;
@@ -60,7 +60,7 @@ export class OutlierDetector {
     this.#compareAt = now() + options.intervalMs;
   }
 
-  /** Called before each choice, with all instances that it is made from. Compares them if it is time to. */
+  /** Called before each choice, with all candidates. Compares the instances if an interval has ended. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances.length;
     const late = this.#now() - this.#compareAt;
@@ -76,14 +76,14 @@ export class OutlierDetector {
       host.failures = 0;
       host.latencies.clear();
       const quiet = Math.floor((this.#now() - host.ejectedUntil) / this.#options.intervalMs);
-      // Ejections are forgiven one by one: for each interval since the last one was over.
+      // Each full interval since the end of the last ejection takes one ejection off the count.
       if (quiet > 0) host.ejections = Math.max(0, host.ejections - Math.min(quiet, intervals));
     }
   }
 
   /** The maximum number of instances that are ejected at one time. */
   get #ejectedMax(): number {
-    // The only instance is never ejected; of several, one always may be.
+    // A single instance is never ejected. If there are several, at least one may be ejected.
     if (this.#instances < 2) return 0;
     return Math.max(1, Math.floor((this.#instances * this.#options.maxEjectionPercent) / 100));
   }
@@ -95,8 +95,9 @@ export class OutlierDetector {
 
   /** Called when a request is sent to an instance. */
   begin(address: string): Trial {
-    const host = this.#hosts.get(address) ?? new Host();
-    this.#hosts.set(address, host);
+    const known = this.#hosts.get(address);
+    const host = known ?? new Host();
+    if (known === undefined) this.#hosts.set(address, host);
     const running = { startedAt: this.#now(), isTimed: false };
     host.running.add(running);
     return {
@@ -119,7 +120,7 @@ export class OutlierDetector {
   }
 
   #note(host: Host, verdict: TrialResult): void {
-    // What was sent before an ejection must not count against the instance when it is back.
+    // Requests that were sent before an ejection must not count against the instance when it returns.
     if (verdict === 'unknown' || this.#isOut(host)) return;
     if (verdict === 'success') {
       host.successes += 1;
@@ -133,7 +134,7 @@ export class OutlierDetector {
   }
 
   #isOut({ ejectedUntil }: Host): boolean {
-    return this.#now() < ejectedUntil;
+    return ejectedUntil > 0 && this.#now() < ejectedUntil;
   }
 
   #forgetOthers(present: ReadonlySet<string>): void {
@@ -143,8 +144,8 @@ export class OutlierDetector {
   }
 
   /**
-   * An instance that never answers would have no latency. So a request counts before its end if it has run for
-   * half an interval. Younger ones are left for their end, or the next comparison.
+   * Records the latency of requests that have been running for half an interval or more. Otherwise an instance that
+   * never answers would have no latency at all.
    */
   #countRunning(): void {
     const before = this.#now() - this.#options.intervalMs / 2;
@@ -170,7 +171,7 @@ export class OutlierDetector {
     const measured = [...this.#hosts.values()]
       .filter(({ latencies }) => latencies.count >= options.requestVolume)
       .map((host) => ({ host, median: host.latencies.median }))
-      // The slowest first, because not all may be ejected.
+      // The slowest instance comes first, because the number of ejections is limited.
       .toSorted((a, b) => b.median - a.median);
     if (measured.length < options.minimumHosts) return;
     const typical = measured[Math.floor(measured.length / 2)]?.median ?? 0;

@@ -1,26 +1,26 @@
 /** The options of outlier detection. Names and defaults are those of Envoy and of gRPC's proposal A50. */
 
-import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
-import { atLeast } from './at-least.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { parseGroup } from './option-group.ts';
 
-/** Ejects by the share of failed requests in one interval. */
+/** Ejects an instance if too many of its requests fail in one interval. */
 export interface FailurePercentageEjection {
-  /** From this percentage of failed requests on, an instance is an outlier. Default 85. */
+  /** An instance is ejected if at least this percentage of its requests fail. Default 85. */
   readonly threshold?: number;
-  /** The service needs at least this many instances. Default 5. */
+  /** The rule applies only if the service has at least this many instances. Default 5. */
   readonly minimumHosts?: number;
-  /** An instance needs at least this many requests in the interval. Default 50. */
+  /** The rule applies only to an instance with at least this many requests in the interval. Default 50. */
   readonly requestVolume?: number;
 }
 
-/** Ejects by the median time to the beginning of the answer. Neither Envoy nor gRPC has this. */
+/** Ejects an instance whose median time to the first byte is too high. Neither Envoy nor gRPC has this rule. */
 export interface LatencyEjection {
-  /** How many times slower than the typical instance an outlier is. Default 3. */
+  /** An outlier's latency is at least this many times the latency of the typical instance. Default 3. */
   readonly factor?: number;
-  /** How many milliseconds slower than the typical instance an outlier is at least. Default 100. */
+  /** An outlier's latency is also at least this many milliseconds above that of the typical instance. Default 100. */
   readonly minimumMs?: number;
-  /** At least this many instances need enough requests to be compared. Default 5. */
+  /** The rule applies only if at least this many instances have reached `requestVolume`. Default 5. */
   readonly minimumHosts?: number;
   /** An instance needs at least this many requests in the interval. Default 50. */
   readonly requestVolume?: number;
@@ -29,17 +29,19 @@ export interface LatencyEjection {
 export interface OutlierDetectionOptions {
   /** Time between two comparisons of the instances, in milliseconds. Default 10,000. */
   readonly intervalMs?: number;
-  /** How long an instance is ejected, times the number of its ejections. Default 30,000 ms. */
+  /** The length of the first ejection. The second lasts twice as long, and so on. Default 30,000 ms. */
   readonly baseEjectionTimeMs?: number;
-  /** How long an instance is ejected at most. Default 300,000 ms, or `baseEjectionTimeMs` if that is more. */
+  /** The maximum length of an ejection. Default 300,000 ms, or `baseEjectionTimeMs` if that is more. */
   readonly maxEjectionTimeMs?: number;
-  /** Maximum share of instances that are ejected at one time; one always may be. Default 10. */
+  /**
+   * Maximum percentage of instances that are ejected at the same time. One instance can always be ejected. Default 10.
+   */
   readonly maxEjectionPercent?: number;
   /** Ejects an instance at once after this many failures in a row. Default 5; `false` turns it off. */
   readonly consecutive5xx?: number | false;
-  /** `false` turns it off. */
+  /** The settings of the rule for failure rates. `false` turns the rule off. */
   readonly failurePercentageEjection?: FailurePercentageEjection | false;
-  /** `false` turns it off. */
+  /** The settings of the rule for latency. `false` turns the rule off. */
   readonly latencyEjection?: LatencyEjection | false;
 }
 
@@ -73,45 +75,51 @@ const percentages: ReadonlySet<string> = new Set(['maxEjectionPercent', 'thresho
 export function resolveOutlierDetection(
   given: boolean | OutlierDetectionOptions | undefined,
 ): ResolvedOutlierDetection | undefined {
-  if (given === undefined || given === false) return undefined;
   const group = 'outlierDetection';
+  const rules = ['consecutive5xx', 'failurePercentageEjection', 'latencyEjection'];
+  const options = parseGroup(group, given, [...Object.keys(times), ...rules]);
+  if (options === undefined) return undefined;
   const {
     consecutive5xx = consecutiveDefault,
-    failurePercentageEjection: failures = {},
-    latencyEjection: latencies = {},
-    ...others
-  } = given === true ? {} : demandObject(group, given);
-  const resolved = withDefaults(group, others, times);
+    failurePercentageEjection,
+    latencyEjection,
+  } = options;
+  const resolved = withDefaults(group, options, times);
   return {
     ...resolved,
     maxEjectionTimeMs: Math.max(resolved.maxEjectionTimeMs, resolved.baseEjectionTimeMs),
     consecutive5xx:
-      consecutive5xx !== false && atLeast(1, `${group}.consecutive5xx`, consecutive5xx),
-    failurePercentageEjection:
-      failures !== false &&
-      withDefaults(`${group}.failurePercentageEjection`, failures, failurePercentage),
-    latencyEjection:
-      latencies !== false && withDefaults(`${group}.latencyEjection`, latencies, latency),
+      consecutive5xx !== false &&
+      parseInteger(`${group}.consecutive5xx`, consecutive5xx, { min: 1 }),
+    failurePercentageEjection: parseRule(
+      `${group}.failurePercentageEjection`,
+      failurePercentageEjection,
+      failurePercentage,
+    ),
+    latencyEjection: parseRule(`${group}.latencyEjection`, latencyEjection, latency),
   };
 }
 
-/** The numbers of `defaults`, replaced by those that were given. */
+function parseRule<Numbers extends Readonly<Record<string, number>>>(
+  option: string,
+  given: Partial<Numbers> | false | undefined,
+  defaults: Numbers,
+): Numbers | false {
+  const settings = parseGroup(option, given ?? true, Object.keys(defaults));
+  return settings !== undefined && withDefaults(option, settings, defaults);
+}
+
+/** Validates the given numbers, and takes the missing ones from `defaults`. */
 function withDefaults<Numbers extends Readonly<Record<string, number>>>(
   group: string,
-  given: Partial<Numbers>,
+  given: NoInfer<Partial<Numbers>>,
   defaults: Numbers,
 ): Numbers {
-  refuseUnknown(group, demandObject(group, given), Object.keys(defaults));
   const entries = Object.entries(defaults).map(([name, value]) => {
     const option = `${group}.${name}`;
-    const number = atLeast(1, option, given[name] ?? value);
+    const number = parseInteger(option, given[name] ?? value, { min: 1 });
     if (!percentages.has(name) || number <= 100) return [name, number];
     throw optionError(option, number, 'Give a percentage: 1 to 100.');
   });
   return Object.fromEntries(entries) as Numbers;
-}
-
-function demandObject<T extends object>(option: string, given: T): T {
-  if (typeof given === 'object' && given !== null && !Array.isArray(given)) return given;
-  throw optionError(option, given, 'Give true, false or an object of options.');
 }

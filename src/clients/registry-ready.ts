@@ -11,7 +11,7 @@ export async function readyOrLate(
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), msMax);
   const signals = signal === undefined ? [late.signal] : [late.signal, signal];
-  // The caller goes on with what is known, and reports it if that is nothing.
+  // Errors are ignored: the caller goes on with the instances that are known, and reports an error if there are none.
   await registry.ready?.({ signal: AbortSignal.any(signals) }).catch(() => undefined);
   clearTimeout(timer);
 }

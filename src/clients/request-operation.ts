@@ -1,9 +1,9 @@
-/** How an HTTP request to a service is described to observers: by OpenTelemetry's conventions. */
+/** Describes an HTTP request to a service for tracers, with the attribute names of OpenTelemetry. */
 
 import type { OperationInfo, Outcome } from '../system/operations.ts';
 import type { ServiceHost } from './service-host.ts';
 
-/** From this status code on, a request counts as failed for its client. */
+/** A response with this status code or a higher one marks the operation as failed. */
 const errorStatusMin = 400;
 
 export function requestInfo(method: string, { host, service }: ServiceHost): OperationInfo {
@@ -21,7 +21,7 @@ export function requestInfo(method: string, { host, service }: ServiceHost): Ope
 export interface RequestResult {
   readonly error: Error | undefined;
   readonly status: number | undefined;
-  /** Who was asked last. */
+  /** The instance of the last attempt. */
   readonly peer: { readonly address: string; readonly port: number } | undefined;
 }
 

@@ -1,22 +1,18 @@
 /**
- * Limits retries to a share of the requests, so that clients do not multiply the load of a service just when it
- * fails because of its load. Envoy's retry budget counts the requests of one moment, and so does not limit
- * retries that fail quickly; this one counts those of the last ten seconds.
+ * Limits retries to a percentage of the requests, so that clients do not add load to a service that is already
+ * overloaded. The budget counts the requests of the last ten seconds. Envoy's budget counts only requests in flight,
+ * and so does not limit retries that fail quickly.
  */
 
-import { refuseUnknown } from '../model/known-options.ts';
-import { optionError } from '../model/option-error.ts';
-import { atLeast } from './at-least.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { parseGroup } from './option-group.ts';
 
 const windowSeconds = 10;
-
-/** Maximum number of names that have a budget; beyond it, the oldest is forgotten. */
-const namesMax = 1_024;
 
 export interface RetryBudgetOptions {
   /** Maximum number of retries, as a percentage of the requests of the last ten seconds. Default 20. */
   readonly budgetPercent?: number;
-  /** This many retries in ten seconds are allowed in any case. Default 3. */
+  /** This many retries in ten seconds are always allowed. Default 3. */
   readonly minRetries?: number;
 }
 
@@ -30,16 +26,12 @@ export type ResolvedRetryBudget = Required<RetryBudgetOptions>;
 export function resolveRetryBudget(
   given: boolean | RetryBudgetOptions | undefined,
 ): ResolvedRetryBudget | undefined {
-  if (given === undefined || given === false) return undefined;
-  const options = given === true ? {} : given;
-  if (typeof options !== 'object' || options === null) {
-    throw optionError('retryBudget', given, 'Give true, false or an object of options.');
-  }
-  refuseUnknown('retryBudget', options, ['budgetPercent', 'minRetries']);
+  const options = parseGroup('retryBudget', given, ['budgetPercent', 'minRetries']);
+  if (options === undefined) return undefined;
   const { budgetPercent = 20, minRetries = 3 } = options;
   return {
-    budgetPercent: atLeast(0, 'retryBudget.budgetPercent', budgetPercent),
-    minRetries: atLeast(0, 'retryBudget.minRetries', minRetries),
+    budgetPercent: parseInteger('retryBudget.budgetPercent', budgetPercent, { min: 0 }),
+    minRetries: parseInteger('retryBudget.minRetries', minRetries, { min: 0 }),
   };
 }
 
@@ -67,54 +59,37 @@ class Recent {
   }
 }
 
-interface Requests {
-  running: number;
-  readonly ended: Recent;
-  readonly retries: Recent;
-}
-
-/** The budget of one client: each name in URLs has its own. */
+/** The budget of one client for one host name. */
 export class RetryBudget {
-  readonly #options: ResolvedRetryBudget | undefined;
+  readonly #options: ResolvedRetryBudget;
   readonly #now: () => number;
-  readonly #names = new Map<string, Requests>();
+  readonly #ended = new Recent();
+  readonly #retries = new Recent();
+  #running = 0;
 
-  /** `undefined`: every retry is allowed. */
-  constructor(options: ResolvedRetryBudget | undefined, now: () => number) {
+  constructor(options: ResolvedRetryBudget, now: () => number) {
     this.#options = options;
     this.#now = now;
   }
 
-  /** Called when a request begins. The result is called once, when it is over. */
-  begin(host: string): () => void {
-    if (this.#options === undefined) return () => undefined;
-    const requests = this.#of(host);
-    requests.running += 1;
-    return () => {
-      requests.running -= 1;
-      requests.ended.add(this.#now());
-    };
+  /** Called when a request begins. */
+  begin(): void {
+    this.#running += 1;
   }
 
-  /** Whether a request may be sent once more. If so, that is counted. */
-  retry(host: string): boolean {
-    if (this.#options === undefined) return true;
+  /** Called once when the request is over. */
+  end(): void {
+    this.#running -= 1;
+    this.#ended.add(this.#now());
+  }
+
+  /** Returns whether the budget allows one more retry, and if so counts the retry. */
+  retry(): boolean {
     const { budgetPercent, minRetries } = this.#options;
-    const { running, ended, retries } = this.#of(host);
     const now = this.#now();
-    const share = Math.floor(((running + ended.count(now)) * budgetPercent) / 100);
-    if (retries.count(now) >= Math.max(minRetries, share)) return false;
-    retries.add(now);
+    const share = Math.floor(((this.#running + this.#ended.count(now)) * budgetPercent) / 100);
+    if (this.#retries.count(now) >= Math.max(minRetries, share)) return false;
+    this.#retries.add(now);
     return true;
-  }
-
-  #of(host: string): Requests {
-    const known = this.#names.get(host);
-    if (known !== undefined) return known;
-    const [oldest] = this.#names.keys();
-    if (this.#names.size >= namesMax && oldest !== undefined) this.#names.delete(oldest);
-    const requests = { running: 0, ended: new Recent(), retries: new Recent() };
-    this.#names.set(host, requests);
-    return requests;
   }
 }

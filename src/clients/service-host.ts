@@ -3,17 +3,17 @@
 import { isServiceName } from '../model/service.ts';
 import type { Registry } from '../registry/api.ts';
 
-/** A service, and maybe a tag, as a name says them. */
+/** The service and the optional tag in a name. */
 export interface ServiceName {
   readonly service: string;
   /**
-   * The tag that instances must have; `undefined`: any instance. It may contain dots, as in
+   * The tag that instances must have, or `undefined` for any instance. It may contain dots, as in
    * `v1.2.log.service.folkmoot`.
    */
   readonly tag: string | undefined;
 }
 
-/** A host name that stands for a service, with its last label as the service: see {@link meaningOf}. */
+/** A parsed host name. `service` is only its last label; {@link meaningOf} also considers service names with dots. */
 export interface ServiceHost extends ServiceName {
   /** The host name in lower case, without a port. */
   readonly host: string;
@@ -21,7 +21,7 @@ export interface ServiceHost extends ServiceName {
 
 export const defaultSuffix = 'service.folkmoot';
 
-/** Parses a host name without a port. Returns `undefined` if it does not end in `suffix`, and so is no service. */
+/** Parses a host name without a port. Returns `undefined` if the name does not end in `suffix`. */
 export function parseServiceHost(host: string, suffix: string): ServiceHost | undefined {
   const name = host.toLowerCase().replace(/\.$/, '');
   if (!name.endsWith(`.${suffix}`)) return undefined;
@@ -42,7 +42,10 @@ export function readingsOf(name: ServiceName): readonly ServiceName[] {
   return [...dotted.filter(({ service }) => isServiceName(service)), name];
 }
 
-/** The reading with the longest service that is registered; without one, the last label is the service. */
+/**
+ * Splits a name so that the service is the longest registered one. If none is registered, the last label is the
+ * service.
+ */
 export function meaningOf(name: ServiceName, registry: Pick<Registry, 'resolve'>): ServiceName {
   if (name.tag === undefined) return name;
   const isMeant = (reading: ServiceName): boolean =>

@@ -1,96 +1,103 @@
-/** Aborts requests to instances whose nodes have failed, once nothing is received from them any more. */
+/** Watches the requests of one client for instances that have stopped answering. */
 
 import { FolkmootError } from '../model/error.ts';
 import type { ServiceInstance } from '../registry/api.ts';
+import { addressOf } from './address-of.ts';
 import type { ServiceReader } from './client-options.ts';
-import { addressOf } from './ejections.ts';
+import type { InFlight } from './in-flight.ts';
+import { PingWatch } from './ping-watch.ts';
 
-/** Longest interval between two checks of the running requests. */
-const lookMs = 1_000;
-
-/** A request, or the connection that carries it. */
-export interface UnderWay {
-  readonly instance: ServiceInstance;
-  /** A number that changes with each sign of life from the instance. Only read while its node has failed. */
-  readonly signs: number;
-  /** Called once, when there was no sign of life for too long. */
-  readonly lost: (error: FolkmootError) => void;
-}
+/** Longest interval between two checks for requests to failed nodes. */
+const checkMsMax = 1_000;
 
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
-interface Silence {
-  readonly signs: number;
-  readonly since: number;
-}
-
 /**
- * Watches running requests. A node may count as failed although its server still answers, if only gossip
- * cannot reach it. So a request is aborted only if its instance is also silent.
+ * Ends a request when its node has failed and its instance is silent. Both are needed: if only gossip is blocked, a
+ * node counts as failed although its server still answers. The {@link PingWatch} acts earlier, but ends no request.
  */
 export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #silenceMs: number;
   readonly #now: () => number;
-  /** The watched requests. Those whose node has failed have the time since which they are silent. */
-  readonly #underWay = new Map<UnderWay, Silence | undefined>();
-  #timer: NodeJS.Timeout | undefined;
+  readonly #requests = new Set<InFlight>();
+  /** `undefined` on a backend without gossip. */
+  readonly #pings: PingWatch | undefined;
+  #timers: NodeJS.Timeout[] = [];
 
-  constructor(registry: Pick<ServiceReader, 'watch'>, silenceMs: number, now: () => number) {
+  constructor(registry: ServiceReader, silenceMs: number, now: () => number) {
     this.#registry = registry;
     this.#silenceMs = silenceMs;
     this.#now = now;
+    this.#pings = registry.reachability && new PingWatch(registry.reachability, this.#requests);
   }
 
-  add(one: UnderWay): void {
-    this.#underWay.set(one, undefined);
-    if (this.#timer !== undefined) return;
-    this.#timer = setInterval(() => this.#look(), Math.min(this.#silenceMs, lookMs));
-    this.#timer.unref();
+  /** Whether the instance's node is being pinged and does not answer. */
+  isAvoided({ node }: ServiceInstance): boolean {
+    return this.#pings?.avoided.has(node) === true;
+  }
+
+  /** Starts to watch a request. A connection of `node:http` is added again for each of its requests. */
+  add(request: InFlight): void {
+    request.quietTicks = -1;
+    this.#requests.add(request);
+    if (this.#timers.length === 0) this.#start();
   }
 
   /**
-   * Stops watching a request. The timer continues until it finds no requests, so that it is not restarted for
-   * each short request.
+   * Stops watching a request. The timers keep running until a check finds no request, so that short requests do not
+   * restart them each time.
    */
-  delete(one: UnderWay): void {
-    this.#underWay.delete(one);
+  delete(request: InFlight): void {
+    if (this.#requests.delete(request)) this.#pings?.listen(request);
   }
 
   close(): void {
-    this.#underWay.clear();
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#requests.clear();
+    for (const timer of this.#timers.splice(0)) clearInterval(timer);
   }
 
-  #look(): void {
-    if (this.#underWay.size === 0) {
-      this.close();
-      return;
-    }
+  #start(): void {
+    const pings = this.#pings;
+    this.#timers = [setInterval(() => this.#check(), Math.min(this.#silenceMs, checkMsMax))];
+    if (pings !== undefined) this.#timers.push(setInterval(() => pings.tick(), pings.tickMs));
+    for (const timer of this.#timers) timer.unref();
+  }
+
+  #check(): void {
+    if (this.#requests.size === 0) this.close();
     const known = new Map<string, ByNode>();
-    for (const [one, silence] of this.#underWay) {
-      const { instance } = one;
-      const { service } = instance;
-      const present = known.get(service) ?? this.#present(service);
-      known.set(service, present);
-      // If its node had failed before, an instance that is no longer listed still counts as failed.
-      const isGone = hasFailed(instance, present.get(instance.node) ?? []) ?? silence !== undefined;
-      if (isGone) this.#listen(one, silence);
-      else this.#underWay.set(one, undefined);
+    for (const request of this.#requests) {
+      const { instance } = request;
+      const present = known.get(instance.service) ?? this.#present(instance.service);
+      known.set(instance.service, present);
+      // An instance that is no longer listed counts as failed if its node had failed at the last check.
+      const isGone =
+        hasFailed(instance, present.get(instance.node) ?? []) ?? request.silence !== undefined;
+      if (isGone) this.#endIfSilent(request);
+      else request.silence = undefined;
     }
   }
 
-  #listen(one: UnderWay, silence: Silence | undefined): void {
-    const { signs } = one;
-    if (silence?.signs !== signs) this.#underWay.set(one, { signs, since: this.#now() });
+  #endIfSilent(request: InFlight): void {
+    const { silence } = request;
+    const progress = request.received + request.sent;
+    if (silence?.progress !== progress) request.silence = { progress, since: this.#now() };
     else if (this.#now() - silence.since >= this.#silenceMs) {
-      this.#underWay.delete(one);
-      one.lost(lostError(one.instance, this.#silenceMs));
+      this.#requests.delete(request);
+      request.lost(
+        lostError(
+          request.instance,
+          `has failed, and nothing came from it for ${this.#silenceMs} ms`,
+        ),
+      );
     }
   }
 
-  /** All instances in any state. It does not call `resolve`, which would advance the counters of `round-robin`. */
+  /**
+   * Returns the instances of a service in any state. It uses `watch`, because `resolve` would advance the `round-robin`
+   * counters.
+   */
   #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
     const watching = this.#registry.watch(service, { healthy: false });
@@ -119,9 +126,14 @@ function hasFailed(
   return sameNode.some(({ epoch }) => epoch > instance.epoch) || undefined;
 }
 
-function lostError(instance: ServiceInstance, silenceMs: number): FolkmootError {
+/** The error of an attempt that is given up because its node does not answer pings. */
+export function unreachableError(instance: ServiceInstance): FolkmootError {
+  return lostError(instance, 'does not answer pings');
+}
+
+function lostError(instance: ServiceInstance, reason: string): FolkmootError {
   const { service, id, node } = instance;
   const address = addressOf(instance);
-  const message = `The instance ${id} of ${service} at ${address} is lost: its node ${node} has failed, and nothing came from it for ${silenceMs} ms. What was asked of it may have been done.`;
+  const message = `The instance ${id} of ${service} at ${address} is lost: its node ${node} ${reason}. The instance may have processed the request.`;
   return new FolkmootError('ERR_INSTANCE_LOST', message, { service, id, node, address });
 }

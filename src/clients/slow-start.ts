@@ -1,20 +1,23 @@
 /**
- * Gives new instances few requests at first, and more from moment to moment, as Envoy's slow start does: a
- * server is slow until its caches, connections and code are warm.
+ * Increases the share of requests for a new instance gradually, like Envoy's slow start. A server is slow until its
+ * caches, connections and code are warm.
  */
 
-import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
+import { parseInteger } from '../model/parse-option.ts';
 import type { Random } from '../model/random.ts';
 import type { ServiceInstance } from '../registry/api.ts';
-import { atLeast } from './at-least.ts';
+import { parseGroup } from './option-group.ts';
 
 export interface SlowStartOptions {
   /** How long an instance counts as new, in milliseconds. Default 30,000. */
   readonly slowStartWindowMs?: number;
-  /** Above 1, an instance gets more requests early in the window; below 1, later. Default 1: evenly more. */
+  /**
+   * The shape of the ramp. A value above 1 raises the share early in the window, and a value below 1 raises it late.
+   * Default 1, which is linear.
+   */
   readonly aggression?: number;
-  /** The least share of its full load that a new instance gets. Default 10. */
+  /** The minimum percentage of its normal load that a new instance gets. Default 10. */
   readonly minWeightPercent?: number;
 }
 
@@ -28,24 +31,24 @@ export type ResolvedSlowStart = Required<SlowStartOptions>;
 export function resolveSlowStart(
   given: boolean | SlowStartOptions | undefined,
 ): ResolvedSlowStart | undefined {
-  if (given === undefined || given === false) return undefined;
-  const options = given === true ? {} : given;
-  if (typeof options !== 'object' || options === null) {
-    throw optionError('slowStart', given, 'Give true, false or an object of options.');
-  }
-  refuseUnknown('slowStart', options, ['slowStartWindowMs', 'aggression', 'minWeightPercent']);
+  const options = parseGroup('slowStart', given, [
+    'slowStartWindowMs',
+    'aggression',
+    'minWeightPercent',
+  ]);
+  if (options === undefined) return undefined;
   const { slowStartWindowMs = 30_000, aggression = 1, minWeightPercent = 10 } = options;
   if (typeof aggression !== 'number' || !(aggression > 0 && aggression < Infinity)) {
     throw optionError('slowStart.aggression', aggression, 'Give a number above 0.');
   }
   return {
-    slowStartWindowMs: atLeast(1, 'slowStart.slowStartWindowMs', slowStartWindowMs),
+    slowStartWindowMs: parseInteger('slowStart.slowStartWindowMs', slowStartWindowMs, { min: 1 }),
     aggression,
-    minWeightPercent: atLeast(0, 'slowStart.minWeightPercent', minWeightPercent),
+    minWeightPercent: parseInteger('slowStart.minWeightPercent', minWeightPercent, { min: 0 }),
   };
 }
 
-/** The instances that one client has for one name, and since when it has them. */
+/** Tracks since when one client has known each instance of one host name. */
 export class SlowStart {
   readonly #options: ResolvedSlowStart;
   readonly #now: () => number;
@@ -58,13 +61,13 @@ export class SlowStart {
     this.#random = random;
   }
 
-  /** Called before each choice, with all instances that it is made from. */
+  /** Called before each choice, with all candidates. */
   observe(instances: readonly ServiceInstance[]): void {
-    // One that comes while another one goes is noticed when it is first considered.
+    // If one instance replaces another, the count stays the same. `isHeldBack` notices the new instance in that case.
     if (instances.length !== this.#since.size) this.#note(instances);
   }
 
-  /** Whether a new instance should not get this request. Drawn anew for each request. */
+  /** Decides at random whether this request should skip a new instance. */
   isHeldBack(instance: ServiceInstance, instances: readonly ServiceInstance[]): boolean {
     if (!this.#since.has(keyOf(instance))) this.#note(instances);
     const since = this.#since.get(keyOf(instance)) ?? this.#now();
@@ -73,10 +76,10 @@ export class SlowStart {
     return age < 1 && this.#random() >= Math.max(minWeightPercent / 100, age ** (1 / aggression));
   }
 
-  /** Forgets those that are gone: when they are back, they are new again. */
+  /** Records new instances, and forgets removed ones. An instance that returns counts as new again. */
   #note(instances: readonly ServiceInstance[]): void {
     const now = this.#now();
-    // Those that are there when the client starts are not new.
+    // Instances that exist when the client starts do not count as new.
     const fallback = this.#since.size === 0 ? -Infinity : now;
     const since = this.#since;
     this.#since = new Map(

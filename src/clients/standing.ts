@@ -1,73 +1,79 @@
-/** How willingly a client uses each instance of a name: by what it answers, how new it is, and its zone. */
+/** Ranks the instances of one name for a client: by their responses, their age, their zone, and their machine. */
 
 import type { Random } from '../model/random.ts';
 import type { ServiceInstance } from '../registry/api.ts';
-import { addressOf } from './ejections.ts';
+import { addressOf } from './address-of.ts';
+import type { ServiceReader, StandingOptions } from './client-options.ts';
 import { OutlierDetector } from './outlier-detector.ts';
 import type { Trial } from './outlier-detector.ts';
-import type { ResolvedOutlierDetection } from './outlier-options.ts';
+import { meaningOf } from './service-host.ts';
+import type { ServiceName } from './service-host.ts';
+import type { SilenceWatch } from './silence-watch.ts';
 import { SlowStart } from './slow-start.ts';
-import type { ResolvedSlowStart } from './slow-start.ts';
-import { ZonePreference } from './zone-preference.ts';
-import type { ResolvedZonePreference } from './zone-preference.ts';
+import { countInZone, ZonePreference } from './zone-preference.ts';
 
-export interface StandingOptions {
-  /** `undefined`: it is off. */
-  readonly outlierDetection: ResolvedOutlierDetection | undefined;
-  /** `undefined`: it is off. */
-  readonly slowStart: ResolvedSlowStart | undefined;
-  /** `undefined`: all zones are alike. */
-  readonly preferZone: ResolvedZonePreference | undefined;
+export interface StandingContext {
+  readonly registry: ServiceReader;
+  readonly options: StandingOptions;
+  readonly silences: SilenceWatch;
+  readonly now: () => number;
+  readonly random: Random;
 }
 
-/** 0: use it; 1: it is new, and should not get this request; 2: another zone should; 3: it is ejected. */
-export type Rank = 0 | 1 | 2 | 3;
-
-/** Whether the options make any difference between instances. */
-export function isSelective({ outlierDetection, slowStart, preferZone }: StandingOptions): boolean {
-  return (outlierDetection ?? slowStart ?? preferZone) !== undefined;
-}
+/** The reasons to avoid an instance. A request goes to an instance of the lowest rank. */
+export const ranks = {
+  fine: 0,
+  warmingUp: 1,
+  otherZone: 2,
+  outlier: 3,
+  /** Only gRPC uses this rank. For the HTTP clients, `resolve` already puts suspected instances last. */
+  suspected: 4,
+  /** Only the HTTP clients use this rank. A gRPC channel never picks an instance to which it has no connection. */
+  refusing: 5,
+  silent: 6,
+} as const;
 
 export class Standing {
+  readonly #silences: SilenceWatch;
   readonly #detector: OutlierDetector | undefined;
   readonly #slowStart: SlowStart | undefined;
   readonly #zones: ZonePreference | undefined;
-  readonly #countAll: (zone: string) => number;
   #instances: readonly ServiceInstance[] = [];
 
-  /** `countAll` counts all instances of the name in a zone, in any state. */
-  constructor(
-    { outlierDetection, slowStart, preferZone }: StandingOptions,
-    countAll: (zone: string) => number,
-    now: () => number,
-    random: Random,
-  ) {
-    this.#countAll = countAll;
-    this.#zones = preferZone && new ZonePreference(preferZone, now, random);
+  constructor(name: ServiceName, { registry, options, silences, now, random }: StandingContext) {
+    const { outlierDetection, slowStart, preferZone } = options;
+    const census = {
+      usable: () => this.#instances.filter((instance) => !this.#isOutlier(instance)),
+      countAll: (zone: string) => countInZone(registry, meaningOf(name, registry), zone),
+    };
+    this.#silences = silences;
+    this.#zones = preferZone && new ZonePreference(preferZone, census, now, random);
     this.#detector = outlierDetection && new OutlierDetector(outlierDetection, now);
     this.#slowStart = slowStart && new SlowStart(slowStart, now, random);
   }
 
-  /** Called before each choice, with all instances that it is made from. */
+  /** Called once before each choice, with all candidates. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances;
     this.#detector?.observe(instances);
     this.#slowStart?.observe(instances);
-    this.#zones?.observe(() => instances.filter((one) => !this.#isEjected(one)), this.#countAll);
+    this.#zones?.observe();
   }
 
-  rank(instance: ServiceInstance): Rank {
-    if (this.#isEjected(instance)) return 3;
-    if (this.#zones?.isPreferred(instance) === false) return 2;
-    return this.#slowStart?.isHeldBack(instance, this.#instances) === true ? 1 : 0;
+  rank(instance: ServiceInstance): number {
+    if (this.#silences.isAvoided(instance)) return ranks.silent;
+    if (this.#isOutlier(instance)) return ranks.outlier;
+    if (this.#zones?.isPreferred(instance) === false) return ranks.otherZone;
+    const isHeldBack = this.#slowStart?.isHeldBack(instance, this.#instances) === true;
+    return isHeldBack ? ranks.warmingUp : ranks.fine;
   }
 
-  #isEjected(instance: ServiceInstance): boolean {
-    return this.#detector?.isEjected(addressOf(instance)) === true;
-  }
-
-  /** Called when a request is sent to an instance; `undefined` if instances are not compared. */
+  /** Called when a request is sent to an instance. Returns `undefined` if outlier detection is off. */
   begin(instance: ServiceInstance): Trial | undefined {
     return this.#detector?.begin(addressOf(instance));
+  }
+
+  #isOutlier(instance: ServiceInstance): boolean {
+    return this.#detector?.isEjected(addressOf(instance)) === true;
   }
 }

@@ -1,24 +1,24 @@
 /**
- * Keeps requests in one zone while it has enough healthy instances, and sends a growing share to the others
- * when it has not, as Envoy does with its overprovisioning factor.
+ * Keeps requests in one zone while enough of its instances are healthy, and otherwise sends a growing share to other
+ * zones. Envoy's overprovisioning factor works the same way.
  */
 
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
+import { parseInteger } from '../model/parse-option.ts';
 import type { Random } from '../model/random.ts';
 import type { Registry, ServiceInstance } from '../registry/api.ts';
-import { atLeast } from './at-least.ts';
 import type { ServiceName } from './service-host.ts';
 
-/** How long the share of healthy instances is used before it is counted again. */
+/** How long the computed share of healthy instances is cached. */
 const countedMs = 1_000;
 
 export interface ZonePreferenceOptions {
   /** The zone that is preferred. */
   readonly zone: string;
   /**
-   * How much more than their share of the load the instances of the zone can carry, in per cent. With the
-   * default of 140, requests leave the zone when less than 71 per cent of its instances are healthy.
+   * The capacity of the zone's instances, as a percentage of their normal load. With the default of 140, requests begin
+   * to leave the zone when fewer than 71 per cent of its instances are healthy.
    */
   readonly overprovisioningFactor?: number;
 }
@@ -41,7 +41,7 @@ export function resolveZonePreference(
   refuseUnknown('preferZone', options, ['zone', 'overprovisioningFactor']);
   const { zone, overprovisioningFactor = 140 } = options;
   const name = 'preferZone.overprovisioningFactor';
-  return { zone, overprovisioningFactor: atLeast(100, name, overprovisioningFactor) };
+  return { zone, overprovisioningFactor: parseInteger(name, overprovisioningFactor, { min: 100 }) };
 }
 
 /** Counts the instances of a service in a zone, in any state. */
@@ -54,7 +54,16 @@ export function countInZone(
   return registry.resolve(service, options).length;
 }
 
+/** Provides the numbers from which the zone's share is computed. */
+interface Census {
+  /** The instances that may be used, in all zones. */
+  usable(): readonly ServiceInstance[];
+  /** The number of instances in a zone, in any state. */
+  countAll(zone: string): number;
+}
+
 export class ZonePreference {
+  readonly #census: Census;
   readonly #options: ResolvedZonePreference;
   readonly #now: () => number;
   readonly #random: Random;
@@ -63,30 +72,26 @@ export class ZonePreference {
   #share = 1;
   #isLeaving = false;
 
-  constructor(options: ResolvedZonePreference, now: () => number, random: Random) {
+  constructor(options: ResolvedZonePreference, census: Census, now: () => number, random: Random) {
+    this.#census = census;
     this.#options = options;
     this.#now = now;
     this.#random = random;
   }
 
-  /**
-   * Decides whether the next request stays in the zone.
-   *
-   * @param usable The instances that may be used, in all zones.
-   * @param countAll Counts all instances of a zone, in any state.
-   */
-  observe(usable: () => readonly ServiceInstance[], countAll: (zone: string) => number): void {
+  /** Decides whether the next request stays in the zone. */
+  observe(): void {
     if (this.#now() - this.#countedAt >= countedMs) {
       this.#countedAt = this.#now();
       const { zone, overprovisioningFactor } = this.#options;
-      const healthy = usable().filter((one) => one.zone === zone).length;
-      const all = Math.max(healthy, countAll(zone));
+      const healthy = this.#census.usable().filter((one) => one.zone === zone).length;
+      const all = Math.max(healthy, this.#census.countAll(zone));
       this.#share = all === 0 ? 0 : ((healthy / all) * overprovisioningFactor) / 100;
     }
     this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
   }
 
-  /** Whether the next request should go to this instance, as far as its zone matters. */
+  /** Whether the instance is in the right zone for the next request. */
   isPreferred({ zone }: ServiceInstance): boolean {
     return (zone === this.#options.zone) !== this.#isLeaving;
   }

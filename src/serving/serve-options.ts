@@ -1,8 +1,8 @@
 /** The options of a server that is a service, for `registry.serve` and for the Fastify plugin. */
 
-import { atLeast } from '../clients/at-least.ts';
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
+import { parseInteger } from '../model/parse-option.ts';
 import type { CheckOptions } from '../registry/check-input.ts';
 import type { ServiceInput } from '../registry/service-options.ts';
 import type { HealthFunction } from './health.ts';
@@ -76,7 +76,7 @@ function demandForms(options: ServeOptions): void {
     throw optionError('deadlines', deadlines, 'Give true or false.');
   }
   if (!Array.isArray(checks)) throw optionError('checks', checks, 'Give a list of checks.');
-  atLeast(0, 'drainGraceMs', drainGraceMs);
+  parseInteger('drainGraceMs', drainGraceMs, { min: 0 });
   for (const name of ['check', 'eventLoopCheck'] as const) {
     const value = options[name] ?? {};
     if (value === false || typeof value === 'object') continue;

@@ -3,7 +3,7 @@
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
-import { addressOf } from '../clients/ejections.ts';
+import { addressOf } from '../clients/address-of.ts';
 import { FolkmootError } from '../model/error.ts';
 import { isWildcard } from '../node/option-values.ts';
 import type { ServiceOptions } from '../registry/api.ts';

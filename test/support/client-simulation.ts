@@ -1,6 +1,7 @@
 /** One client of a service with simulated instances: what its users see when one of them is not well. */
 
-import { Chooser } from '../../src/clients/chooser.ts';
+import { Router } from '../../src/clients/router.ts';
+import type { Chooser } from '../../src/clients/chooser.ts';
 import { resolveClientOptions } from '../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../src/clients/client-options.ts';
 import { randomInteger, seededRandom } from '../../src/model/random.ts';
@@ -37,7 +38,7 @@ interface Event extends Scheduled {
   readonly run: () => void;
 }
 
-const target = { host: 'log.service.folkmoot', service: 'log', tag: undefined };
+const host = 'log.service.folkmoot';
 
 export function simulateClient(load: Load): Outcome {
   const random = seededRandom(16);
@@ -48,7 +49,7 @@ export function simulateClient(load: Load): Outcome {
   );
   registry.random = random;
   const options = resolveClientOptions(load.options ?? {});
-  const chooser = new Chooser(registry.asRegistry(), options, () => now);
+  const chooser = new Router(registry.asRegistry(), options, () => now).chooserOf(host) as Chooser;
   const events = new EventQueue<Event>(Infinity);
   const at = (time: number, run: () => void): void => {
     events.push({ time, sequence: 0, run });
@@ -60,7 +61,7 @@ export function simulateClient(load: Load): Outcome {
   const ask = (instance: ServiceInstance): void => {
     const { port } = instance;
     asked.set(port, (asked.get(port) ?? 0) + 1);
-    const trial = chooser.begin(target, instance);
+    const trial = chooser.standing.begin(instance);
     const healthy: Answer = { afterMs: 10 + randomInteger(random, 21) };
     const { afterMs, isError = false } = load.answer(port, now) ?? healthy;
     const isLost = isError || afterMs > load.timeoutMs;
@@ -74,7 +75,7 @@ export function simulateClient(load: Load): Outcome {
   const betweenMs = 1_000 / load.requestsPerSecond;
   const arrive = (): void => {
     if (now + betweenMs < load.seconds * 1_000) at(now + betweenMs, arrive);
-    const instance = chooser.next(target, []);
+    const instance = chooser.first();
     if (instance !== undefined) ask(instance);
   };
   at(0, arrive);

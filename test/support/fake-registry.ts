@@ -19,7 +19,10 @@ import type { ServiceMode } from '../../src/model/service.ts';
 import { recordOf } from './service-record.ts';
 
 /** What clients and plugins use of a registry. */
-export type FakeRegistryParts = Pick<Registry, 'resolve' | 'watch' | 'waitFor' | 'register'>;
+export type FakeRegistryParts = Pick<
+  Registry,
+  'resolve' | 'watch' | 'waitFor' | 'register' | 'reachability'
+>;
 
 export class FakeRegistry {
   /** In the order in which `resolve` gives them, unless a strategy says otherwise. */
@@ -34,6 +37,9 @@ export class FakeRegistry {
   random: Random | undefined;
   /** Set by a test to hold a drain until it says so. */
   holdDrain: Promise<void> | undefined;
+
+  /** Set by a test, before it makes a client, to answer pings. */
+  reachability: Registry['reachability'];
 
   /** How many watches are open. */
   watches = 0;
@@ -61,6 +67,7 @@ export class FakeRegistry {
   /** The part of the interface that clients take. */
   asRegistry(): FakeRegistryParts {
     return {
+      reachability: this.reachability,
       resolve: ((service: string, options: ResolveOptions = {}) =>
         this.#resolve(service, options)) as Registry['resolve'],
       watch: ((service: string, options: ResolveOptions = {}) =>

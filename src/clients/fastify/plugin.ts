@@ -52,14 +52,14 @@ export async function folkmoot(
   if (options.deadlines === true) {
     root.addHook('onRequest', (request, _reply, next) => withDeadlineOf(request, next));
   }
-  // Otherwise clients would keep their connections, and the server cannot close before these are closed.
+  // During a drain, clients are told to close their connections. The server cannot close while connections are open.
   root.addHook('onSend', async (request, reply) => {
     if (service.isDraining && request.raw.httpVersionMajor === 1)
       reply.header('connection', 'close');
   });
   server.addHook('onListen', () => service.register());
   drainBeforeClose(root, service);
-  // Also drains if someone calls the original `close`, which they kept from before.
+  // This hook drains the service if the program calls a reference to the original `close` method.
   server.addHook('preClose', () => service.drain({ isPatient: true }));
   server.addHook('onClose', () => service.deregister());
 }
@@ -82,7 +82,8 @@ function servedService(
     register: () =>
       registry.register(serviceInput(server, options, addressInfo(server.addresses()[0]))),
     close: async (deadline) => {
-      // If the program closes the server itself, one of its close hooks may be waiting for this very stop.
+      // If the program is already closing the server, one of its close hooks may be waiting for this function. Waiting
+      // for `close` would then deadlock.
       const closing = Promise.resolve(isClosing ? undefined : root.close());
       closing.catch(() => undefined); // Awaited below.
       await traffic.finish(() => !root.server.listening && traffic.isEmpty, deadline);
@@ -140,9 +141,9 @@ function outermost(server: FastifyInstance): FastifyInstance {
   return owner;
 }
 
-// Metadata for Fastify: the plugin applies to the server on which it is registered, and supports version 5.
+// Metadata for Fastify: the plugin applies to the server on which it is registered, and needs version 4 or later.
 Object.assign(folkmoot, {
   [Symbol.for('skip-override')]: true,
   [Symbol.for('fastify.display-name')]: 'folkmoot',
-  [Symbol.for('plugin-meta')]: { name: 'folkmoot', fastify: '5.x' },
+  [Symbol.for('plugin-meta')]: { name: 'folkmoot', fastify: '>=4' },
 });

@@ -44,7 +44,7 @@ export function judgeOptions(server: FastifyInstance, options: FolkmootFastifyOp
       const input = serviceInput(server, options, anyAddress);
       resolveService(input, { limits, zone, nodeAddress: anyAddress.address });
     } catch (error) {
-      // The registry may have other limits than the default ones.
+      // A limit error is ignored here, because the real registry may have higher limits than the defaults.
       if (!FolkmootError.is(error) || error.code !== 'ERR_SERVICE_LIMIT') throw error;
     }
   });

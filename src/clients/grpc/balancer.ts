@@ -1,49 +1,32 @@
 /**
- * A load balancer for grpc-js that ends calls to lost instances, and avoids outliers. When a machine
- * disappears, nothing closes its connections, so a call without a deadline would otherwise wait for ever.
- * Another balancer inside this one chooses the instance for each call.
+ * A load balancer for grpc-js that avoids silent, suspected and unhealthy instances, and watches each call. When a
+ * machine vanishes, nothing closes its connections, so a call without a deadline would otherwise wait for ever.
+ * An inner balancer, such as `round_robin`, proposes the instances.
  */
 
-import { experimental } from '@grpc/grpc-js';
+import { experimental, Metadata } from '@grpc/grpc-js';
 
-import { addressOf } from '../ejections.ts';
-import type { SilenceWatch } from '../silence-watch.ts';
-import { Standing } from '../standing.ts';
-import type { Rank, StandingOptions } from '../standing.ts';
+import { ranks } from '../standing.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { watchedSubchannel } from './watched-call.ts';
+import type { ChannelInstances } from './channel-instances.ts';
+import { WatchedCall } from './watched-call.ts';
+import type { RealSubchannel } from './watched-call.ts';
 
 type Subchannel = experimental.SubchannelInterface;
 type AddressUpdate = Parameters<experimental.LoadBalancer['updateAddressList']>;
 
 /**
- * A list of balancers, as in `loadBalancingConfig` of a service configuration: grpc-js uses the first that it
- * knows.
+ * A list of balancers, like `loadBalancingConfig` in a service config. grpc-js uses the first entry that it supports.
  */
 export type BalancerChoice = Parameters<typeof experimental.selectLbConfigFromList>[0];
 
 const typeName = 'folkmoot';
 
-/** Because of this prefix, grpc-js does not open new connections when the value changes. */
-const attributeKey = `${experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.folkmoot`;
-
-/** What the resolver passes to the balancer together with the addresses. */
-interface Known {
-  readonly instances: readonly ServiceInstance[];
-  readonly byAddress: ReadonlyMap<string, ServiceInstance>;
-  readonly silences: SilenceWatch;
-  /** `undefined`: all instances are used alike. */
-  readonly standing:
-    { readonly options: StandingOptions; readonly countAll: (zone: string) => number } | undefined;
-}
-
-export function knownToBalancer(
-  instances: readonly ServiceInstance[],
-  others: Omit<Known, 'instances' | 'byAddress'>,
-): Readonly<Record<string, unknown>> {
-  const byAddress = new Map(instances.map((instance) => [addressOf(instance), instance]));
-  return { [attributeKey]: { ...others, instances, byAddress } satisfies Known };
-}
+/**
+ * The attribute in which the resolver passes its {@link ChannelInstances} to the balancer. The prefix keeps grpc-js
+ * from opening new connections for another value.
+ */
+export const instancesKey = `${experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.folkmoot`;
 
 /** Balancers are global in grpc-js. Registering this one again changes nothing. */
 export function registerBalancer(): void {
@@ -51,8 +34,8 @@ export function registerBalancer(): void {
 }
 
 /**
- * Wraps `inner` into this balancer. `inner` also follows it in the list, for copies of grpc-js in which this
- * balancer is not registered.
+ * Returns a list that starts with Folkmoot's balancer, wrapped around `inner`. Then `inner` follows on its own, as a
+ * fallback for a copy of grpc-js that does not have Folkmoot's balancer.
  */
 export function withLossBalancer(inner: BalancerChoice): BalancerChoice {
   return [{ [typeName]: { inner } }, ...inner];
@@ -80,26 +63,28 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
 
 class LossBalancer implements experimental.LoadBalancer {
   readonly #inner: experimental.ChildLoadBalancerHandler;
-  #known: Known | undefined;
-  #standing: Standing | undefined;
-  /** The instances of subchannels that may still be used when their address is no longer listed. */
-  readonly #firstInstances = new WeakMap<Subchannel, ServiceInstance>();
+  #channel: ChannelInstances | undefined;
+  /**
+   * The instance for which each subchannel was created. A subchannel may still be in use after its instance is removed.
+   */
+  readonly #firstInstances = new WeakMap<RealSubchannel, ServiceInstance>();
+  readonly #watched = new WeakMap<Subchannel, Subchannel>();
+  /** The current picker of the inner balancer. */
+  #picker: experimental.Picker | undefined;
 
   constructor(helper: experimental.ChannelControlHelper) {
     this.#inner = new experimental.ChildLoadBalancerHandler(
       experimental.createChildChannelControlHelper(helper, {
         createSubchannel: (address, args) => {
           const subchannel = helper.createSubchannel(address, args);
-          const instance = this.#known?.byAddress.get(subchannel.getAddress());
-          if (instance !== undefined) this.#firstInstances.set(subchannel, instance);
+          const instance = this.#channel?.at(subchannel.getAddress());
+          if (instance !== undefined)
+            this.#firstInstances.set(subchannel.getRealSubchannel(), instance);
           return subchannel;
         },
         updateState: (state, picker, error) => {
-          helper.updateState(
-            state,
-            { pick: (asked) => this.#watched(this.#pick(picker, asked)) },
-            error,
-          );
+          this.#picker = picker;
+          helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
         },
       }),
     );
@@ -109,13 +94,9 @@ class LossBalancer implements experimental.LoadBalancer {
     if (!(config instanceof LossBalancerConfig)) return false;
     const inner = experimental.selectLbConfigFromList(config.inner, true);
     if (inner === null) return false;
-    // An update after an error has no instances, and leaves the connections as they are.
-    this.#known = (options[attributeKey] as Known | undefined) ?? this.#known;
-    const standing = this.#known?.standing;
-    if (standing !== undefined) {
-      const { options: given, countAll } = standing;
-      this.#standing ??= new Standing(given, countAll, () => performance.now(), Math.random);
-    }
+    // An update that reports an error has no attributes.
+    this.#channel = (options[instancesKey] as ChannelInstances | undefined) ?? this.#channel;
+    if (this.#channel !== undefined) this.#channel.hasAlternative = () => this.#hasAlternative();
     return this.#inner.updateAddressList(endpoints, inner, options, note);
   }
 
@@ -135,41 +116,66 @@ class LossBalancer implements experimental.LoadBalancer {
     return typeName;
   }
 
-  /**
-   * Lets the inner balancer pick again until it picks an instance of the best rank: `round_robin` has another
-   * one each time.
-   */
-  #pick(picker: experimental.Picker, asked: experimental.PickArgs): experimental.PickResult {
-    let picked = picker.pick(asked);
-    const standing = this.#standing;
-    if (standing === undefined || this.#known === undefined) return picked;
-    const { instances } = this.#known;
-    standing.observe(instances);
-    let best = picked;
-    let bestRank = this.#rank(picked, standing);
-    for (let tries = 1; bestRank > 0 && tries < instances.length; tries += 1) {
-      const { subchannel } = picked;
-      picked = picker.pick(asked);
-      // `pick_first` has no other one.
-      if (picked.subchannel === subchannel) break;
-      const rank = this.#rank(picked, standing);
-      if (rank < bestRank) [best, bestRank] = [picked, rank];
-    }
-    return best;
-  }
-
-  #rank({ subchannel }: experimental.PickResult, standing: Standing): Rank {
-    const instance = subchannel && this.#known?.byAddress.get(subchannel.getAddress());
-    return instance ? standing.rank(instance) : 0;
-  }
-
-  #watched(picked: experimental.PickResult): experimental.PickResult {
+  #pick(picker: experimental.Picker, args: experimental.PickArgs): experimental.PickResult {
+    const channel = this.#channel;
+    if (channel === undefined) return picker.pick(args);
+    const picked = bestPick(picker, args, channel);
     const { subchannel } = picked;
-    if (subchannel === null || this.#known === undefined) return picked;
-    const { byAddress, silences } = this.#known;
-    const instance = byAddress.get(subchannel.getAddress()) ?? this.#firstInstances.get(subchannel);
-    if (instance === undefined) return picked;
-    const watch = { instance, silences, standing: this.#standing };
-    return { ...picked, subchannel: watchedSubchannel(subchannel, watch) };
+    if (subchannel === null) return picked;
+    return {
+      ...picked,
+      subchannel: this.#watched.get(subchannel) ?? this.#watch(subchannel, channel),
+    };
   }
+
+  #hasAlternative(): boolean {
+    if (this.#picker === undefined || this.#channel === undefined) return false;
+    const args = { metadata: new Metadata(), extraPickInfo: {} };
+    const picked = bestPick(this.#picker, args, this.#channel);
+    return picked.subchannel !== null && rankOf(picked, this.#channel) < ranks.suspected;
+  }
+
+  /** Returns a view of the subchannel whose calls are watched. Other channels may share the subchannel itself. */
+  #watch(subchannel: Subchannel, channel: ChannelInstances): Subchannel {
+    const real = subchannel.getRealSubchannel();
+    const createCall: RealSubchannel['createCall'] = (metadata, host, method, listener, id) => {
+      const instance = channel.at(real.getAddress()) ?? this.#firstInstances.get(real);
+      if (instance === undefined) return real.createCall(metadata, host, method, listener, id);
+      return new WatchedCall(instance, channel, listener).start(real, metadata, host, method, id);
+    };
+    const watchedReal = Object.create(real, {
+      createCall: { value: createCall },
+    }) as RealSubchannel;
+    const watched = Object.create(subchannel, {
+      getRealSubchannel: { value: () => watchedReal },
+    }) as Subchannel;
+    this.#watched.set(subchannel, watched);
+    return watched;
+  }
+}
+
+/** Asks the inner balancer repeatedly, until it proposes an instance that need not be avoided. */
+function bestPick(
+  picker: experimental.Picker,
+  args: experimental.PickArgs,
+  channel: ChannelInstances,
+): experimental.PickResult {
+  const { instances, standing } = channel;
+  standing.observe(instances);
+  let picked = picker.pick(args);
+  let best = picked;
+  let bestRank = rankOf(picked, channel);
+  for (let tries = 1; bestRank > ranks.fine && tries < instances.length; tries += 1) {
+    const { subchannel } = picked;
+    picked = picker.pick(args);
+    // `pick_first` always proposes the same subchannel.
+    if (picked.subchannel === subchannel) break;
+    const rank = rankOf(picked, channel);
+    if (rank < bestRank) [best, bestRank] = [picked, rank];
+  }
+  return best;
+}
+
+function rankOf({ subchannel }: experimental.PickResult, channel: ChannelInstances): number {
+  return subchannel === null ? ranks.fine : channel.rankAt(subchannel.getAddress());
 }

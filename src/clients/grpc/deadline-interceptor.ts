@@ -1,4 +1,4 @@
-/** Gives gRPC calls the deadline of the work that makes them. */
+/** Applies the deadline of `withDeadline` to gRPC calls. */
 
 import { InterceptingCall } from '@grpc/grpc-js';
 import type { InterceptorOptions, NextCall } from '@grpc/grpc-js';
@@ -6,8 +6,8 @@ import type { InterceptorOptions, NextCall } from '@grpc/grpc-js';
 import { timeLeftMs } from '../deadline.ts';
 
 /**
- * For the option `interceptors` of a client: calls inside `withDeadline` get that deadline, unless their own is
- * earlier. gRPC passes it on to the server.
+ * Pass this function in a client's `interceptors` option. A call inside `withDeadline` then gets that deadline, unless
+ * the call has an earlier deadline of its own.
  */
 export function deadlineInterceptor(options: InterceptorOptions, next: NextCall): InterceptingCall {
   const deadline = Math.min(Number(options.deadline ?? Infinity), Date.now() + timeLeftMs());

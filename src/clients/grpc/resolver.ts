@@ -6,27 +6,19 @@ import { combineLatest } from 'rxjs';
 import type { Subscription } from 'rxjs';
 
 import { errorMessage } from '../../model/error-message.ts';
-import { atLeast } from '../at-least.ts';
-import { askedForOptions, demandRegistry, parseSuffix } from '../client-options.ts';
-import type { ServiceReader } from '../client-options.ts';
-import { addressOf } from '../ejections.ts';
-import { resolveOutlierDetection } from '../outlier-options.ts';
-import type { OutlierDetectionOptions } from '../outlier-options.ts';
+import { addressOf } from '../address-of.ts';
+import { askedForOptions, demandRegistry, resolveStandingOptions } from '../client-options.ts';
+import type { ClientOptions, ServiceReader } from '../client-options.ts';
 import { readyOrLate } from '../registry-ready.ts';
-import { defaultSuffix, meaningOf, readingsOf } from '../service-host.ts';
+import { meaningOf, readingsOf } from '../service-host.ts';
 import type { ServiceName } from '../service-host.ts';
 import { SilenceWatch } from '../silence-watch.ts';
-import { resolveSlowStart } from '../slow-start.ts';
-import type { SlowStartOptions } from '../slow-start.ts';
-import { isSelective } from '../standing.ts';
-import type { StandingOptions } from '../standing.ts';
-import { countInZone, resolveZonePreference } from '../zone-preference.ts';
-import type { ZonePreferenceOptions } from '../zone-preference.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { ServiceInstance, WatchOptions } from '../../registry/api.ts';
-import { knownToBalancer, registerBalancer } from './balancer.ts';
-import { serviceConfigOf } from './service-config.ts';
+import { instancesKey, registerBalancer } from './balancer.ts';
+import { ChannelInstances } from './channel-instances.ts';
+import { retryRuleOf, serviceConfigOf } from './service-config.ts';
 
 /** The type of a resolver class in grpc-js, which has no public name for it. */
 type ResolverClass = Parameters<typeof experimental.registerResolver>[1];
@@ -40,7 +32,10 @@ const endpointsMax = 1_024;
 /** How long calls wait for a registry that is not ready and has no instance yet. */
 const readyMsMax = 3_000;
 
-export interface ResolverOptions {
+export interface ResolverOptions extends Pick<
+  ClientOptions,
+  'silenceMs' | 'outlierDetection' | 'slowStart' | 'preferZone'
+> {
   /**
    * The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Several clusters need different
    * schemes.
@@ -51,7 +46,7 @@ export interface ResolverOptions {
    * `service.folkmoot`.
    */
   readonly suffix?: string;
-  /** As in `watch`. Default `true`. */
+  /** Selects instances by their health, as the same option of `watch` does. Default `true`. */
   readonly healthy?: boolean | 'passing';
   /** Only instances in this zone. */
   readonly zone?: string;
@@ -62,23 +57,6 @@ export interface ResolverOptions {
    * configuration in the channel's options (`grpc.service_config`) names one, that is used instead.
    */
   readonly loadBalancer?: 'round_robin' | 'pick_first';
-  /**
-   * Ends a call to an instance whose node has failed when nothing was received from the instance for this
-   * many milliseconds. Default 1,000.
-   */
-  readonly silenceMs?: number;
-  /**
-   * Skips an instance that answers with errors, or much more slowly than the others, for some time. `true`:
-   * with the defaults. Default `false`.
-   */
-  readonly outlierDetection?: boolean | OutlierDetectionOptions;
-  /** Gives new instances few calls at first. `true`: with the defaults. Default `false`. */
-  readonly slowStart?: boolean | SlowStartOptions;
-  /**
-   * The zone whose instances are called while enough of them are healthy; below, other zones get a share. The
-   * option `zone` leaves them out altogether.
-   */
-  readonly preferZone?: string | ZonePreferenceOptions;
 }
 
 const resolverOptions = [
@@ -109,7 +87,7 @@ export function registerResolver(registry: ServiceReader, options: ResolverOptio
   experimental.registerResolver(scheme, folkmootResolver(registry, options));
 }
 
-/** The class that {@link registerResolver} registers, for another copy of grpc-js. */
+/** Returns the resolver class that {@link registerResolver} would register. Use it with another copy of grpc-js. */
 export function folkmootResolver(
   registry: ServiceReader,
   options: ResolverOptions = {},
@@ -117,27 +95,28 @@ export function folkmootResolver(
   refuseUnknown('', options, resolverOptions);
   // This call only checks the options: nothing subscribes to its result.
   demandRegistry(registry, 'watch').watch(askedForOptions, watchOptions(options));
-  const silenceMs = atLeast(1, 'silenceMs', options.silenceMs ?? 1_000);
-  const standing = {
-    outlierDetection: resolveOutlierDetection(options.outlierDetection),
-    slowStart: resolveSlowStart(options.slowStart),
-    preferZone: resolveZonePreference(options.preferZone),
-  };
-  const suffix = parseSuffix(options.suffix ?? defaultSuffix);
+  const shared = resolveStandingOptions(options);
   const { loadBalancer = 'round_robin' } = options;
   if (!experimental.isLoadBalancerNameRegistered(loadBalancer)) {
     throw optionError('loadBalancer', loadBalancer, "Give 'round_robin' or 'pick_first'.");
   }
-  const silences = new SilenceWatch(registry, silenceMs, () => performance.now());
+  const now = (): number => performance.now();
+  const silences = new SilenceWatch(registry, shared.silenceMs, now);
+  const context = { registry, options: shared, silences, now, random: Math.random };
   registerBalancer();
   return class extends ServiceResolver {
     static getDefaultAuthority({ path }: Target): string {
-      return `${path}.${suffix}`;
+      return `${path}.${shared.suffix}`;
     }
 
     constructor(target: Target, listener: Listener, channelOptions: ChannelOptions) {
       const config = serviceConfigOf(channelOptions, loadBalancer);
-      super({ registry, options, silences, standing, target, listener, config });
+      const channel = new ChannelInstances(
+        parsePath(target.path),
+        context,
+        retryRuleOf(channelOptions),
+      );
+      super({ registry, options, channel, target, listener, config });
     }
   };
 }
@@ -145,8 +124,7 @@ export function folkmootResolver(
 interface ResolverParts {
   readonly registry: ServiceReader;
   readonly options: ResolverOptions;
-  readonly silences: SilenceWatch;
-  readonly standing: StandingOptions;
+  readonly channel: ChannelInstances;
   readonly target: Target;
   readonly listener: Listener;
   readonly config: ServiceConfigResult;
@@ -157,7 +135,7 @@ class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
-  /** Numbers the pending reports, so that only the latest is made. */
+  /** Counts the scheduled reports. A report is dropped if a newer report was scheduled after it. */
   #reports = 0;
 
   constructor(parts: ResolverParts) {
@@ -177,7 +155,7 @@ class ServiceResolver implements experimental.Resolver {
   }
 
   #follow(): void {
-    const { registry, options, target } = this.#parts;
+    const { registry, options, channel, target } = this.#parts;
     const name = parsePath(target.path);
     try {
       const watches = readingsOf(name).map(({ service, tag }) =>
@@ -188,6 +166,7 @@ class ServiceResolver implements experimental.Resolver {
         const instances = changes.find(({ service }) => service === meant)?.instances ?? [];
         const isChanged = !isSame(this.#latest, instances);
         this.#latest = instances;
+        channel.instances = instances;
         if (isChanged) this.#reportLater();
       });
     } catch (error) {
@@ -225,19 +204,15 @@ class ServiceResolver implements experimental.Resolver {
   }
 
   #report(instances: readonly ServiceInstance[]): void {
-    const { registry, silences, standing: options, target, listener, config } = this.#parts;
+    const { channel, target, listener, config } = this.#parts;
     const note = `${instances.length} instances in the registry`;
     const endpoints = instances.slice(0, endpointsMax).map(({ address, port }) => ({
       addresses: [{ host: address, port }],
     }));
-    const name = meaningOf(parsePath(target.path), registry);
-    const countAll = (zone: string): number => countInZone(registry, name, zone);
-    const standing = isSelective(options) ? { options, countAll } : undefined;
-    const known = knownToBalancer(instances, { silences, standing });
-    listener({ ok: true, value: endpoints }, known, config, note);
+    listener({ ok: true, value: endpoints }, { [instancesKey]: channel }, config, note);
     if (endpoints.length > 0) return;
-    // An empty list makes a balancer drop its connections, and round_robin then queues calls until
-    // their deadline. An error afterwards makes them fail at once.
+    // After an empty list, the balancer drops its connections and `round_robin` queues calls until their deadline.
+    // Reporting an error as well makes the calls fail at once.
     const details = `No instance of ${target.path} can be used now. See whether it is registered and its checks pass, or set waitForReady.`;
     listener(unavailable(details), {}, config, note);
   }
@@ -265,7 +240,7 @@ function parsePath(path: string): ServiceName {
   return { service: path.slice(dot + 1), tag: dot === -1 ? undefined : path.slice(0, dot) };
 }
 
-/** Whether the same nodes are at the same addresses; a channel needs no other changes. */
+/** Whether both lists have the same nodes at the same addresses. Other changes need not be reported to the channel. */
 function isSame(
   before: readonly ServiceInstance[] | undefined,
   now: readonly ServiceInstance[],

@@ -1,15 +1,16 @@
-/** The service configuration of a channel: that of its user, completed by the load balancer. */
+/** Reads the user's service config for a channel, and adds Folkmoot's load balancer to it. */
 
-import { experimental } from '@grpc/grpc-js';
+import { experimental, status } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
 
 import { withLossBalancer } from './balancer.ts';
+import type { RetryRule } from './channel-instances.ts';
 
 type ServiceConfigResult = Exclude<Parameters<experimental.ResolverListener>[2], null>;
 type ServiceConfig = Extract<ServiceConfigResult, { readonly ok: true }>['value'];
 type MethodConfig = ServiceConfig['methodConfig'][number];
 
-/** The configuration as users write it in JSON, where times are texts such as `1.5s`. */
+/** The service config as users write it in JSON, where durations are strings such as `1.5s`. */
 interface WrittenConfig extends Partial<Omit<ServiceConfig, 'methodConfig'>> {
   readonly methodConfig?: readonly (Omit<MethodConfig, 'timeout'> & {
     readonly timeout?: MethodConfig['timeout'] | string;
@@ -17,17 +18,16 @@ interface WrittenConfig extends Partial<Omit<ServiceConfig, 'methodConfig'>> {
 }
 
 /**
- * Creates the service configuration that the resolver reports. It replaces the one in the channel's options,
- * so it has to contain that.
+ * Creates the service config that the resolver reports. grpc-js then ignores the config in the channel's options, so
+ * the result includes the user's settings.
  *
- * @param loadBalancer The balancer for a channel whose options name none.
+ * @param loadBalancer The balancer to use if the user's config names none.
  */
 export function serviceConfigOf(
   channelOptions: ChannelOptions,
   loadBalancer: string,
 ): ServiceConfigResult {
-  // The channel has validated it before it makes a resolver.
-  const written = JSON.parse(channelOptions['grpc.service_config'] ?? '{}') as WrittenConfig;
+  const written = writtenConfigOf(channelOptions);
   const { loadBalancingConfig = [], methodConfig = [] } = written;
   const chosen = loadBalancingConfig.length > 0 ? loadBalancingConfig : [{ [loadBalancer]: {} }];
   return {
@@ -41,4 +41,39 @@ export function serviceConfigOf(
       }),
     },
   };
+}
+
+/**
+ * Recognises the calls that grpc-js is certain to send again after `UNAVAILABLE`: first attempts of methods whose
+ * `retryPolicy` lists that status. With `retryThrottling`, no retry is certain.
+ */
+export function retryRuleOf(channelOptions: ChannelOptions): RetryRule {
+  const { methodConfig = [], retryThrottling } = writtenConfigOf(channelOptions);
+  const isOff = channelOptions['grpc.enable_retries'] === 0 || retryThrottling !== undefined;
+  if (isOff || !methodConfig.some(retriesUnavailable)) return () => false;
+  const byName = new Map<string, Pick<MethodConfig, 'retryPolicy'>>(
+    methodConfig.flatMap((config) =>
+      config.name.map(
+        ({ service = '', method = '' }) => [`/${service}/${method}`, config] as const,
+      ),
+    ),
+  );
+  return (path, metadata) => {
+    const servicePath = path.slice(0, path.lastIndexOf('/') + 1);
+    const config = byName.get(path) ?? byName.get(servicePath) ?? byName.get('//');
+    const isFirst = metadata.get('grpc-previous-rpc-attempts').length === 0;
+    return isFirst && config !== undefined && retriesUnavailable(config);
+  };
+}
+
+function retriesUnavailable({ retryPolicy }: Pick<MethodConfig, 'retryPolicy'>): boolean {
+  const codes = retryPolicy?.retryableStatusCodes ?? [];
+  return codes.some(
+    (code) => code === status.UNAVAILABLE || String(code).toUpperCase() === 'UNAVAILABLE',
+  );
+}
+
+function writtenConfigOf(channelOptions: ChannelOptions): WrittenConfig {
+  // The channel has validated the configuration before it makes a resolver.
+  return JSON.parse(channelOptions['grpc.service_config'] ?? '{}') as WrittenConfig;
 }

@@ -1,19 +1,21 @@
-/** Watches the calls of a subchannel: whether their instance still lives, and how well it answers. */
+/** Watches a gRPC call: whether its instance is still alive, and how well the instance answers. */
 
 import { status } from '@grpc/grpc-js';
-import type { experimental, StatusObject } from '@grpc/grpc-js';
+import type { experimental, Metadata, StatusObject } from '@grpc/grpc-js';
 
-import type { TrialResult } from '../outlier-detector.ts';
-import type { SilenceWatch, UnderWay } from '../silence-watch.ts';
-import type { Standing } from '../standing.ts';
+import { InFlight } from '../in-flight.ts';
+import type { Trial, TrialResult } from '../outlier-detector.ts';
+import { unreachableError } from '../silence-watch.ts';
+import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { beginOperation, runIn } from '../../system/operations.ts';
-import type { OperationInfo, Outcome } from '../../system/operations.ts';
+import type { ObservedOperation, OperationInfo, Outcome } from '../../system/operations.ts';
+import type { ChannelInstances } from './channel-instances.ts';
 
-type Subchannel = experimental.SubchannelInterface;
-type RealSubchannel = ReturnType<Subchannel['getRealSubchannel']>;
-type CreateCall = RealSubchannel['createCall'];
-type CallListener = Parameters<CreateCall>[3];
+export type RealSubchannel = ReturnType<experimental.SubchannelInterface['getRealSubchannel']>;
+type CallArguments = Parameters<RealSubchannel['createCall']>;
+type CallListener = CallArguments[3];
+type Call = ReturnType<RealSubchannel['createCall']>;
 
 /** The codes that Envoy maps to an HTTP status of 500 and above. */
 const faults: ReadonlySet<status> = new Set([
@@ -25,46 +27,85 @@ const faults: ReadonlySet<status> = new Set([
   status.DATA_LOSS,
 ]);
 
-export interface Watch {
-  readonly instance: ServiceInstance;
-  readonly silences: SilenceWatch;
-  /** `undefined`: instances are not compared. */
-  readonly standing: Standing | undefined;
-}
+/** A call that has sent more bytes is not moved, because grpc-js may no longer have its messages for a retry. */
+const movedBytesMax = 65_536;
 
-/** Wraps a subchannel so that its next call is watched. */
-export function watchedSubchannel(subchannel: Subchannel, watch: Watch): Subchannel {
-  const { instance, silences, standing } = watch;
-  const real = subchannel.getRealSubchannel();
-  const createCall: CreateCall = (metadata, host, method, listener, callNumber) => {
-    const operation = beginOperation(() => callInfo(method, instance));
-    const trial = standing?.begin(instance);
-    const watched = new WatchedCall(instance, listener, {
-      answered: () => {
-        trial?.answered();
-      },
-      ended: (ended) => {
-        silences.delete(watched);
-        trial?.end(verdictOf(ended));
-        operation?.end(callOutcome(ended));
-      },
-    });
-    const call = runIn(operation, () =>
-      real.createCall(metadata, host, method, watched.listener, callNumber),
+/** Stands between a call of grpc-js and its listener. */
+export class WatchedCall extends InFlight implements CallListener {
+  received = 0;
+  sent = 0;
+  readonly #channel: ChannelInstances;
+  readonly #listener: CallListener;
+  readonly #trial: Trial | undefined;
+  #operation: ObservedOperation | undefined;
+  #call: Call | undefined;
+  /** The number of bytes that the call may send and still be moved. Negative if it must not be moved. */
+  #movableBytes = -1;
+
+  constructor(instance: ServiceInstance, channel: ChannelInstances, listener: CallListener) {
+    super(instance);
+    this.#channel = channel;
+    this.#listener = listener;
+    this.#trial = channel.standing.begin(instance);
+  }
+
+  start(
+    subchannel: RealSubchannel,
+    metadata: Metadata,
+    host: string,
+    method: string,
+    id?: number,
+  ): Call {
+    const isMovable = this.#channel.isRetried(method, metadata);
+    this.#operation = beginOperation(() => callInfo(method, this.instance));
+    const call = runIn(this.#operation, () =>
+      subchannel.createCall(metadata, host, method, this, id),
     );
-    watched.lost = ({ message }) => {
-      call.cancelWithStatus(status.UNAVAILABLE, message);
-    };
-    silences.add(watched);
+    if (isMovable) this.#countBytes(call);
+    this.#call = call;
+    this.#channel.silences.add(this);
     return call;
-  };
-  const watchedReal = Object.create(real, { createCall: { value: createCall } }) as RealSubchannel;
-  return Object.create(subchannel, {
-    getRealSubchannel: { value: () => watchedReal },
-  }) as Subchannel;
+  }
+
+  /** Ends the call with `UNAVAILABLE` if the channel's retry policy will then send it to another instance. */
+  unreachable(): void {
+    if (this.received > 0 || this.#movableBytes < 0 || !this.#channel.hasAlternative()) return;
+    this.lost(unreachableError(this.instance));
+  }
+
+  lost({ message }: FolkmootError): void {
+    this.#call?.cancelWithStatus(status.UNAVAILABLE, message);
+  }
+
+  onReceiveMetadata(metadata: Metadata): void {
+    this.received += 1;
+    this.#trial?.answered();
+    this.#listener.onReceiveMetadata(metadata);
+  }
+
+  onReceiveMessage(message: unknown): void {
+    this.received += 1;
+    this.#listener.onReceiveMessage(message);
+  }
+
+  onReceiveStatus(ended: StatusObject): void {
+    this.#channel.silences.delete(this);
+    this.#trial?.end(resultOf(ended));
+    this.#operation?.end(callOutcome(ended));
+    this.#listener.onReceiveStatus(ended);
+  }
+
+  #countBytes(call: Call): void {
+    const send = call.sendMessageWithContext.bind(call);
+    this.#movableBytes = movedBytesMax;
+    call.sendMessageWithContext = (context, message) => {
+      this.#movableBytes -= message.length;
+      send(context, message);
+    };
+  }
 }
 
-/** `path`: `/package.Service/Method`. */
+/** `path` has the form `/package.Service/Method`. */
 function callInfo(path: string, { service, node, address, port }: ServiceInstance): OperationInfo {
   const [, rpcService = '', method = ''] = path.split('/');
   return {
@@ -88,39 +129,7 @@ function callOutcome({ code, details }: StatusObject): Outcome {
   return { failure: details, attributes: { ...attributes, 'error.type': status[code] } };
 }
 
-function verdictOf({ code }: StatusObject): TrialResult {
+function resultOf({ code }: StatusObject): TrialResult {
   if (code === status.CANCELLED) return 'unknown';
   return faults.has(code) ? 'failure' : 'success';
-}
-
-interface CallEvents {
-  /** The answer begins. */
-  readonly answered: () => void;
-  readonly ended: (ended: StatusObject) => void;
-}
-
-class WatchedCall implements UnderWay {
-  readonly instance: ServiceInstance;
-  readonly listener: CallListener;
-  signs = 0;
-  lost: UnderWay['lost'] = () => undefined;
-
-  constructor(instance: ServiceInstance, listener: CallListener, events: CallEvents) {
-    this.instance = instance;
-    this.listener = {
-      onReceiveMetadata: (metadata) => {
-        this.signs += 1;
-        events.answered();
-        listener.onReceiveMetadata(metadata);
-      },
-      onReceiveMessage: (message) => {
-        this.signs += 1;
-        listener.onReceiveMessage(message);
-      },
-      onReceiveStatus: (ended) => {
-        events.ended(ended);
-        listener.onReceiveStatus(ended);
-      },
-    };
-  }
 }

@@ -1,4 +1,7 @@
-/** Makes Node's agents count connections that are still being established, by a placeholder among their sockets. */
+/**
+ * Makes Node's agents count connections that are still being established. A placeholder socket stands in for each of
+ * them.
+ */
 
 import type { Agent, ClientRequestArgs } from 'node:http';
 import { Socket } from 'node:net';
@@ -17,9 +20,8 @@ export function isFull(agent: Agent & Partial<Counted>): boolean {
 }
 
 /**
- * Passes a connection to Node's agent as soon as it is established. Agents count a socket (`maxSockets`) from
- * when they get it, which for their own sockets is at once. So a placeholder is counted until there is a
- * connection.
+ * Passes a connection to Node's agent once it is established. The agent only counts a socket towards `maxSockets` after
+ * receiving it, so a placeholder is counted in the meantime.
  */
 export function answer(
   agent: Agent & Partial<Counted>,
@@ -35,13 +37,12 @@ export function answer(
     },
     (error: Error) => {
       release();
-      // An agent turns to the next waiting requests only when a socket closes. So it gets a socket even after
-      // a failure, which is then destroyed with the error. Until then, the socket buffers what the request
-      // writes.
+      // An agent serves its next queued request only when a socket closes. So after a failure it gets a dummy socket,
+      // which is then destroyed with the error. Until then, the dummy buffers what the request writes.
       const failed = Object.assign(new Socket(), { connecting: true });
       failed.on('error', () => undefined);
       onSocket(null, failed);
-      // The request listens for errors only from the next tick on.
+      // The request attaches its error listener in the next tick, so the error must come one tick after that.
       process.nextTick(() => process.nextTick(() => failed.destroy(error)));
     },
   );

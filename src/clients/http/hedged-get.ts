@@ -1,4 +1,7 @@
-/** Hedging for `node:http` and `node:https`. It is no option of the agent, which cannot send a request twice. */
+/**
+ * Hedging for `node:http` and `node:https`. This is a function and not an agent option, because an agent cannot send a
+ * request twice.
+ */
 
 import { get } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
@@ -9,7 +12,7 @@ import { isRead, resolveHedging, scheduleHedges } from '../hedging.ts';
 import type { HedgingOptions } from '../hedging.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { withChosen } from './chosen-instance.ts';
+import type { ChosenOptions } from './chosen-instance.ts';
 import { RegistryAgent } from './registry-agent.ts';
 import { RegistryHttpsAgent } from './registry-https-agent.ts';
 
@@ -19,8 +22,9 @@ export interface HedgedGetOptions extends RequestOptions {
 }
 
 /**
- * Works as `http.get`, but asks a further instance while no answer comes. Resolves with the first response, and
- * cancels the other requests. An error, or a status of 500 and above, counts only if no other request is under way.
+ * Works like `http.get`, but also sends the request to another instance if the response is late. Resolves with the
+ * first response, and cancels the other requests. An error or a status of 500 or above is ignored while another request
+ * is still in flight.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid; the error of the last request.
  */
@@ -37,7 +41,8 @@ export async function hedgedGet(
   return new Promise((resolve, reject) => {
     const ask = (instance: ServiceInstance | undefined): void => {
       if (instance !== undefined) asked.push(instance);
-      const request = send(url, withChosen(options, instance), (response) => {
+      const chosen: ChosenOptions = { ...options, folkmootInstance: instance };
+      const request = send(url, chosen, (response) => {
         running.delete(request);
         if ((response.statusCode ?? 0) >= 500 && running.size > 0) {
           request.destroy();

@@ -1,4 +1,4 @@
-/** Notes whether an instance answers a request of Node's HTTP client, and how fast, without taking part in it. */
+/** Reports the result and latency of a `node:http` request to outlier detection, without affecting the request. */
 
 import { subscribe } from 'node:diagnostics_channel';
 import { errorMonitor } from 'node:events';
@@ -7,15 +7,15 @@ import type { Socket } from 'node:net';
 
 import type { Trial } from '../outlier-detector.ts';
 
-/** Node publishes here when the head of a response has come, in spite of the name. */
+/** Despite its name, Node publishes to this channel when the response headers arrive. */
 const answerChannel = 'http.client.response.finish';
 
 const trials = new WeakMap<ClientRequest, Trial>();
 let isSubscribed = false;
 
 /**
- * A listener for `response` would have to read the response, so this uses Node's diagnostics. It subscribes
- * once for the process, and only when a client compares its instances.
+ * Uses a diagnostics channel, because a `response` listener would have to consume the response. The process subscribes
+ * once, when outlier detection is first used.
  */
 function followAnswers(): void {
   if (isSubscribed) return;
@@ -29,30 +29,36 @@ function followAnswers(): void {
   });
 }
 
-/** `begin` is called when the request gets a connection; `undefined`: that leads to no instance. */
+/**
+ * `begin` is called when the request gets a connection. It returns `undefined` if the connection does not lead to an
+ * instance.
+ */
 export function judgeRequest(
   request: ClientRequest,
   begin: (socket: Socket) => Trial | undefined,
 ): void {
   followAnswers();
-  request.once('socket', (socket) => {
+  request.on('socket', (socket) => {
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(request, trial);
-    // Most programs then destroy the request, with an error that does not say why.
-    request.once('timeout', () => {
+    // After a timeout, most programs destroy the request. The resulting error does not mention the timeout.
+    request.on('timeout', () => {
       trial.end('failure');
     });
-    request.once(errorMonitor, (error: Error) => {
+    request.on(errorMonitor, (error: Error) => {
       trial.end(isFault(error, socket) ? 'failure' : 'unknown');
     });
-    request.once('close', () => {
+    request.on('close', () => {
       trial.end('unknown');
     });
   });
 }
 
-/** Whether the instance is at fault. When its caller destroys a request, Node reports a reset as well. */
+/**
+ * Whether the instance caused the error. The error code is not enough: Node also reports a reset when the caller
+ * destroys a request.
+ */
 function isFault(error: Error, socket: Socket): boolean {
   const { name } = error.cause instanceof Error ? error.cause : error;
   return name === 'TimeoutError' || socket.readableEnded || socket.errored !== null;

@@ -1,4 +1,4 @@
-/** Holds a request of Node's HTTP client to the deadline of the work that makes it. */
+/** Applies the deadline of `withDeadline` to a `node:http` request. */
 
 import type { ClientRequest } from 'node:http';
 
@@ -9,7 +9,7 @@ export function limitRequest(request: ClientRequest, host: string): void {
   if (deadline === undefined) return;
   const expire = (): void => void request.destroy(deadline.error(host));
   if (deadline.leftMs === 0) return expire();
-  // Node has already fixed headers that were given as a list, or that contain `Expect`.
+  // If the headers were given as an array or contain `Expect`, Node has already serialised them.
   if (!request.headersSent) request.setHeader(deadlineHeader, deadline.headerValue);
   const timer = setTimeout(expire, deadline.leftMs);
   request.once('close', () => clearTimeout(timer));

@@ -1,4 +1,4 @@
-/** Announces a request of Node's HTTP client to a service, without taking part in it. */
+/** Reports a `node:http` request to tracers and other observers, without affecting the request. */
 
 import { errorMonitor } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
@@ -7,14 +7,13 @@ import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { ServiceHost } from '../service-host.ts';
 import { beginOperation } from '../../system/operations.ts';
 
-/** Sends the request. `target`: `undefined` if it is for another host, which is not announced. */
+/** Calls `send`. If there are observers, the call runs inside an operation that they can trace. */
 export function observeRequest(
   request: ClientRequest,
-  target: ServiceHost | undefined,
+  target: ServiceHost,
   send: () => void,
 ): void {
-  const operation =
-    target === undefined ? undefined : beginOperation(() => requestInfo(request.method, target));
+  const operation = beginOperation(() => requestInfo(request.method, target));
   if (operation === undefined) {
     send();
     return;
@@ -24,12 +23,13 @@ export function observeRequest(
   request.once('socket', ({ remoteAddress: address, remotePort: port }) => {
     if (address !== undefined && port !== undefined) peer = { address, port };
   });
-  // Another listener for `error` would keep Node from throwing one that the user does not handle.
+  // An ordinary `error` listener would stop Node from throwing an error that the user does not handle.
   request.once(errorMonitor, (reason: Error) => {
     error = reason;
   });
   request.once('close', () => {
-    // A listener for `response` would have to read the response. Node keeps it here, though its types lack it.
+    // A `response` listener would have to consume the response. Node stores the response in `res`, which its types do
+    // not declare.
     const { res } = request as ClientRequest & { readonly res?: IncomingMessage | null };
     operation.end(requestOutcome({ error, status: res?.statusCode, peer }));
   });

@@ -6,10 +6,9 @@ import type { Duplex } from 'node:stream';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { addRequestTo, chosenFor, nameOfChosen } from './chosen-instance.ts';
-import { answer, isFull } from './connection-slot.ts';
+import { nameOfChosen } from './chosen-instance.ts';
+import { answer } from './connection-slot.ts';
 import type { OnSocket } from './connection-slot.ts';
-import { observeRequest } from './observe-request.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { ServiceSocketOptions } from './service-sockets.ts';
 
@@ -32,16 +31,12 @@ export class RegistryAgent extends Agent {
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryAgentOptions = {}) {
     super({ ...agentDefaults, ...options });
-    this.#sockets = new ServiceSockets(registry, options);
+    this.#sockets = new ServiceSockets(this, registry, options);
   }
 
   /** Called by Node for each request. */
   addRequest(request: ClientRequest, options: ClientRequestArgs): void {
-    const instance = chosenFor(options) ?? this.#sockets.choose(options.host, isFull(this));
-    this.#sockets.follow(request, options.host);
-    observeRequest(request, this.#sockets.targetOf(options.host), () =>
-      addRequestTo(this, request, options, instance),
-    );
+    this.#sockets.addRequest(request, options);
   }
 
   /** @internal For `hedgedGet`. */
@@ -57,12 +52,11 @@ export class RegistryAgent extends Agent {
     options: ClientRequestArgs,
     callback?: OnSocket,
   ): Duplex | null | undefined {
-    const target = this.#sockets.targetOf(options.host);
-    if (target === undefined || callback === undefined) {
+    const chooser = this.#sockets.chooserOf(options.host);
+    if (chooser === undefined || callback === undefined) {
       return super.createConnection(options, callback);
     }
-    const asked = { target, chosen: chosenFor(options) };
-    const connecting = this.#sockets.connect(asked, ({ address, port }) =>
+    const connecting = this.#sockets.connect(chooser, options, ({ address, port }) =>
       super.createConnection({ ...options, host: address, port }),
     );
     answer(this, options, connecting, callback);

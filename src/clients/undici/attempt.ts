@@ -1,134 +1,119 @@
-/** One attempt of a request: forwards undici's events, until the attempt is abandoned. */
+/** One attempt of a request. The subclasses in `attempt-handlers.ts` receive undici's events for it. */
 
 import { Readable } from 'node:stream';
 
 import type { Dispatcher } from 'undici';
 
-import type { Trial } from '../outlier-detector.ts';
-import type { UnderWay } from '../silence-watch.ts';
+import { InFlight } from '../in-flight.ts';
+import type { Trial, TrialResult } from '../outlier-detector.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { ReplayableBody } from './replayable-body.ts';
+import type { AttemptControl, RequestControl } from './request-control.ts';
 
-type Controller = Dispatcher.DispatchController;
-type Handler = Dispatcher.DispatchHandler;
-/** The arguments of a handler's method after the controller. */
-export type Rest<Method extends keyof Handler> =
-  Parameters<NonNullable<Handler[Method]>> extends [unknown, ...infer Arguments]
-    ? Arguments
-    : never;
-
-/** The receiver of an attempt's events. */
+/** The request to which an attempt belongs. */
 export interface AttemptOwner {
-  upgraded(attempt: Attempt, ...answer: Rest<'onRequestUpgrade'>): void;
-  answered(attempt: Attempt, ...answer: Rest<'onResponseStart'>): void;
-  data(chunk: Buffer): void;
-  ended(trailers: Rest<'onResponseEnd'>[0]): void;
+  /** The handler of the caller. */
+  readonly handler: Dispatcher.DispatchHandler;
+  readonly control: RequestControl;
+  readonly body: unknown;
+  /** A response begins. Returns whether the caller gets this response. */
+  answered(attempt: Attempt, status: number): boolean;
+  upgraded(attempt: Attempt): void;
+  /** The response is complete. `forward` tells the caller. */
+  ended(forward: () => void): void;
   failed(attempt: Attempt, error: Error): void;
+  unreachable(attempt: Attempt): void;
+  /** Calls the caller's handler under the deadline of the request. */
+  notify<T>(forward: () => T): T;
 }
 
-export class Attempt implements Handler, UnderWay {
-  readonly instance: ServiceInstance;
-  /** `undefined`: instances are not compared. */
-  readonly trial: Trial | undefined;
-  readonly #owner: AttemptOwner;
-  readonly #body: unknown;
-  #controller: Controller | undefined;
-  /** The reason why the attempt was abandoned, if it was. */
-  #abandoned: Error | undefined;
-  #lost: FolkmootError | undefined;
-  #signs = 0;
-  #isCounting = false;
-  /** Whether undici is done with the attempt, so that there is nothing left to abort. */
-  #hasEnded = false;
-
-  constructor(
-    owner: AttemptOwner,
-    instance: ServiceInstance,
-    body: unknown,
-    trial: Trial | undefined,
-  ) {
-    this.trial = trial;
-    this.#owner = owner;
-    this.instance = instance;
-    this.#body = body;
-  }
-
+export abstract class Attempt extends InFlight {
+  protected readonly owner: AttemptOwner;
   /** `undefined` until the attempt has a connection. */
-  get controller(): Controller | undefined {
-    return this.#controller;
+  controller: AttemptControl | undefined;
+  /** The number of response heads and chunks. */
+  received = 0;
+  /** Set if the attempt was ended because its node had failed. */
+  lostError: FolkmootError | undefined;
+  /** Set when the request has no more use for the attempt. Later events are ignored. */
+  abandonedWith: Error | undefined;
+  /** `undefined` if outlier detection is off. */
+  readonly trial: Trial | undefined;
+  /** Whether undici is done with the attempt, so that nothing is left to abort. */
+  #hasEnded = false;
+  #streamed = 0;
+  #isCounting = false;
+
+  constructor(owner: AttemptOwner, instance: ServiceInstance, trial: Trial | undefined) {
+    super(instance);
+    this.owner = owner;
+    this.trial = trial;
   }
 
   get isSent(): boolean {
-    return this.#controller !== undefined;
+    return this.controller !== undefined;
   }
 
-  /** Whether the attempt was ended because its instance was silent for too long. */
-  get isLost(): boolean {
-    return this.#lost !== undefined;
+  get isRunning(): boolean {
+    return this.abandonedWith === undefined;
   }
 
-  /** The number of chunks that were received, and of chunks of the body that the connection has taken. */
-  get signs(): number {
-    if (this.#body instanceof ReplayableBody) return this.#signs + this.#body.taken;
-    if (this.#body instanceof Readable) this.#countStream(this.#body);
-    return this.#signs;
+  /** The number of chunks of the request body that the connection has accepted. */
+  get sent(): number {
+    const { body } = this.owner;
+    if (body instanceof ReplayableBody) return body.taken;
+    if (body instanceof Readable) this.#countStream(body);
+    return this.#streamed;
+  }
+
+  unreachable(): void {
+    if (this.received === 0) this.owner.unreachable(this);
   }
 
   lost(error: FolkmootError): void {
-    this.#lost = error;
-    const controller = this.#controller;
-    // Without a connection, undici has nothing yet that could be aborted.
-    if (controller === undefined) this.#owner.failed(this, error);
-    else controller.abort(error);
+    this.lostError = error;
+    // Without a connection, undici has nothing that could be aborted.
+    if (this.controller === undefined) this.owner.failed(this, error);
+    else this.controller.abort(error);
   }
 
-  /** Ignores all further events, and aborts the attempt: now, or as soon as it has a connection. */
-  abandon(reason: Error): void {
-    this.#abandoned ??= reason;
-    if (!this.#hasEnded) this.#controller?.abort(reason);
+  /** Aborts the attempt: now, or when it gets a connection and before anything is written. */
+  abandon(result: TrialResult, reason: Error): void {
+    this.abandonedWith ??= reason;
+    this.trial?.end(result);
+    if (!this.#hasEnded) this.controller?.abort(reason);
   }
 
-  onRequestStart(controller: Controller): void {
-    if (this.#abandoned !== undefined) {
-      controller.abort(this.#abandoned);
-      return;
-    }
-    this.#controller = controller;
+  protected connected(controller: AttemptControl): void {
+    if (this.abandonedWith === undefined) this.controller = controller;
+    else controller.abort(this.abandonedWith);
   }
 
-  onRequestUpgrade(_controller: Controller, ...answer: Rest<'onRequestUpgrade'>): void {
-    if (this.#abandoned === undefined) this.#owner.upgraded(this, ...answer);
+  /** Counts a response head or chunk, and returns whether it is still wanted. */
+  protected receive(): boolean {
+    this.received += 1;
+    return this.isRunning;
   }
 
-  onResponseStart(_controller: Controller, ...answer: Rest<'onResponseStart'>): void {
-    this.#signs += 1;
-    if (this.#abandoned === undefined) this.#owner.answered(this, ...answer);
-  }
-
-  onResponseData(_controller: Controller, chunk: Buffer): void {
-    this.#signs += 1;
-    if (this.#abandoned === undefined) this.#owner.data(chunk);
-  }
-
-  onResponseEnd(_controller: Controller, trailers: Rest<'onResponseEnd'>[0]): void {
+  protected completed(forward: () => void): void {
     this.#hasEnded = true;
-    if (this.#abandoned === undefined) this.#owner.ended(trailers);
+    if (this.isRunning) this.owner.ended(forward);
   }
 
-  onResponseError(_controller: unknown, error: Error): void {
+  protected broke(error: Error): void {
     this.#hasEnded = true;
-    if (this.#abandoned === undefined) this.#owner.failed(this, this.#lost ?? error);
+    if (this.isRunning) this.owner.failed(this, this.lostError ?? error);
   }
 
   #countStream(body: Readable): void {
-    // While connecting, the attempt counts as alive: undici cannot return the stream yet, and connecting has
-    // its own timeout.
-    if (!this.isSent) this.#signs += 1;
+    // A stream cannot be taken back from undici during a connect. So the attempt counts as active until the connect
+    // timeout ends it.
+    if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
-      // Undici is already reading the stream, so this listener does not take anything away.
+      // Undici is already reading the stream, so this listener does not take any data away.
       this.#isCounting = true;
-      body.on('data', () => (this.#signs += 1));
+      body.on('data', () => (this.#streamed += 1));
     }
   }
 }

@@ -1,5 +1,7 @@
 /** Recognises the errors after which another instance may succeed. */
 
+import { errorCode } from '../../model/error-message.ts';
+
 /** Undici's codes for connections that could not be established, or were lost. */
 const connectionCodes: ReadonlySet<string> = new Set([
   'UND_ERR_CLOSED',
@@ -31,24 +33,20 @@ const brokenCodes: ReadonlySet<string> = new Set([
  * other instance, too.
  */
 export function isConnectError(error: Error): boolean {
-  const code = codeOf(error);
+  const code = errorCode(error) ?? '';
   return !code.startsWith('UND_ERR_') || connectionCodes.has(code);
 }
 
 /** Whether an error that came after something was sent is a lost connection. */
 export function isBrokenConnection(error: Error): boolean {
-  const code = codeOf(error);
+  const code = errorCode(error) ?? '';
   return connectionCodes.has(code) || brokenCodes.has(code);
 }
 
-/** Whether the instance did not answer in time: by undici's timeout, a deadline, or a signal of the caller's. */
+/** Whether the error is a timeout: undici's own, a deadline, or the caller's `AbortSignal.timeout`. */
 export function isTimeout(error: Error): boolean {
-  const code = codeOf(error);
+  const code = errorCode(error) ?? '';
   return (
     code === 'UND_ERR_HEADERS_TIMEOUT' || code === 'ERR_TIMEOUT' || error.name === 'TimeoutError'
   );
-}
-
-function codeOf(error: Error): string {
-  return 'code' in error && typeof error.code === 'string' ? error.code : '';
 }

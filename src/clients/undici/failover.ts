@@ -1,22 +1,27 @@
-/** One request to a service: sent to an instance, and to the next one if that cannot be reached or is slow. */
+/** One request to a service. It is sent to an instance, and to another one if the first is unreachable or slow. */
 
 import type { Dispatcher } from 'undici';
 
-import type { FailedAttempt, Chooser, Failure } from '../chooser.ts';
-import { restoreDeadline } from '../deadline.ts';
+import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
+import { currentDeadline, restoreDeadline, withoutDeadline } from '../deadline.ts';
 import type { Deadline } from '../deadline.ts';
-import { scheduleHedges } from '../hedging.ts';
-import type { ResolvedHedging } from '../hedging.ts';
+import { isRead, scheduleHedges } from '../hedging.ts';
 import type { TrialResult } from '../outlier-detector.ts';
-import type { RetryBudget } from '../retry-budget.ts';
-import type { ServiceHost } from '../service-host.ts';
-import type { SilenceWatch } from '../silence-watch.ts';
+import { requestInfo, requestOutcome } from '../request-operation.ts';
+import type { Router } from '../router.ts';
+import { unreachableError } from '../silence-watch.ts';
+import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { Attempt } from './attempt.ts';
-import type { AttemptOwner, Rest } from './attempt.ts';
+import { beginOperation, runIn } from '../../system/operations.ts';
+import type { ObservedOperation } from '../../system/operations.ts';
+import { CurrentAttempt, LegacyAttempt } from './attempt-handlers.ts';
+import type { Attempt, AttemptOwner } from './attempt.ts';
 import { isBrokenConnection, isConnectError, isTimeout } from './connection-error.ts';
-import { canSend, discard } from './replayable-body.ts';
+import { isLegacy } from './legacy-handlers.ts';
+import { canMove, canSend, discard, replayable } from './replayable-body.ts';
 import { RequestControl } from './request-control.ts';
+import type { ResolvedServiceOptions } from './service-options.ts';
+import type { InstanceOptions, ServiceOrigin } from './service-origin.ts';
 
 type Handler = Dispatcher.DispatchHandler;
 type Options = Dispatcher.DispatchOptions;
@@ -32,247 +37,276 @@ const idempotentMethods: ReadonlySet<string> = new Set([
   'TRACE',
 ]);
 
-export interface FailoverParts {
-  readonly chooser: Chooser;
-  readonly silences: SilenceWatch;
-  readonly budget: RetryBudget;
-  readonly target: ServiceHost;
-  /** The key for rendezvous hashing. */
-  readonly key: string | undefined;
-  readonly options: Options;
-  readonly retryNonIdempotent: boolean;
-  /** `undefined`: only one attempt runs at a time. */
-  readonly hedging: ResolvedHedging | undefined;
-  readonly deadline: Deadline | undefined;
-  /** Sends the request to this instance. */
-  readonly send: (instance: ServiceInstance, options: Options, handler: Handler) => boolean;
-  /** The handler of the caller. */
-  readonly handler: Handler;
-  /** Called once, when the request is over in whatever way. */
-  readonly onEnd: (end: RequestEnd) => void;
-}
+/** Sends an attempt to an instance. The `origin` of the options is the instance's address. */
+export type Send = (
+  options: InstanceOptions,
+  handler: Handler,
+  instance: ServiceInstance,
+) => boolean;
 
-export interface RequestEnd {
-  /** Why it failed, if it did. */
-  readonly error: Error | undefined;
-  /** The status code of the response, if there was one. */
-  readonly status: number | undefined;
-  /** The instance that answered, or else the one that was asked last, if any. */
-  readonly instance: ServiceInstance | undefined;
+/** What all requests of one dispatcher or interceptor share. */
+export interface Client {
+  readonly options: ResolvedServiceOptions;
+  readonly router: Router;
+  /** The number of requests in flight. */
+  requests: number;
 }
 
 /** All attempts of one request. The caller sees only the attempt that is answered. */
 export class Failover implements AttemptOwner {
-  readonly #parts: FailoverParts;
-  readonly #control: RequestControl;
+  readonly handler: Handler;
+  readonly control: RequestControl = new RequestControl(this);
+  readonly body: unknown;
+  readonly #client: Client;
+  readonly #origin: ServiceOrigin;
+  readonly #chooser: Chooser;
+  readonly #options: Options;
+  readonly #send: Send;
+  /** The key for rendezvous hashing. */
+  readonly #key: string | undefined;
+  readonly #deadline: Deadline | undefined = currentDeadline();
+  readonly #operation: ObservedOperation | undefined;
   readonly #failures: FailedAttempt[] = [];
-  readonly #givenUp = new AbortController();
-  /** More than one only while a hedged request has no answer. */
-  readonly #running = new Set<Attempt>();
-  readonly #asked: ServiceInstance[] = [];
+  /** More than one attempt runs only while a hedged request has no response. */
+  readonly #attempts: Attempt[] = [];
   #stopHedging: (() => void) | undefined;
   #deadlineTimer: NodeJS.Timeout | undefined;
-  readonly #endRequest: () => void;
+  /** Set if the request had to wait for an instance. */
+  #waiting: AbortController | undefined;
   #answered: Attempt | undefined;
   #status: number | undefined;
-  /** Whether `onEnd` was called, so that the request no longer counts as running. */
+  /** Whether the request no longer counts as in flight. */
   #isOver = false;
-  /** Whether the caller has been notified of the end of the request. */
+  /** Whether the caller has been told that the request has ended. */
   #isNotified = false;
 
-  constructor(parts: FailoverParts) {
-    this.#parts = parts;
-    this.#endRequest = parts.budget.begin(parts.target.host);
-    this.#control = new RequestControl((reason) => {
-      this.#givenUp.abort(reason);
-      if (this.#answered === undefined) this.#fail(reason);
-    });
+  constructor(
+    client: Client,
+    origin: ServiceOrigin,
+    send: Send,
+    options: Options,
+    handler: Handler,
+  ) {
+    this.handler = handler;
+    this.body = replayable(options.body, client.options.replayBytesMax);
+    this.#client = client;
+    this.#origin = origin;
+    this.#chooser = origin.chooser;
+    this.#options = options;
+    this.#send = send;
+    this.#key = origin.keyOf(options);
+    this.#operation = beginOperation(() => requestInfo(options.method, origin.chooser.target));
   }
 
-  /** Starts the request. `false`: the caller should wait for `drain` before it sends more requests. */
+  /** Starts the request. Returns `false` if the caller should wait for `drain` before it sends more requests. */
   start(): boolean {
+    const { handler, control } = this;
+    const max = this.#client.options.requestsMax;
+    this.#client.requests += 1;
+    this.#chooser.budget?.begin();
     try {
-      // Called at once, and only once, so that the caller can abort while we wait for an instance or fail over.
-      this.#parts.handler.onRequestStart?.(this.#control, {});
-    } catch (error) {
-      this.#fail(error);
-    }
-    if (!this.#isNotified) this.#watchDeadline();
-    return this.#isNotified || this.#try();
-  }
-
-  upgraded(attempt: Attempt, ...answer: Rest<'onRequestUpgrade'>): void {
-    this.#commit(attempt, 'success');
-    this.#end();
-    this.#isNotified = true;
-    this.#parts.handler.onRequestUpgrade?.(this.#control, ...answer);
-  }
-
-  answered(attempt: Attempt, ...answer: Rest<'onResponseStart'>): void {
-    const [status] = answer;
-    if (status >= 500 && this.#running.size > 1) {
-      this.#letGo(attempt, 'failure', new Error('Another instance may still succeed.'));
-      return;
-    }
-    // Informational responses, such as 103, precede the final one.
-    if (status >= 200) this.#commit(attempt, status >= 500 ? 'failure' : 'success');
-    else this.#control.attempt = attempt.controller;
-    this.#status = status;
-    this.#notify((handler) => handler.onResponseStart?.(this.#control, ...answer));
-  }
-
-  data(chunk: Buffer): void {
-    this.#parts.handler.onResponseData?.(this.#control, chunk);
-  }
-
-  ended(trailers: Parameters<AttemptOwner['ended']>[0]): void {
-    this.#end();
-    // Handlers may throw here: undici's retry handler does so to start again. Undici then reports an error.
-    this.#notify((handler) => handler.onResponseEnd?.(this.#control, trailers));
-    this.#isNotified = true;
-  }
-
-  failed(attempt: Attempt, error: Error): void {
-    const failure = this.#failureOf(attempt, error);
-    if (failure === undefined) {
-      if (this.#running.size > 1) this.#letGo(attempt, resultOf(error), error);
-      else this.#fail(error);
-      return;
-    }
-    this.#letGo(attempt, 'failure', error);
-    const { instance } = attempt;
-    this.#failures.push({ instance, failure, error });
-    if (failure === 'refused') this.#parts.chooser.refused(instance);
-    if (this.#running.size > 0) return;
-    if (this.#isAgainAllowed(failure)) this.#try();
-    else this.#fail(error);
-  }
-
-  /**
-   * The kind of a failure; `undefined` if another instance would not help, or the caller has received a part
-   * of the response.
-   */
-  #failureOf({ isSent, isLost }: Attempt, error: Error): Failure | undefined {
-    if (this.#control.aborted || this.#answered !== undefined) return undefined;
-    if (!isSent) return isLost || isConnectError(error) ? 'refused' : undefined;
-    return isLost || isBrokenConnection(error) ? 'broken' : undefined;
-  }
-
-  #isAgainAllowed(failure: Failure): boolean {
-    const { options, retryNonIdempotent } = this.#parts;
-    if (!canSend(options.body)) return false;
-    if (failure === 'refused') return true;
-    return retryNonIdempotent || (options.idempotent ?? idempotentMethods.has(options.method));
-  }
-
-  #watchDeadline(): void {
-    const { deadline, target } = this.#parts;
-    if (deadline === undefined) return;
-    const expire = (): void => this.#control.abort(deadline.error(target.host));
-    if (deadline.leftMs === 0) expire();
-    else this.#deadlineTimer = setTimeout(expire, deadline.leftMs);
-  }
-
-  #try(): boolean {
-    const { chooser, target, key, budget, hedging } = this.#parts;
-    try {
-      const instance = chooser.next(target, this.#failures, key);
-      const isFirst = this.#failures.length === 0;
-      if (instance !== undefined && (isFirst || budget.retry(target.host))) {
-        this.#stopHedging ??= hedging && scheduleHedges(hedging, () => this.#hedge());
-        return this.#send(instance);
-      }
-      if (isFirst) this.#wait();
-      else this.#fail(this.#lastError());
+      if (this.#client.requests > max) throw overloadError(max);
+      // The caller can now abort the request, even while it waits for an instance or a connection.
+      if (isLegacy(handler)) handler.onConnect?.((reason) => control.abort(reason));
+      else handler.onRequestStart?.(control, {});
+      if (!this.#isNotified) this.#watchDeadline();
+      if (this.#isNotified) return true;
+      const instance = this.#chooser.first(this.#key);
+      if (instance !== undefined) return this.#sendFirst(instance);
+      // Never rejects.
+      void this.#sendLater();
     } catch (error) {
       this.#fail(error);
     }
     return true;
   }
 
-  #hedge(): void {
-    const { chooser, target, key, budget } = this.#parts;
-    try {
-      const instance = chooser.beside(target, this.#asked, key);
-      if (instance !== undefined && budget.retry(target.host)) this.#send(instance);
-    } catch {
-      // A dispatcher that is closing takes no further attempt. The earlier ones go on.
-    }
+  aborted(reason: Error): void {
+    if (this.#answered === undefined) this.#fail(reason);
   }
 
-  #send(instance: ServiceInstance): boolean {
-    const { chooser, target, options, send, silences } = this.#parts;
-    const attempt = new Attempt(this, instance, options.body, chooser.begin(target, instance));
-    this.#asked.push(instance);
-    this.#running.add(attempt);
-    silences.add(attempt);
-    try {
-      return send(instance, options, attempt);
-    } catch (error) {
-      this.#letGo(attempt, 'unknown', asError(error));
-      throw error;
+  answered(attempt: Attempt, status: number): boolean {
+    if (status >= 500 && this.#hasOther(attempt)) {
+      this.#abandon(attempt, 'failure', new Error('Another instance may still succeed.'));
+      return false;
     }
+    // Informational responses, such as 103, precede the final one.
+    if (status >= 200) this.#commit(attempt, status >= 500 ? 'failure' : 'success');
+    else this.control.attempt = attempt.controller;
+    this.#status = status;
+    return true;
   }
 
-  #wait(): void {
-    const { chooser, target } = this.#parts;
-    chooser.wait(target, this.#givenUp.signal).then(
-      () => {
-        if (this.#isNotified) return;
-        // The instance may have disappeared again meanwhile. The request then fails, and does not wait a second time.
-        if (chooser.next(target, []) === undefined) this.#fail(chooser.noInstance(target, []));
-        else this.#try();
-      },
-      (error: unknown) => {
-        this.#fail(error);
-      },
-    );
+  upgraded(attempt: Attempt): void {
+    this.#commit(attempt, 'success');
+    this.#end();
+    this.#isNotified = true;
+  }
+
+  ended(forward: () => void): void {
+    this.#end();
+    // The handler may throw: undici's retry handler does so to start again. Undici then reports an error.
+    this.notify(forward);
+    this.#isNotified = true;
+  }
+
+  failed(attempt: Attempt, error: Error): void {
+    const failure = this.#failureOf(attempt, error);
+    const hasOther = this.#hasOther(attempt);
+    this.#abandon(attempt, failure === undefined ? resultOf(error) : 'failure', error);
+    if (failure !== undefined) this.#failures.push({ instance: attempt.instance, failure, error });
+    if (failure === 'refused') this.#client.router.ejections.add(attempt.instance);
+    if (hasOther) return;
+    if (failure !== undefined && this.#mayRetry(failure)) this.#retry();
+    else this.#fail(error);
   }
 
   /**
-   * The error for the caller: that of the last attempt if anything was sent, else one that says that no
-   * instance could be reached.
+   * Moves an attempt to another instance if that is safe. `retryNonIdempotent` does not apply, because the instance may
+   * only be paused and still process the request.
    */
-  #lastError(): unknown {
-    const { chooser, target } = this.#parts;
-    const isUnsent = this.#failures.every(({ failure }) => failure === 'refused');
-    return isUnsent ? chooser.noInstance(target, this.#failures) : this.#failures.at(-1)?.error;
+  unreachable(attempt: Attempt): void {
+    if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
+    const { instance } = attempt;
+    try {
+      const other = this.#chooser.instead(instance, this.#failures, this.#key);
+      if (other === undefined) return;
+      const error = unreachableError(instance);
+      this.#abandon(attempt, 'failure', error);
+      this.#failures.push({ instance, failure: 'broken', error });
+      this.#sendTo(other);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** Undici's handlers for retries and redirects start new requests from their callbacks, and these need the deadline. */
+  notify<T>(forward: () => T): T {
+    return restoreDeadline(this.#deadline, forward);
+  }
+
+  get #isIdempotent(): boolean {
+    return this.#options.idempotent ?? idempotentMethods.has(this.#options.method);
+  }
+
+  #hasOther(attempt: Attempt): boolean {
+    return this.#attempts.some((other) => other !== attempt && other.isRunning);
+  }
+
+  /** Returns `undefined` if another instance would not help, or if the caller has received a part of the response. */
+  #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
+    if (this.control.aborted || this.#answered !== undefined) return undefined;
+    if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
+    return lostError !== undefined || isBrokenConnection(error) ? 'broken' : undefined;
+  }
+
+  #mayRetry(failure: Failure): boolean {
+    if (!canSend(this.body)) return false;
+    return failure === 'refused' || this.#client.options.retryNonIdempotent || this.#isIdempotent;
+  }
+
+  #watchDeadline(): void {
+    const deadline = this.#deadline;
+    if (deadline === undefined) return;
+    const expire = (): void => this.control.abort(deadline.error(this.#chooser.target.host));
+    if (deadline.leftMs === 0) expire();
+    else this.#deadlineTimer = setTimeout(expire, deadline.leftMs);
+  }
+
+  async #sendLater(): Promise<void> {
+    this.#waiting = new AbortController();
+    try {
+      await this.#chooser.wait(this.#waiting.signal);
+      if (this.#isNotified) return;
+      // If the instance has disappeared again, the request fails and does not wait a second time.
+      const instance = this.#chooser.first(this.#key);
+      if (instance === undefined) throw this.#chooser.noInstance([]);
+      this.#sendFirst(instance);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #sendFirst(instance: ServiceInstance): boolean {
+    const { hedging } = this.#client.options;
+    if (hedging !== undefined && mayHedge(this.#options)) {
+      this.#stopHedging = scheduleHedges(hedging, () => this.#hedge());
+    }
+    return this.#sendTo(instance);
+  }
+
+  #retry(): void {
+    const failures = this.#failures;
+    try {
+      const instance = this.#chooser.retry(failures, this.#key);
+      const isUnsent = failures.every(({ failure }) => failure === 'refused');
+      if (instance !== undefined) this.#sendTo(instance);
+      else this.#fail(isUnsent ? this.#chooser.noInstance(failures) : failures.at(-1)?.error);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #hedge(): void {
+    try {
+      const asked = this.#attempts.map(({ instance }) => instance);
+      const instance = this.#chooser.beside(asked, this.#key);
+      if (instance !== undefined) this.#sendTo(instance);
+    } catch {
+      // A dispatcher that is closing takes no further attempt. The earlier attempts go on.
+    }
+  }
+
+  #sendTo(instance: ServiceInstance): boolean {
+    const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
+    const trial = this.#chooser.standing.begin(instance);
+    const attempt = isLegacy(this.handler)
+      ? new LegacyAttempt(this, instance, trial)
+      : new CurrentAttempt(this, instance, trial);
+    this.#attempts.push(attempt);
+    this.#client.router.silences.add(attempt);
+    try {
+      // A new connection must not inherit the deadline, because later requests use the connection too.
+      return withoutDeadline(() =>
+        runIn(this.#operation, () => this.#send(options, attempt, instance)),
+      );
+    } catch (error) {
+      this.#abandon(attempt, 'unknown', asError(error));
+      throw error;
+    }
   }
 
   /** Makes this attempt the one that the caller sees, and abandons the others. */
   #commit(attempt: Attempt, result: TrialResult): void {
     this.#stopHedging?.();
-    for (const other of this.#running) {
+    for (const other of this.#attempts) {
       if (other !== attempt)
-        this.#letGo(other, 'unknown', new Error('Another instance has answered.'));
+        this.#abandon(other, 'unknown', new Error('Another instance has answered.'));
     }
     attempt.trial?.end(result);
-    this.#parts.chooser.answered(attempt.instance);
+    this.#client.router.ejections.delete(attempt.instance);
     this.#answered = attempt;
-    this.#control.attempt = attempt.controller;
+    this.control.attempt = attempt.controller;
   }
 
   #fail(error: unknown): void {
     if (this.#isNotified) return;
     this.#isNotified = true;
+    const { handler, control } = this;
     const reason = asError(error);
-    for (const attempt of this.#running) this.#letGo(attempt, resultOf(reason), reason);
+    for (const attempt of this.#attempts) this.#abandon(attempt, resultOf(reason), reason);
+    this.#waiting?.abort(reason);
     this.#end(reason);
-    this.#notify((handler) => handler.onResponseError?.(this.#control, reason));
+    this.notify(() =>
+      isLegacy(handler) ? handler.onError?.(reason) : handler.onResponseError?.(control, reason),
+    );
   }
 
-  #letGo(attempt: Attempt, result: TrialResult, reason: Error): void {
-    this.#running.delete(attempt);
-    this.#parts.silences.delete(attempt);
-    this.#control.attempt = undefined;
-    attempt.trial?.end(result);
-    attempt.abandon(reason);
-  }
-
-  /** Restores the deadline, because undici's handlers for retries and redirects start their requests from here. */
-  #notify(call: (handler: Handler) => void): void {
-    const { deadline, handler } = this.#parts;
-    restoreDeadline(deadline, () => call(handler));
+  #abandon(attempt: Attempt, result: TrialResult, reason: Error): void {
+    if (!attempt.isRunning) return;
+    this.#client.router.silences.delete(attempt);
+    this.control.attempt = undefined;
+    attempt.abandon(result, reason);
   }
 
   #end(error?: Error): void {
@@ -280,12 +314,22 @@ export class Failover implements AttemptOwner {
     this.#isOver = true;
     this.#stopHedging?.();
     clearTimeout(this.#deadlineTimer);
-    this.#endRequest();
-    for (const attempt of this.#running) this.#parts.silences.delete(attempt);
-    discard(this.#parts.options.body);
-    const instance = this.#answered?.instance ?? this.#asked.at(-1);
-    this.#parts.onEnd({ error, status: this.#status, instance });
+    this.#client.requests -= 1;
+    this.#chooser.budget?.end();
+    if (this.#answered !== undefined) this.#client.router.silences.delete(this.#answered);
+    discard(this.body);
+    const peer = (this.#answered ?? this.#attempts.at(-1))?.instance;
+    this.#operation?.end(requestOutcome({ error, status: this.#status, peer }));
   }
+}
+
+function mayHedge({ method, body, upgrade, idempotent }: Options): boolean {
+  return isRead(method) && idempotent !== false && (body ?? upgrade ?? null) === null;
+}
+
+function overloadError(max: number): FolkmootError {
+  const message = `${max} requests to services are already in flight. Send fewer requests, or raise requestsMax.`;
+  return new FolkmootError('ERR_OVERLOAD', message, { limit: 'requestsMax', max });
 }
 
 function resultOf(error: Error): TrialResult {

@@ -1,65 +1,54 @@
-/** A pool of connections for each instance, closed when the instance disappears. */
+/** A pool of connections for each instance. A pool is closed when its instance disappears. */
 
 import { Pool } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
 import { Departures } from '../departures.ts';
-import { addressOf } from '../ejections.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { InstanceOptions } from './service-requests.ts';
+import type { InstanceOptions } from './service-origin.ts';
 
-/** Maximum number of pools; beyond it, the least recently used one is closed. */
+/** Maximum number of pools. Beyond it, the least recently used pool is closed. */
 const poolsMax = 1_024;
 
 interface InstancePool {
+  readonly key: string;
   readonly pool: Pool;
-  readonly service: string;
-  readonly address: string;
+  readonly instance: ServiceInstance;
+  readonly origin: string;
+  readonly servername: string | undefined;
+  /** The sequence number of the last request that used the pool. */
+  usedBy: number;
 }
 
 export class InstancePools {
   readonly #options: Pool.Options;
-  /** In the order of their last use. */
   readonly #pools = new Map<string, InstancePool>();
-  readonly #departures: Departures;
+  /** The pool that each instance used last. It saves building a key for each request. */
+  #recent = new WeakMap<ServiceInstance, InstancePool>();
+  readonly #departures: Departures<InstancePool>;
+  #requests = 0;
   #isClosed = false;
 
   constructor(registry: ServiceReader, options: Pool.Options) {
     this.#options = options;
-    this.#departures = new Departures(registry, (service, addresses) => {
-      for (const [key, entry] of this.#pools) {
-        if (entry.service === service && !addresses.has(entry.address)) this.#drop(key);
-      }
-    });
+    this.#departures = new Departures(registry, (entry) => this.#drop(entry));
   }
 
   get size(): number {
     return this.#pools.size;
   }
 
-  /** The pool for a request to this instance. After `close`, it is one that refuses requests. */
+  /** The pool for a request to this instance. After `close`, the result is a pool that refuses requests. */
   for(instance: ServiceInstance, { origin, servername }: InstanceOptions): Pool {
-    const { service } = instance;
-    // Connections with one TLS server name cannot be used for another.
-    const key = `${service} ${origin} ${servername ?? ''}`;
-    const known = this.#pools.get(key);
-    if (known !== undefined) {
-      this.#pools.delete(key);
-      this.#pools.set(key, known);
-      return known.pool;
+    let entry = this.#recent.get(instance);
+    if (entry?.origin !== origin || entry.servername !== servername) {
+      // Connections with one TLS server name cannot be used for another name.
+      const key = `${instance.service} ${origin} ${servername ?? ''}`;
+      entry = this.#pools.get(key) ?? this.#open({ key, instance, origin, servername });
+      this.#recent.set(instance, entry);
     }
-    const pool = new Pool(origin, this.#options);
-    if (this.#isClosed) {
-      closeWhenIdle(pool);
-      return pool;
-    }
-    // Called before the pool is stored: it reports the usable instances at once, which do not include one
-    // that `minHealthy` has added, and would close its pool.
-    this.#departures.follow(service);
-    this.#pools.set(key, { pool, service, address: addressOf(instance) });
-    const [oldest] = this.#pools.keys();
-    if (this.#pools.size > poolsMax && oldest !== undefined) this.#drop(oldest);
-    return pool;
+    entry.usedBy = this.#requests++;
+    return entry.pool;
   }
 
   /** Closes all pools after their running requests. */
@@ -71,6 +60,28 @@ export class InstancePools {
     await Promise.all(this.#forget().map((pool) => pool.destroy(reason)));
   }
 
+  #open(place: Omit<InstancePool, 'pool' | 'usedBy'>): InstancePool {
+    const { key, instance, origin, servername } = place;
+    const entry = {
+      key,
+      instance,
+      origin,
+      servername,
+      pool: new Pool(origin, this.#options),
+      usedBy: 0,
+    };
+    if (this.#isClosed) {
+      closeWhenIdle(entry.pool);
+      return entry;
+    }
+    if (this.#pools.size >= poolsMax) {
+      this.#drop([...this.#pools.values()].reduce((a, b) => (a.usedBy < b.usedBy ? a : b)));
+    }
+    this.#pools.set(key, entry);
+    this.#departures.add(entry);
+    return entry;
+  }
+
   #forget(): readonly Pool[] {
     this.#isClosed = true;
     const pools = [...this.#pools.values()].map(({ pool }) => pool);
@@ -79,13 +90,11 @@ export class InstancePools {
     return pools;
   }
 
-  #drop(key: string): void {
-    const entry = this.#pools.get(key);
-    if (entry === undefined) return;
-    this.#pools.delete(key);
+  #drop(entry: InstancePool): void {
+    this.#pools.delete(entry.key);
+    this.#recent = new WeakMap();
+    this.#departures.delete(entry);
     closeWhenIdle(entry.pool);
-    if ([...this.#pools.values()].some(({ service }) => service === entry.service)) return;
-    this.#departures.forget(entry.service);
   }
 }
 

@@ -3,13 +3,16 @@
 import { Agent, Dispatcher } from 'undici';
 import type { Pool } from 'undici';
 
-import { atLeast } from '../at-least.ts';
 import type { ServiceReader } from '../client-options.ts';
 import { optionError } from '../../model/option-error.ts';
+import { parseInteger } from '../../model/parse-option.ts';
 import { InstancePools } from './instance-pools.ts';
+import { acceptLegacyHandlers } from './legacy-handlers.ts';
 import { resolveServiceOptions } from './service-options.ts';
 import type { RegistryInterceptorOptions, ResolvedServiceOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
+
+type Interceptor = Dispatcher.DispatcherComposeInterceptor;
 
 export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
   /** Maximum number of connections to one instance; further requests wait for a free one. Default 64. */
@@ -42,7 +45,7 @@ export class RegistryDispatcher extends Dispatcher {
   readonly #pools: InstancePools;
   readonly #others: Dispatcher;
   readonly #isOwn: boolean;
-  readonly #routed: Dispatcher;
+  readonly #dispatch: Dispatcher['dispatch'];
 
   /** @internal Use {@link registryDispatcher}. */
   constructor(registry: ServiceReader, options: RegistryDispatcherOptions) {
@@ -58,23 +61,16 @@ export class RegistryDispatcher extends Dispatcher {
     this.#pools = new InstancePools(registry, poolOptions(options, resolved));
     this.#isOwn = options.others === undefined;
     this.#others = options.others ?? new Agent();
-    const requests = new ServiceRequests(registry, resolved);
-    // Uses `compose`, because it converts handlers of undici's older interface (as in Node's own `fetch`) to
-    // the new one.
-    this.#routed = this.#others.compose((dispatch) => (request, handler) => {
-      const target = requests.targetOf(request.origin);
-      if (target === undefined) return dispatch(request, handler);
-      return requests.dispatch(target, request, {
-        handler,
-        send: (instance, at, attempt) => this.#pools.for(instance, at).dispatch(at, attempt),
-      });
-    });
-    // When this dispatcher is composed further, its methods are called on a proxy, which has no private members.
+    this.#dispatch = new ServiceRequests(registry, resolved).dispatcher(
+      (at, attempt, instance) => this.#pools.for(instance, at).dispatch(at, attempt),
+      (request, handler) => this.#others.dispatch(request, handler),
+    );
+    // `compose` returns a proxy of this object, and a proxy cannot reach private members. So these methods are bound.
     this.close = this.close.bind(this);
     this.destroy = this.destroy.bind(this);
   }
 
-  /** The number of connection pools, one for each instance that is in use or was recently. */
+  /** The number of open connection pools. There is one for each instance that was used recently. */
   get pools(): number {
     return this.#pools.size;
   }
@@ -83,7 +79,16 @@ export class RegistryDispatcher extends Dispatcher {
     options: Dispatcher.DispatchOptions,
     handler: Dispatcher.DispatchHandler,
   ): boolean {
-    return this.#routed.dispatch(options, handler);
+    return this.#dispatch(options, handler);
+  }
+
+  /**
+   * Works like undici's `compose`, and keeps the result compatible with the built-in `fetch` of every Node.js version.
+   */
+  override compose(
+    ...interceptors: (Interceptor | Interceptor[])[]
+  ): Dispatcher.ComposedDispatcher {
+    return super.compose([...interceptors.flat(), acceptLegacyHandlers]);
   }
 
   /** Accepts no more requests, and resolves when the running ones are done. */
@@ -118,7 +123,7 @@ function poolOptions(
 ): Pool.Options {
   return {
     ...pool,
-    connections: atLeast(1, 'connectionsMax', connectionsMax),
+    connections: parseInteger('connectionsMax', connectionsMax, { min: 1 }),
     connectTimeout: connectTimeoutMs,
   };
 }

@@ -19,15 +19,5 @@ export function registryInterceptor(
   options: RegistryInterceptorOptions = {},
 ): Dispatcher.DispatcherComposeInterceptor {
   const requests = new ServiceRequests(registry, resolveServiceOptions(options));
-  return (dispatch) => {
-    // Undici requires that the returned function has exactly two parameters.
-    return (request, handler) => {
-      const target = requests.targetOf(request.origin);
-      if (target === undefined) return dispatch(request, handler);
-      return requests.dispatch(target, request, {
-        handler,
-        send: (_instance, at, attempt) => dispatch(at, attempt),
-      });
-    };
-  };
+  return (dispatch) => requests.dispatcher((at, attempt) => dispatch(at, attempt), dispatch);
 }

@@ -5,15 +5,15 @@ import { isErrored, Readable } from 'node:stream';
 type Chunk = Uint8Array | string;
 
 /**
- * Wraps a body that can be read only once, as `fetch` passes every body. It keeps the chunks that were read,
- * so that the body can be sent again from the beginning, as long as no more than `keptBytesMax` were read.
+ * Wraps a body that can be read only once, such as any body from `fetch`. It keeps the chunks that were read, up to
+ * `keptBytesMax`, so that a retry can send the body from the beginning.
  */
 export class ReplayableBody implements AsyncIterable<Chunk> {
   readonly #source: AsyncIterator<Chunk> | Iterator<Chunk>;
   readonly #keptBytesMax: number;
   /**
-   * The kept chunks, of which the first has the number `#keptFrom`: all chunks, or only the last one after
-   * they have become too large.
+   * All chunks read so far, or only the last chunk once the limit is exceeded. `#keptFrom` is the index of the first
+   * kept chunk.
    */
   #kept: Chunk[] = [];
   #keptFrom = 0;
@@ -37,17 +37,26 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     return this.#keptBytes <= this.#keptBytesMax;
   }
 
+  /** Whether reading has not started or has finished. Otherwise a pending read could exceed the limit at any moment. */
+  get isAtRest(): boolean {
+    return this.#taken === 0 || this.#isDone;
+  }
+
   /** Iterates from the beginning. An abandoned attempt may still be reading the body; the next attempt takes over. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Chunk, void, undefined> {
     for (let at = 0; ; at += 1) {
       while (at >= this.#taken && !this.#isDone) await this.#next();
+      // The first chunks are gone, because a read by an abandoned attempt exceeded the limit. Returning here would send
+      // a truncated body.
+      if (at < this.#keptFrom)
+        throw new Error('The body is too long to be sent again. Raise replayBytesMax.');
       const chunk = this.#kept[at - this.#keptFrom];
       if (chunk === undefined) return;
       yield chunk;
     }
   }
 
-  /** Releases the source, because no attempt will read on. */
+  /** Releases the source when no attempt needs it any more. */
   async discard(): Promise<void> {
     this.#kept = [];
     if (!this.#isDone) await this.#source.return?.();
@@ -87,6 +96,11 @@ export function canSend(body: unknown): boolean {
   if (body instanceof ReplayableBody) return body.canReplay;
   // A stream that was not read from is still complete.
   return !isStream(body) || (!Readable.isDisturbed(body) && !isErrored(body));
+}
+
+/** Whether a running attempt can be aborted without losing the body. Undici destroys a stream when it aborts. */
+export function canMove(body: unknown): boolean {
+  return body instanceof ReplayableBody ? body.canReplay && body.isAtRest : !isStream(body);
 }
 
 /** Releases a body that will not be read any more. Streams are closed by undici itself. */

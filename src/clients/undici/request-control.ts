@@ -4,23 +4,33 @@ import type { Dispatcher } from 'undici';
 
 type Controller = Dispatcher.DispatchController;
 
-/** Forwards calls to the attempt that is being answered, including those that were made before its answer. */
+/** The controller of one attempt. With a legacy handler, it can only abort. */
+export type AttemptControl = Pick<Controller, 'abort'> & Partial<Controller>;
+
+interface Aborted {
+  /** Called once, when the caller aborts the request. */
+  aborted(reason: Error): void;
+}
+
+/**
+ * Forwards `abort`, `pause` and `resume` to the attempt whose response the caller receives. Calls that were made before
+ * the response are applied when it begins.
+ */
 export class RequestControl implements Controller {
-  #attempt: Controller | undefined;
+  #attempt: AttemptControl | undefined;
   #isPaused = false;
   #reason: Error | null = null;
-  readonly #onAbort: (reason: Error) => void;
+  readonly #request: Aborted;
 
-  /** `onAbort` is called once, when the caller aborts the request. */
-  constructor(onAbort: (reason: Error) => void) {
-    this.#onAbort = onAbort;
+  constructor(request: Aborted) {
+    this.#request = request;
   }
 
-  set attempt(attempt: Controller | undefined) {
+  set attempt(attempt: AttemptControl | undefined) {
     this.#attempt = attempt;
     if (attempt === undefined) return;
     if (this.#reason !== null) attempt.abort(this.#reason);
-    else if (this.#isPaused) attempt.pause();
+    else if (this.#isPaused) attempt.pause?.();
   }
 
   get aborted(): boolean {
@@ -56,16 +66,16 @@ export class RequestControl implements Controller {
     if (this.#reason !== null) return;
     this.#reason = reason ?? new DOMException('The request was aborted.', 'AbortError');
     if (this.#attempt !== undefined) this.#attempt.abort(this.#reason);
-    this.#onAbort(this.#reason);
+    this.#request.aborted(this.#reason);
   }
 
   pause(): void {
     this.#isPaused = true;
-    this.#attempt?.pause();
+    this.#attempt?.pause?.();
   }
 
   resume(): void {
     this.#isPaused = false;
-    this.#attempt?.resume();
+    this.#attempt?.resume?.();
   }
 }

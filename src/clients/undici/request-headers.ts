@@ -4,7 +4,7 @@ import type { Dispatcher } from 'undici';
 
 type Headers = Dispatcher.DispatchOptions['headers'];
 
-/** The value of a header by its name in lower case; the first if there are several. */
+/** Returns the first value of a header. `name` must be in lower case. */
 export function headerOf(headers: Headers, name: string): string | undefined {
   for (const [key, value] of pairsOf(headers)) {
     if (key.toLowerCase() === name) return typeof value === 'string' ? value : value?.[0];
@@ -21,7 +21,7 @@ export function withHost(headers: Headers, host: string): NonNullable<Headers> {
   return { host, ...headers };
 }
 
-/** Sets a header by its name in lower case, in place of any that the request has. */
+/** Sets a header, replacing any existing value. `name` must be in lower case. */
 export function withHeader(headers: Headers, name: string, value: string): string[] {
   const others = [...pairsOf(headers)].filter(([key]) => key.toLowerCase() !== name);
   const lines = others.flatMap(([key, values = []]) =>

@@ -2,7 +2,6 @@
 
 import type { Dispatcher } from 'undici';
 
-import { atLeast } from '../at-least.ts';
 import { clientOptions, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
 import { resolveHedging } from '../hedging.ts';
@@ -10,6 +9,7 @@ import type { HedgingOptions, ResolvedHedging } from '../hedging.ts';
 import type { ServiceHost } from '../service-host.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
+import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
@@ -26,23 +26,20 @@ export interface RegistryInterceptorOptions extends ClientOptions {
    */
   readonly retryNonIdempotent?: boolean;
   /**
-   * Sends a read (GET, HEAD or OPTIONS, without a body) to a further instance while no answer comes, and takes the
-   * first answer. Default `false`.
+   * Also sends a GET, HEAD or OPTIONS request without a body to another instance if the response is late. The first
+   * response wins. Default `false`.
    */
   readonly hedging?: HedgingOptions | false;
   /**
-   * The `Host` header and authority: `service` (default) the name in the URL, `instance` the address of the
-   * instance, or the result of a function. A `Host` header that the request already has is kept.
+   * The value of the `Host` header. `service` (the default) uses the host in the URL, and `instance` uses the
+   * instance's address. A function returns the value itself. A request's own `Host` header is always kept.
    */
   readonly host?:
     'service' | 'instance' | ((instance: ServiceInstance, url: ServiceHost) => string);
-  /** The name to verify certificates by, with `https:`. Default: the name in the URL. */
+  /** The name against which certificates are verified. Default: the host name in the URL. */
   readonly servername?:
     string | ((instance: ServiceInstance, url: ServiceHost) => string | undefined);
-  /**
-   * How many bytes are kept of a body that can be read only once, so that it can be sent again. Default
-   * 65,536; 0: none.
-   */
+  /** Maximum number of bytes that are kept for a retry when the body can be read only once. Default 65,536. */
   readonly replayBytesMax?: number;
   /** Maximum number of requests at one time; further ones fail with `ERR_OVERLOAD`. Default 10,000. */
   readonly requestsMax?: number;
@@ -51,7 +48,7 @@ export interface RegistryInterceptorOptions extends ClientOptions {
 export interface ResolvedServiceOptions extends ResolvedClientOptions {
   readonly rendezvousKey: RegistryInterceptorOptions['rendezvousKey'];
   readonly retryNonIdempotent: boolean;
-  /** `undefined`: it is off. */
+  /** `undefined` if hedging is off. */
   readonly hedging: ResolvedHedging | undefined;
   readonly host: NonNullable<RegistryInterceptorOptions['host']>;
   readonly servername: RegistryInterceptorOptions['servername'];
@@ -71,8 +68,7 @@ const serviceOptions = [
 ] as const satisfies readonly (keyof RegistryInterceptorOptions)[];
 
 /**
- * Checks the options, and fills in their defaults. `others`: the names of further options, which the caller
- * reads.
+ * Validates the options, and fills in the defaults. `others` lists further option names that the caller reads itself.
  *
  * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
  */
@@ -86,12 +82,13 @@ export function resolveServiceOptions(
   return {
     ...resolveClientOptions(options),
     rendezvousKey: options.rendezvousKey,
-    retryNonIdempotent: options.retryNonIdempotent ?? false,
+    // The string 'false' would count as true, and a POST could then be processed twice.
+    retryNonIdempotent: parseBoolean('retryNonIdempotent', options.retryNonIdempotent ?? false),
     hedging: hedging === false ? undefined : resolveHedging(hedging),
     host: options.host ?? 'service',
     servername: options.servername,
-    replayBytesMax: atLeast(0, 'replayBytesMax', options.replayBytesMax ?? 65_536),
-    requestsMax: atLeast(1, 'requestsMax', options.requestsMax ?? 10_000),
+    replayBytesMax: parseInteger('replayBytesMax', options.replayBytesMax ?? 65_536, { min: 0 }),
+    requestsMax: parseInteger('requestsMax', options.requestsMax ?? 10_000, { min: 1 }),
   };
 }
 
@@ -100,14 +97,10 @@ export function resolveServiceOptions(
  * have the wrong effect.
  */
 function demandForms(options: RegistryInterceptorOptions): void {
-  const { rendezvousKey: key, retryNonIdempotent, host, servername } = options;
+  const { rendezvousKey: key, host, servername } = options;
   const isHeader = typeof key === 'object' && typeof key?.header === 'string';
   if (key !== undefined && typeof key !== 'function' && !isHeader) {
     throw optionError('rendezvousKey', key, "Give { header: 'x-user' }, or a function.");
-  }
-  // The text 'false' would count as true, and a POST be carried out twice.
-  if (typeof (retryNonIdempotent ?? false) !== 'boolean') {
-    throw optionError('retryNonIdempotent', retryNonIdempotent, 'Give true or false.');
   }
   if (typeof host !== 'function' && !['service', 'instance'].includes(host ?? 'service')) {
     throw optionError('host', host, "Give 'service', 'instance' or a function.");

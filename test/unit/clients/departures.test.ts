@@ -1,22 +1,34 @@
 import { expect, it } from 'vitest';
 
 import { Departures } from '../../../src/clients/departures.ts';
+import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 
 it('an address is there until its last instance has moved or gone', async () => {
   const node = new FakeNode();
-  const seen: string[] = [];
-  const departures = new Departures(await node.open(), (_, addresses) => {
-    seen.push([80, 81].filter((port) => addresses.has(`10.0.0.9:${port}`)).join());
-  });
+  const registry = await node.open();
+  const seen: number[] = [];
+  const departures: Departures<{ instance: ServiceInstance }> = new Departures(
+    registry,
+    (connection) => {
+      seen.push(connection.instance.port);
+      departures.delete(connection);
+    },
+  );
+  const connect = (): void => {
+    for (const instance of registry.resolve('web')) departures.add({ instance });
+  };
   for (const name of ['a', 'b']) {
     node.setMember(name, 'alive');
     node.offer(name, 'web', { port: 80 });
   }
-  departures.follow('web');
+  connect();
   node.offer('a', 'web', { port: 81 });
   node.setMember('b', 'suspect');
+  expect(seen).toEqual([]);
   node.setMember('b', 'failed');
+  expect(seen).toEqual([80, 80]);
+  connect();
   node.withdraw('a', 'web');
-  expect(seen).toEqual(['80', '80,81', '80,81', '81', '']);
+  expect(seen).toEqual([80, 80, 81]);
 });

@@ -1,13 +1,14 @@
 /** Requests by node:http and node:https to services, over real connections. */
 
 import { once } from 'node:events';
-import { get } from 'node:http';
+import { Agent, get } from 'node:http';
 import { createServer as createTlsServer, get as getByTls } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 
 import { afterEach, describe, expect, it } from 'vitest';
 
+import type { Chooser } from '../../../src/clients/chooser.ts';
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import type { RegistryAgentOptions } from '../../../src/clients/http/index.ts';
 import { ServiceSockets } from '../../../src/clients/http/service-sockets.ts';
@@ -262,11 +263,11 @@ describe('an agent for node:http', () => {
 
   it('takes requests however many could not be connected before', async () => {
     const registry = new FakeRegistry();
-    const sockets = new ServiceSockets(registry.asRegistry(), {});
-    const target = { host: 'log.service.folkmoot', service: 'log', tag: undefined };
+    const sockets = new ServiceSockets(new Agent(), registry.asRegistry(), {});
+    const chooser = sockets.chooserOf('log.service.folkmoot') as Chooser;
     const codes = new Set<unknown>();
     for (let count = 0; count <= 4_096; count += 1) {
-      const refused = sockets.connect({ target, chosen: undefined }, () => undefined);
+      const refused = sockets.connect(chooser, {}, () => undefined);
       codes.add(await refused.catch(({ code }: FolkmootError) => code));
     }
     expect([...codes]).toEqual(['ERR_NO_INSTANCE']);

@@ -83,7 +83,7 @@ const ofOne: Readonly<Record<string, readonly (readonly [Options, RegExp])[]>> =
   ],
   RegistryAgent: [
     [{ atemptsMax: 1 }, /no option atemptsMax\. Did you mean 'attemptsMax'/],
-    [{ rendezvousKey: { header: 'x' } }, /rendezvousKey is not valid: an object\. Give a text/],
+    [{ rendezvousKey: { header: 'x' } }, /rendezvousKey is not valid: an object\. Give a string/],
   ],
   registerResolver: [
     [{ scheme: null }, /scheme is not valid: null/],

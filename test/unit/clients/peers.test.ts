@@ -17,7 +17,7 @@ describe('an optional peer', () => {
   it.each(peers)('%s is loaded by nothing but its own subpath', (peer) => {
     const loading = typeScriptFiles('src')
       .filter((file) => importsOf(file).some(({ from, isType }) => from === peer && !isType))
-      .map(({ path }) => path.split('/')[1]);
+      .map(({ path }) => path.split('/')[2]);
     expect([...new Set(loading)]).toEqual(peer in loaders ? [loaders[peer]] : []);
   });
 });

@@ -2,26 +2,33 @@
 
 import { expect, it } from 'vitest';
 
-import { RetryBudget, resolveRetryBudget } from '../../../src/clients/retry-budget.ts';
+import { resolveClientOptions } from '../../../src/clients/client-options.ts';
+import type { RetryBudget } from '../../../src/clients/retry-budget.ts';
+import { Router } from '../../../src/clients/router.ts';
+import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 
 /** How many of 100 retries are allowed now. */
-function allowed(budget: RetryBudget, host = 'log'): number {
-  return Array.from({ length: 100 }, () => budget.retry(host)).filter(Boolean).length;
+function allowed(budget: RetryBudget): number {
+  return Array.from({ length: 100 }, () => budget.retry()).filter(Boolean).length;
 }
 
 it('there is a retry for every fifth request of the last ten seconds, and three in any case', () => {
   let now = 5_000;
-  const budget = new RetryBudget(resolveRetryBudget(true), () => now);
-  const ends = Array.from({ length: 50 }, () => budget.begin('log'));
+  const options = resolveClientOptions({ retryBudget: true });
+  const router = new Router(new FakeRegistry().asRegistry(), options, () => now);
+  const budgetOf = (name: string) =>
+    router.chooserOf(`${name}.service.folkmoot`)?.budget as RetryBudget;
+  const budget = budgetOf('log');
+  for (let count = 0; count < 50; count += 1) budget.begin();
   expect(allowed(budget)).toBe(10);
   // Other names have budgets of their own.
-  expect(allowed(budget, 'mail')).toBe(3);
+  expect(allowed(budgetOf('mail'))).toBe(3);
   now = 14_999;
   expect(allowed(budget)).toBe(0);
   // Those that still run count, however long ago they began.
   now = 60_000;
   expect(allowed(budget)).toBe(10);
-  for (const end of ends) end();
+  for (let count = 0; count < 50; count += 1) budget.end();
   now = 69_999;
   expect(allowed(budget)).toBe(0);
   now = 70_000;
@@ -29,5 +36,10 @@ it('there is a retry for every fifth request of the last ten seconds, and three 
 });
 
 it('without a budget, every retry is allowed', () => {
-  expect(allowed(new RetryBudget(resolveRetryBudget(false), () => 0))).toBe(100);
+  const registry = new FakeRegistry();
+  registry.set([instanceAt({ port: 1 })]);
+  const chooser = new Router(registry.asRegistry(), resolveClientOptions({})).chooserOf(
+    'log.service.folkmoot',
+  );
+  expect(Array.from({ length: 100 }, () => chooser?.retry([])).filter(Boolean)).toHaveLength(100);
 });

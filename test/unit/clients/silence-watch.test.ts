@@ -1,7 +1,8 @@
-/** When requests to instances whose nodes have failed are ended. */
+/** When a silent request makes its client ping the instance's node, and when the request is ended. */
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
+import { InFlight } from '../../../src/clients/in-flight.ts';
 import { SilenceWatch } from '../../../src/clients/silence-watch.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
@@ -9,10 +10,15 @@ import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 const instance = instanceAt({ port: 1, node: 'a' });
 const failed = { ...instance, nodeStatus: 'failed' } as const;
 
-class Asked {
-  readonly instance = instance;
-  signs = 0;
+class Asked extends InFlight {
+  received = 0;
+  sent = 0;
+  unreachables = 0;
   readonly errors: string[] = [];
+
+  unreachable(): void {
+    this.unreachables += 1;
+  }
 
   lost(error: Error): void {
     this.errors.push(error.message);
@@ -28,7 +34,7 @@ describe('a request under way', () => {
     vi.useFakeTimers();
     registry.set([instance]);
     watch = new SilenceWatch(registry.asRegistry(), 1_000, () => Date.now());
-    asked = new Asked();
+    asked = new Asked(instance);
     watch.add(asked);
   });
 
@@ -57,7 +63,7 @@ describe('a request under way', () => {
 
   it('goes on for as long as something comes, and begins anew when the node is back', () => {
     for (let at = 0; at < 10; at += 1) {
-      asked.signs += 1;
+      asked[at % 2 === 0 ? 'received' : 'sent'] += 1;
       expect(pass(1, [failed])).toBe(0);
     }
     expect(pass(1, [instance])).toBe(0);
@@ -80,5 +86,98 @@ describe('a request under way', () => {
     expect(vi.getTimerCount()).toBe(1);
     vi.advanceTimersByTime(1_000);
     expect(vi.getTimerCount()).toBe(0);
+  });
+});
+
+describe('the node of a silent instance', () => {
+  let watch: SilenceWatch;
+  let pingedAt: number[];
+  let isGone: boolean;
+
+  beforeEach(() => {
+    vi.useFakeTimers({ now: 0 });
+    [pingedAt, isGone] = [[], false];
+    const registry = new FakeRegistry();
+    registry.set([instance]);
+    registry.reachability = {
+      quietMs: 150,
+      isSilent: async () => {
+        pingedAt.push(Date.now());
+        if (isGone) await new Promise((resolve) => void setTimeout(resolve, 350));
+        return isGone;
+      },
+    };
+    watch = new SilenceWatch(registry.asRegistry(), 1_000, () => Date.now());
+  });
+
+  afterEach(() => {
+    watch.close();
+    vi.useRealTimers();
+  });
+
+  const begin = (): Asked => {
+    const asked = new Asked(instance);
+    watch.add(asked);
+    return asked;
+  };
+  const answerAfter = async (ms: number): Promise<void> => {
+    const asked = begin();
+    await vi.advanceTimersByTimeAsync(ms);
+    asked.received += 1;
+    watch.delete(asked);
+  };
+
+  it('is pinged a few times, however many requests wait for a handler that takes 10 s', async () => {
+    const all = Array.from({ length: 1_000 }, begin);
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(pingedAt).toEqual([225, 375, 675, 1_275, 2_475, 4_875, 9_675]);
+    expect(all.filter(({ unreachables, errors }) => unreachables + errors.length > 0)).toEqual([]);
+    expect(watch.isAvoided(instance)).toBe(false);
+  });
+
+  it('is not pinged while it answers other requests, or sends a long download', async () => {
+    const download = begin();
+    for (let count = 0; count < 100; count += 1) await answerAfter(50);
+    for (let count = 0; count < 100; count += 1) {
+      download.received += 1;
+      await vi.advanceTimersByTimeAsync(100);
+    }
+    expect(pingedAt).toEqual([]);
+  });
+
+  it('is not pinged for a latency that has become usual, and is pinged early again after a fast response', async () => {
+    await answerAfter(600);
+    pingedAt.length = 0;
+    for (let count = 0; count < 20; count += 1) await answerAfter(600);
+    await answerAfter(1);
+    expect(pingedAt).toEqual([]);
+    await answerAfter(250);
+    expect(pingedAt).toHaveLength(1);
+  });
+
+  it('is avoided when its ack is late, reported when the ping times out, and used again after an ack', async () => {
+    isGone = true;
+    const asked = begin();
+    await vi.advanceTimersByTimeAsync(299);
+    expect(watch.isAvoided(instance)).toBe(false);
+    await vi.advanceTimersByTimeAsync(1);
+    expect([watch.isAvoided(instance), asked.unreachables]).toEqual([true, 0]);
+    await vi.advanceTimersByTimeAsync(300);
+    expect(asked.unreachables).toBe(1);
+    watch.delete(asked);
+    await vi.advanceTimersByTimeAsync(3_000);
+    expect(watch.isAvoided(instance)).toBe(true);
+    isGone = false;
+    await vi.advanceTimersByTimeAsync(350);
+    expect([watch.isAvoided(instance), asked.errors]).toEqual([false, []]);
+  });
+
+  it('is used again as soon as data arrives, even if pings remain unanswered', async () => {
+    isGone = true;
+    const other = begin();
+    await answerAfter(400);
+    expect(watch.isAvoided(instance)).toBe(false);
+    await vi.advanceTimersByTimeAsync(200);
+    expect([watch.isAvoided(instance), other.unreachables]).toEqual([false, 0]);
   });
 });

@@ -2,12 +2,13 @@
 
 import { expect, it } from 'vitest';
 
-import { Chooser } from '../../../src/clients/chooser.ts';
+import { Router } from '../../../src/clients/router.ts';
+import type { Chooser } from '../../../src/clients/chooser.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 
-const target = { host: 'log.service.folkmoot', service: 'log', tag: undefined };
+const host = 'log.service.folkmoot';
 const [one, two, three, four] = [1, 2, 3, 4].map((port) => instanceAt({ port })) as [
   ReturnType<typeof instanceAt>,
   ReturnType<typeof instanceAt>,
@@ -25,13 +26,15 @@ class Client {
     this.registry.random = random;
     const options = resolveClientOptions({ slowStart: true });
     const clock = (): number => this.now;
-    this.#chooser = new Chooser(this.registry.asRegistry(), options, clock, random);
+    this.#chooser = new Router(this.registry.asRegistry(), options, clock, random).chooserOf(
+      host,
+    ) as Chooser;
   }
 
   /** The percentage of 4,000 requests that the instance gets at this time. */
   shareOf(port: number, now: number): number {
     this.now = now;
-    const ports = Array.from({ length: 4_000 }, () => this.#chooser.next(target, [])?.port);
+    const ports = Array.from({ length: 4_000 }, () => this.#chooser.first()?.port);
     return Math.round((ports.filter((chosen) => chosen === port).length / 4_000) * 100);
   }
 }

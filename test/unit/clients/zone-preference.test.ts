@@ -2,13 +2,14 @@
 
 import { expect, it } from 'vitest';
 
-import { Chooser } from '../../../src/clients/chooser.ts';
+import { Router } from '../../../src/clients/router.ts';
+import type { Chooser } from '../../../src/clients/chooser.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ZonePreferenceOptions } from '../../../src/clients/zone-preference.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 
-const target = { host: 'log.service.folkmoot', service: 'log', tag: undefined };
+const host = 'log.service.folkmoot';
 
 /** The percentage of requests that go to zone `a`, which has ten instances; `b` has five. */
 function inZoneA(healthy: number, preferZone: string | ZonePreferenceOptions): number {
@@ -25,8 +26,10 @@ function inZoneA(healthy: number, preferZone: string | ZonePreferenceOptions): n
     ),
   );
   const options = resolveClientOptions({ preferZone });
-  const chooser = new Chooser(registry.asRegistry(), options, () => 0, random);
-  const zones = Array.from({ length: 5_000 }, () => chooser.next(target, [])?.zone);
+  const chooser = new Router(registry.asRegistry(), options, () => 0, random).chooserOf(
+    host,
+  ) as Chooser;
+  const zones = Array.from({ length: 5_000 }, () => chooser.first()?.zone);
   return Math.round(zones.filter((zone) => zone === 'a').length / 50);
 }
 

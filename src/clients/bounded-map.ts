@@ -1,0 +1,17 @@
+/** A map with a maximum size, for state whose keys come from URLs or from other members. */
+
+export class BoundedMap<Key, Value> extends Map<Key, Value> {
+  readonly #sizeMax: number;
+
+  constructor(sizeMax: number) {
+    super();
+    this.#sizeMax = sizeMax;
+  }
+
+  /** When the map is full, this removes the entry that was set longest ago. */
+  override set(key: Key, value: Value): this {
+    this.delete(key);
+    if (this.size >= this.#sizeMax) this.delete(this.keys().next().value as Key);
+    return super.set(key, value);
+  }
+}

@@ -1,0 +1,53 @@
+/** What the resolver of a channel shares with its load balancer: the current instances, and how they rank. */
+
+import type { Metadata } from '@grpc/grpc-js';
+
+import { addressOf } from '../address-of.ts';
+import type { ServiceName } from '../service-host.ts';
+import type { SilenceWatch } from '../silence-watch.ts';
+import { ranks, Standing } from '../standing.ts';
+import type { StandingContext } from '../standing.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+
+/** Whether grpc-js would send this call again after the status `UNAVAILABLE`. */
+export type RetryRule = (method: string, metadata: Metadata) => boolean;
+
+export class ChannelInstances {
+  readonly standing: Standing;
+  readonly silences: SilenceWatch;
+  readonly isRetried: RetryRule;
+  /**
+   * Returns whether a new call would go to a node that is neither silent nor suspected. The balancer sets this
+   * function.
+   */
+  hasAlternative: () => boolean = () => false;
+  #instances: readonly ServiceInstance[] = [];
+  #byAddress: ReadonlyMap<string, ServiceInstance> = new Map();
+
+  constructor(name: ServiceName, context: StandingContext, isRetried: RetryRule) {
+    this.standing = new Standing(name, context);
+    this.silences = context.silences;
+    this.isRetried = isRetried;
+  }
+
+  get instances(): readonly ServiceInstance[] {
+    return this.#instances;
+  }
+
+  set instances(instances: readonly ServiceInstance[]) {
+    this.#instances = instances;
+    this.#byAddress = new Map(instances.map((instance) => [addressOf(instance), instance]));
+  }
+
+  at(address: string): ServiceInstance | undefined {
+    return this.#byAddress.get(address);
+  }
+
+  rankAt(address: string): number {
+    const instance = this.at(address);
+    if (instance === undefined) return ranks.fine;
+    const rank = this.standing.rank(instance);
+    const isSuspected = instance.nodeStatus === 'suspect' || instance.nodeStatus === 'failed';
+    return isSuspected ? Math.max(rank, ranks.suspected) : rank;
+  }
+}

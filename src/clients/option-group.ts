@@ -1,0 +1,23 @@
+/** Reads an option that is `true`, `false`, or an object with the settings of one feature. */
+
+import { isObject } from '../model/is-object.ts';
+import { refuseUnknown } from '../model/known-options.ts';
+import { optionError } from '../model/option-error.ts';
+
+/**
+ * Returns the settings, or `undefined` if the feature is off. `true` stands for no settings.
+ *
+ * @throws FolkmootError `ERR_OPTION` for any other value, and for a setting that is not `known`.
+ */
+export function parseGroup<Settings extends object>(
+  option: string,
+  given: boolean | Settings | undefined,
+  known: readonly string[],
+): Partial<Settings> | undefined {
+  if (given === undefined || given === false) return undefined;
+  if (given === true) return {};
+  if (!isObject(given))
+    throw optionError(option, given, 'Give true, false or an object of options.');
+  refuseUnknown(option, given, known);
+  return given;
+}

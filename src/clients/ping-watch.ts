@@ -1,0 +1,107 @@
+/**
+ * Finds machines that have vanished, long before gossip declares them failed. When a request is silent for much
+ * longer than usual, the local node pings the instance's node. The gossip thread answers pings even while a handler
+ * is slow, so a missing ack points to the machine or the network.
+ *
+ * Time is counted in ticks of one timer. A blocked event loop therefore counts as a single tick.
+ */
+
+import type { Reachability } from '../registry/api.ts';
+import { BoundedMap } from './bounded-map.ts';
+import type { InFlight } from './in-flight.ts';
+
+/** The number of ticks in the registry's `quietMs`, the shortest silence that causes a ping. */
+const ticksPerQuiet = 2;
+
+/** However slow the last response was, a request causes its first ping after at most this many ticks. */
+const usualTicksMax = 32;
+
+/** Maximum number of nodes whose usual latency is remembered. Beyond it, the oldest node is forgotten. */
+const peersMax = 4_096;
+
+interface Peer {
+  /** The tick at which the node last sent response data or an ack. */
+  heardAt: number;
+  /** The number of silent ticks that count as normal: twice the wait for the node's last response data. */
+  usualTicks: number;
+  /** The tick at which the pings in progress began. */
+  pingedAt: number | undefined;
+}
+
+export class PingWatch {
+  readonly #reachability: Reachability;
+  readonly #requests: ReadonlySet<InFlight>;
+  /** The peers by node name. A node is added when a tick finds a silent request to it. */
+  readonly #peers = new BoundedMap<string, Peer>(peersMax);
+  /** The names of the nodes whose ack is overdue. */
+  readonly avoided = new Set<string>();
+  #tick = 0;
+
+  constructor(reachability: Reachability, requests: ReadonlySet<InFlight>) {
+    this.#reachability = reachability;
+    this.#requests = requests;
+  }
+
+  get tickMs(): number {
+    return this.#reachability.quietMs / ticksPerQuiet;
+  }
+
+  /** Takes note of any data that a request has received since the last call. Returns whether there was any. */
+  listen(request: InFlight): boolean {
+    const { received, instance } = request;
+    if (received === request.lastReceived) return false;
+    const peer = this.#peers.get(instance.node);
+    if (peer !== undefined) {
+      peer.heardAt = this.#tick;
+      peer.usualTicks = Math.min(2 * request.quietTicks, usualTicksMax);
+      if (peer.pingedAt !== undefined) this.avoided.delete(instance.node);
+    }
+    request.lastReceived = received;
+    request.quietTicks = 0;
+    request.pingAfterTicks = 0;
+    return true;
+  }
+
+  tick(): void {
+    this.#tick += 1;
+    for (const request of this.#requests) {
+      if (!this.listen(request)) this.#noteSilence(request);
+    }
+  }
+
+  #noteSilence(request: InFlight): void {
+    const { node } = request.instance;
+    const peer = this.#peers.get(node) ?? {
+      heardAt: -Infinity,
+      usualTicks: 0,
+      pingedAt: undefined,
+    };
+    if (!this.#peers.has(node)) this.#peers.set(node, peer);
+    request.quietTicks += 1;
+    if (this.#tick - peer.heardAt < ticksPerQuiet) return;
+    // If the ack is a whole tick late, new requests already go elsewhere. That is harmless even if the node is alive.
+    const { pingedAt = this.#tick } = peer;
+    if (pingedAt < this.#tick && peer.heardAt < pingedAt) this.avoided.add(node);
+    if (request.quietTicks < Math.max(ticksPerQuiet, peer.usualTicks, request.pingAfterTicks))
+      return;
+    // The intervals double, so that a long poll or an idle stream causes only a few pings.
+    request.pingAfterTicks = 2 * request.quietTicks;
+    // `isSilent` never rejects.
+    if (peer.pingedAt === undefined) void this.#ping(node, peer);
+  }
+
+  /** Pings a node until it answers, sends response data, or is declared failed. */
+  async #ping(node: string, peer: Peer): Promise<void> {
+    const pingedAt = this.#tick;
+    peer.pingedAt = pingedAt;
+    while ((await this.#reachability.isSilent(node)) && peer.heardAt < pingedAt) {
+      this.avoided.add(node);
+      for (const request of this.#requests) {
+        if (request.instance.node === node) request.unreachable();
+      }
+    }
+    this.avoided.delete(node);
+    peer.pingedAt = undefined;
+    peer.heardAt = this.#tick;
+  }
+}

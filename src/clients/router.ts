@@ -1,0 +1,54 @@
+/**
+ * Finds the chooser for a host name. Each HTTP client has one router, which also holds the state that its choosers
+ * share.
+ */
+
+import type { Random } from '../model/random.ts';
+import { BoundedMap } from './bounded-map.ts';
+import { Chooser } from './chooser.ts';
+import type { SharedState } from './chooser.ts';
+import { askedForOptions, demandRegistry } from './client-options.ts';
+import type { ResolvedClientOptions, ServiceReader } from './client-options.ts';
+import { Ejections } from './ejections.ts';
+import { parseServiceHost } from './service-host.ts';
+import { SilenceWatch } from './silence-watch.ts';
+
+/** Maximum number of host names that have a chooser. Beyond it, the oldest chooser is forgotten. */
+const choosersMax = 1_024;
+
+export class Router {
+  readonly silences: SilenceWatch;
+  readonly ejections: Ejections;
+  readonly #shared: SharedState;
+  readonly #choosers = new BoundedMap<string, Chooser>(choosersMax);
+
+  /** @throws FolkmootError `ERR_OPTION` for options that the registry refuses. */
+  constructor(
+    registry: ServiceReader,
+    options: ResolvedClientOptions,
+    now: () => number = () => performance.now(),
+    random: Random = Math.random,
+  ) {
+    // This call only validates the options, so that an error is thrown now and not by the first request.
+    demandRegistry(registry, 'resolve').resolve(askedForOptions, {
+      ...options.selection,
+      ...options.order,
+    });
+    this.silences = new SilenceWatch(registry, options.silenceMs, now);
+    this.ejections = new Ejections(options.ejectMs, now);
+    const { silences, ejections } = this;
+    this.#shared = { registry, options, now, random, silences, ejections, waiting: 0 };
+  }
+
+  /** Returns `undefined` if the host name does not stand for a service. */
+  chooserOf(host: string): Chooser | undefined {
+    const known = this.#choosers.get(host);
+    if (known !== undefined) return known;
+    const target = parseServiceHost(host, this.#shared.options.suffix);
+    if (target === undefined) return undefined;
+    // A chooser may already exist under the normalised name, which is in lower case and has no final dot.
+    const chooser = this.#choosers.get(target.host) ?? new Chooser(target, this.#shared);
+    this.#choosers.set(target.host, chooser);
+    return chooser;
+  }
+}

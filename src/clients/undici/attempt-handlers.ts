@@ -1,0 +1,75 @@
+/**
+ * Undici has two handler interfaces. An attempt implements the same interface as the caller's handler, because a
+ * conversion would parse and encode all response headers again.
+ */
+
+import type { Dispatcher } from 'undici';
+
+import { Attempt } from './attempt.ts';
+
+type Handler = Dispatcher.DispatchHandler;
+type Controller = Dispatcher.DispatchController;
+type ArgumentsOf<Method extends keyof Handler> = Parameters<NonNullable<Handler[Method]>>;
+type Headers = ArgumentsOf<'onResponseStart'>[2];
+
+/** The current interface, and the only one of undici 8. */
+export class CurrentAttempt extends Attempt implements Handler {
+  onRequestStart(controller: Controller): void {
+    this.connected(controller);
+  }
+
+  onRequestUpgrade(...[, status, headers, socket]: ArgumentsOf<'onRequestUpgrade'>): void {
+    if (!this.receive()) return;
+    this.owner.upgraded(this);
+    this.owner.handler.onRequestUpgrade?.(this.owner.control, status, headers, socket);
+  }
+
+  onResponseStart(_controller: Controller, status: number, headers: Headers, text?: string): void {
+    const { owner } = this;
+    if (!this.receive() || !owner.answered(this, status)) return;
+    owner.notify(() => owner.handler.onResponseStart?.(owner.control, status, headers, text));
+  }
+
+  onResponseData(_controller: Controller, chunk: Buffer): void {
+    if (this.receive()) this.owner.handler.onResponseData?.(this.owner.control, chunk);
+  }
+
+  onResponseEnd(_controller: Controller, trailers: Headers): void {
+    this.completed(() => this.owner.handler.onResponseEnd?.(this.owner.control, trailers));
+  }
+
+  onResponseError(_controller: unknown, error: Error): void {
+    this.broke(error);
+  }
+}
+
+/** The legacy interface, which `request` and `fetch` use up to undici 7. A handler pauses by returning `false`. */
+export class LegacyAttempt extends Attempt implements Handler {
+  onConnect(abort: (reason?: Error) => void): void {
+    this.connected({ abort });
+  }
+
+  onUpgrade(...response: ArgumentsOf<'onUpgrade'>): void {
+    if (!this.receive()) return;
+    this.owner.upgraded(this);
+    this.owner.handler.onUpgrade?.(...response);
+  }
+
+  onHeaders(status: number, headers: Buffer[], resume: () => void, text: string): boolean {
+    const { owner } = this;
+    if (!this.receive() || !owner.answered(this, status)) return true;
+    return owner.notify(() => owner.handler.onHeaders?.(status, headers, resume, text) !== false);
+  }
+
+  onData(chunk: Buffer): boolean {
+    return !this.receive() || this.owner.handler.onData?.(chunk) !== false;
+  }
+
+  onComplete(trailers: string[] | null): void {
+    this.completed(() => this.owner.handler.onComplete?.(trailers));
+  }
+
+  onError(error: Error): void {
+    this.broke(error);
+  }
+}

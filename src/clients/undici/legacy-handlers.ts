@@ -1,0 +1,26 @@
+/** Supports callers with undici's legacy handler interface, such as the built-in `fetch` of Node.js 20 to 24. */
+
+import * as undici from 'undici';
+import type { Dispatcher } from 'undici';
+
+type Dispatch = Dispatcher['dispatch'];
+
+/** Only undici 8 has this class. Its dispatchers no longer accept legacy handlers. */
+const { Dispatcher1Wrapper } = undici as {
+  readonly Dispatcher1Wrapper?: new (dispatcher: { dispatch: Dispatch }) => Dispatcher;
+};
+
+/** Whether the caller is served through the legacy interface. Undici 7 does less work for it than for the current one. */
+export function isLegacy(handler: Dispatcher.DispatchHandler): boolean {
+  return Dispatcher1Wrapper === undefined && typeof handler.onConnect === 'function';
+}
+
+/** An interceptor that converts legacy handlers for undici 8. Without it, such a request would never end. */
+export function acceptLegacyHandlers(dispatch: Dispatch): Dispatch {
+  if (Dispatcher1Wrapper === undefined) return dispatch;
+  const converting = new Dispatcher1Wrapper({ dispatch });
+  return (options, handler) =>
+    handler.onRequestStart === undefined
+      ? converting.dispatch(options, handler)
+      : dispatch(options, handler);
+}

@@ -1,0 +1,74 @@
+/** An origin that stands for a service, such as `http://log.service.folkmoot`, and the requests to its instances. */
+
+import type { Dispatcher } from 'undici';
+
+import { addressOf } from '../address-of.ts';
+import type { Chooser } from '../chooser.ts';
+import { deadlineHeader } from '../deadline.ts';
+import type { Deadline } from '../deadline.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { headerOf, withHeader, withHost } from './request-headers.ts';
+import type { ResolvedServiceOptions } from './service-options.ts';
+
+type Options = Dispatcher.DispatchOptions;
+
+/** The options of a request to an instance. Undici supports `servername`, but its types do not declare it. */
+export type InstanceOptions = Options & { origin: string; servername?: string };
+
+export class ServiceOrigin {
+  readonly chooser: Chooser;
+  readonly #options: ResolvedServiceOptions;
+  /** The host name, with the port if the URL has one. */
+  readonly #authority: string;
+  readonly #isTls: boolean;
+  readonly #instanceOrigins = new WeakMap<ServiceInstance, string>();
+
+  constructor(url: URL, chooser: Chooser, options: ResolvedServiceOptions) {
+    this.chooser = chooser;
+    this.#options = options;
+    this.#authority = url.host;
+    this.#isTls = url.protocol === 'https:';
+  }
+
+  /** The request's key for rendezvous hashing, if it has one. */
+  keyOf(request: Options): string | undefined {
+    const { rendezvousKey: key } = this.#options;
+    if (typeof key === 'function') return key(request, this.chooser.target.service);
+    return key && headerOf(request.headers, key.header.toLowerCase());
+  }
+
+  /** The options for one attempt. `body` replaces the body of the request. */
+  optionsFor(
+    instance: ServiceInstance,
+    request: Options,
+    body: unknown,
+    deadline: Deadline | undefined,
+  ): InstanceOptions {
+    const { host, servername } = this.#options;
+    const { target } = this.chooser;
+    // V8 is slow to add a property to an object that was made by the spread syntax.
+    const options = Object.assign({}, request) as InstanceOptions;
+    options.origin = this.#originOf(instance);
+    if (body !== request.body) options.body = body as NonNullable<Options['body']>;
+    if (deadline !== undefined) {
+      options.headers = withHeader(options.headers, deadlineHeader, deadline.headerValue);
+    }
+    if (host !== 'instance') {
+      const authority = host === 'service' ? this.#authority : host(instance, target);
+      options.headers = withHost(options.headers, authority);
+    }
+    if (this.#isTls) {
+      const name = typeof servername === 'function' ? servername(instance, target) : servername;
+      options.servername = name ?? target.host;
+    }
+    return options;
+  }
+
+  #originOf(instance: ServiceInstance): string {
+    const known = this.#instanceOrigins.get(instance);
+    if (known !== undefined) return known;
+    const origin = `${this.#isTls ? 'https' : 'http'}://${addressOf(instance)}`;
+    this.#instanceOrigins.set(instance, origin);
+    return origin;
+  }
+}
