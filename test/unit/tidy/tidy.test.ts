@@ -61,6 +61,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   // Two registries side by side.
   mirror: [
+    'system',
     'model',
     'types:node',
     'types:rpc',
