@@ -8,7 +8,8 @@ import type { TestSpecification } from 'vitest/node';
 
 /** Files that take more than about 25 s. */
 const longest = [
-  'sim/registry-scale',
+  'sim/first-gossip',
+  'sim/young-cluster',
   'property/catalogue/replication',
   'integration/registry/distributed-log',
   'integration/registry/churn',
