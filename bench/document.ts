@@ -45,14 +45,14 @@ export async function writeDocument(folder: string, run: readonly Documented[]):
 
 const introduction = `# Benchmarks
 
-Folkmoot beside HashiCorp Serf's own agent. Less is better, except for figures with an arrow (↑).
+This page compares Folkmoot with HashiCorp Serf's own agent. Less is better, except for figures with an arrow (↑).
 
-Agents are processes of \`serf agent\` and \`folkmoot agent\` with the same flags, on loopback, and the same client observes them over RPC. The kinds take turns (Go, ours, mixed, Go, …), because a shared machine changes from minute to minute. Figures are medians. The pictures show the ranges, as ratios to the Go agents' median where there is one. Below each table stand its command, day and version, and the load average before the runs.
+Agents are processes of \`serf agent\` and \`folkmoot agent\` with the same flags, on loopback, and the same client observes them over RPC. The sides take turns (Go, Folkmoot, mixed, Go, …), because the speed of a shared machine changes from minute to minute. Figures are medians. The pictures show the ranges, as ratios to the Go agents' median where there is one. The line below each table gives its command, the date, the commit that was measured, and the load average before the runs.
 
 \`\`\`
 npm run bench # everything; takes hours
 npm run bench -- detection --repeats 5 # one benchmark, whose section it replaces
-npm run bench -- --quick # does it work at all? Writes nothing here
+npm run bench -- --quick # only checks that the benchmarks run; writes nothing here
 \`\`\`
 
 All samples are in \`.cache/bench/<benchmark>.json\`.`;

@@ -22,7 +22,7 @@ export const serviceBurst: Scenario = {
   name: 'service-burst',
   title: 'Services: 500 at once',
   about:
-    'One agent is given 500 services of 1 KiB at once, over RPC. The time runs from the first until every agent lists all. The goal is 5 s.',
+    'A client registers 500 services of 1 KiB at one agent, all at once over RPC. The time runs from the first request until every agent lists all of them. The goal is 5 s.',
   kinds: ['ours'],
   figures: {
     registered: delay,
@@ -59,7 +59,7 @@ export const catalogueJoin: Scenario = {
   name: 'catalogue-join',
   title: 'Services: a newcomer',
   about:
-    'Ten agents have 1,000 services of 1 KiB each. A node with an open registry joins them, five times; the time runs until its `join()` resolves, and it resolves all 10,000. The goal is 2 s.',
+    'Ten agents have 1,000 services of 1 KiB each. A new node with an open registry joins them, five times over. The time runs until its `join()` resolves; at that point the node must have all 10,000 services. The goal is 2 s.',
   kinds: ['ours'],
   figures: { 'has all': delay },
   cases: [sized(10, 'lan')],

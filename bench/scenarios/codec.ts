@@ -31,7 +31,7 @@ export const codec: Scenario = {
   name: 'codec',
   title: 'Codec: one message',
   about:
-    'CPU time, garbage collection included. Go: go-msgpack as Debian has it for Serf, used as memberlist uses it.',
+    'The figures are CPU time, including garbage collection. The Go side is the go-msgpack library that Debian builds Serf with, called in the same way as memberlist calls it.',
   kinds: ['go', 'ours'],
   figures,
   cases: [onlyCase],

@@ -24,7 +24,7 @@ const consul = serverProgram('consul');
 export const consulPorts: Scenario = {
   name: 'consul',
   title: "Consul's HTTP and DNS",
-  about: `The Go agent is Consul's own, \`consul agent -dev\`. ${clients} clients ask for \`health/service?passing\`, and then for the SRV records by UDP, each as fast as it is answered, for 2 s after a warm-up. CPU time is the agent's own, for one answer. A change of a check wakes a client that waits for it at the same agent. Meanwhile others ping the agent, and ours probes five members: a probe is late if its answer is not there in time.`,
+  about: `The Go agent is Consul's own, \`consul agent -dev\`. ${clients} clients ask for \`health/service?passing\`, and then for the SRV records by UDP, for 2 s after a warm-up. Each client sends its next request as soon as it has an answer. CPU time is the agent's own, for one answer. The benchmark also measures how soon a changed check wakes a blocking query at the same agent. During the load, other processes ping the agent, and the Folkmoot agent probes five members. A probe counts as late if its ack misses the timeout.`,
   kinds: ['go', 'ours'],
   figures: {
     HTTP: rate,

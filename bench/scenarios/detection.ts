@@ -17,7 +17,7 @@ export const detection: Scenario = {
   name: 'detection',
   title: 'Process death: `kill -9` until it is known',
   about:
-    'One member after the other is killed; the time is until the first, half and all of the survivors say that it has failed.',
+    'One member after another is killed. The table shows the time until the first survivor, half of the survivors, and all of them report the failure.',
   kinds: ['go', 'ours', 'mixed'],
   figures: { first: seconds, half: seconds, all: seconds },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(10, 'local'), sized(30, 'local')],

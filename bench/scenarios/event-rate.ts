@@ -20,7 +20,7 @@ export const eventRate: Scenario = {
   name: 'event-rate',
   title: 'User events: how many a second',
   about:
-    'One member emits events of 64 bytes at a steady rate for 5 s, after a warm-up at 100 a second. Refused: the share that the sender was told are too many. Delivered: of the others, the share that reached the members within 30 s. Last delivery: the time from the last event sent.',
+    'One member emits events of 64 bytes at a steady rate for 5 s, after a warm-up at 100 a second. "Refused" is the percentage of events that were rejected for overload. "Delivered" is the percentage of the accepted events that reached the members within 30 s. "Last delivery" is the time from the last emit to the last arrival.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     refused: { unit: '%', better: 'lower' },
@@ -50,7 +50,8 @@ export const eventSize: Scenario = {
   ...eventRate,
   name: 'event-size',
   title: 'User events: how many a second, by size',
-  about: 'As above, with a smaller cluster, and with events nearly as large as Serf allows.',
+  about:
+    'This repeats the previous benchmark with a smaller cluster, and with events that are nearly as large as Serf allows.',
   kinds: ['go', 'ours'],
   cases: [
     ...[100, 400].map((perSecond) => atRate({ nodes: 10, perSecond })),

@@ -16,7 +16,7 @@ export const events: Scenario = {
   name: 'events',
   title: 'User events: spread',
   about:
-    'Sixty events of 64 bytes, one after the other, each from another member. The time is until half and all of the members have it; an event is lost if some have not after 5 s.',
+    'The members take turns to emit sixty events of 64 bytes. The table shows the time until half of the members, and all of them, have an event. An event counts as lost if any member still lacks it after 5 s.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     'at half, p50': delay,

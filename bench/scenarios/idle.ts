@@ -16,7 +16,7 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    'Over 30 s, half a minute after all have joined; the first minute begins at that join. Proportional memory divides pages that processes share, such as the binary of Node or Serf, among them. Bare Node is one process with a thread and sockets that do nothing.',
+    'The measurement lasts 30 s, and begins 30 s after all agents have joined. "The first minute" begins at that join. Proportional memory (PSS) divides shared pages, such as the binary of Node or Serf, among the processes. "Bare Node" is one process with an idle thread and idle sockets.',
   kinds: ['go', 'ours', 'bare'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },

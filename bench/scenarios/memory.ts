@@ -12,7 +12,7 @@ export const memoryUse: Scenario = {
   name: 'memory',
   title: 'Memory among many members',
   about:
-    'One process, ten seconds after a single push/pull told it of the others, which all answer its probes. Embedded: a program that only embeds a node; what that adds is the difference to an empty Node process.',
+    'One process learns of all other members in a single push/pull, and they all answer its probes. Its memory is read ten seconds later. "Embedded" is a program that only embeds a node. "Added by embedding" is the difference between that program and an empty Node process.',
   kinds: ['go', 'ours', 'embedded'],
   figures: { 'resident memory': memory, 'added by embedding': memory },
   cases: [sizeOf(30), sizeOf(1_000)],

@@ -13,7 +13,7 @@ export const pushPull: Scenario = {
   name: 'push-pull',
   title: 'Push/pull',
   about:
-    'An agent that knows all members is sent their states again, and sends its own. The time is from the connection until the agent closes it; CPU time is the agent’s own.',
+    'An agent that already knows all members receives their states again, and replies with its own list. The time runs from connecting until the agent closes the connection; CPU time is the agent’s own.',
   kinds: ['go', 'ours'],
   figures: {
     exchange: { unit: 'ms', better: 'lower' },

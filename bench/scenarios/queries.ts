@@ -17,7 +17,7 @@ export const queries: Scenario = {
   name: 'queries',
   title: 'Queries answered by all',
   about:
-    'Sixty queries, one after the other, each asked by another member and answered over RPC by a client at every member. The time is until half and all of the answers are there; a query is incomplete if some are missing after 5 s.',
+    'The members take turns to send sixty queries, and an RPC client at every member answers them. The table shows the time until half of the answers, and all of them, have arrived. A query counts as incomplete if an answer is still missing after 5 s.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     'half, p50': delay,

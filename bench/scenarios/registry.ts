@@ -18,7 +18,7 @@ export const registry: Scenario = {
   name: 'registry',
   title: 'Services: a change at all',
   about:
-    'Forty services are registered over RPC, one after the other, each at another agent; a watch at every agent says when it has it. Serf has no services.',
+    'Forty services are registered over RPC, one after another and at different agents. A watch at every agent reports when each service arrives. Serf has no services.',
   kinds: ['ours'],
   figures: {
     'at half, p50': delay,
