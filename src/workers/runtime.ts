@@ -23,6 +23,7 @@ import type { SnapshotStats } from '../snapshot/snapshot-file.ts';
 import type { Stage } from '../wire/security.ts';
 import type { RuntimeMeasures } from './driver-tally.ts';
 import type { SnapshotSettings } from './snapshot-keeper.ts';
+import type { TagsChange } from './sharing/shared-tags.ts';
 
 /** The options of a runtime. Plain data, because they are sent to the worker thread. */
 export interface RuntimeOptions {
@@ -66,6 +67,8 @@ export interface Sharing {
   readonly successors: readonly string[];
   /** How often the node's keys have changed, as far as this process has heard. Default 0. */
   readonly keysVersion?: number;
+  /** The latest `setTags` of any process, as far as this process knows. */
+  readonly tagsChange?: TagsChange;
 }
 
 /** The engine's statistics, and those of the sockets and the codec. */

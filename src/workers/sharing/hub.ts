@@ -25,6 +25,8 @@ import type { Hello } from './protocol.ts';
 import { SecondaryServer } from './secondary-server.ts';
 import type { Attachment, SecondaryLink } from './secondary-server.ts';
 import { SharedKeys } from './shared-keys.ts';
+import { SharedTags } from './shared-tags.ts';
+import type { TagsChange } from './shared-tags.ts';
 
 /** How long a new primary keeps the services of processes that have not connected to it yet. */
 const reattachMs = 3_000;
@@ -53,6 +55,8 @@ export class Hub implements EngineAudience {
   readonly #routes: CommandRoutes;
   readonly #server: SecondaryServer;
   readonly #keys: SharedKeys;
+  readonly #tags: SharedTags;
+  readonly #inheritedTags: TagsChange | undefined;
   readonly #primary: Sharer;
   /** All processes that are connected, including the primary. */
   readonly #sharers = new Map<string, Sharer>();
@@ -70,7 +74,7 @@ export class Hub implements EngineAudience {
   constructor(
     base: EngineClientOptions,
     runtime: RuntimeOptions,
-    { path, process, successors, keysVersion = 0 }: Sharing,
+    { path, process, successors, keysVersion = 0, tagsChange }: Sharing,
     keyring: KeyringAccess | undefined,
   ) {
     const { catalogue } = runtime.engine;
@@ -79,6 +83,14 @@ export class Hub implements EngineAudience {
     this.#keys = new SharedKeys({ keys: runtime.keys, version: keysVersion }, keyring, (keys) => {
       for (const { post } of [base, ...this.#links.values()]) post({ kind: 'keys', ...keys });
     });
+    this.#tags = new SharedTags({
+      present: () => this.#presentTags(),
+      set: (tags) => this.#routes.send({ kind: 'set-tags', tags }),
+      announce: (change) => {
+        for (const { post } of this.#links.values()) post({ kind: 'tags', change });
+      },
+    });
+    this.#inheritedTags = tagsChange;
     this.#limits = catalogue?.limits;
     this.#expected = new Set(successors);
     this.#routes = new CommandRoutes(base.command);
@@ -97,6 +109,7 @@ export class Hub implements EngineAudience {
 
   async started(message: Started): Promise<void> {
     this.#started = message;
+    this.#tags.adopt(this.#inheritedTags);
     await this.#server.open();
     this.#base.post(message);
     this.#processesChanged();
@@ -169,12 +182,13 @@ export class Hub implements EngineAudience {
   }
 
   #attach(
-    { process, now, tags, catalogue, keys }: Hello,
+    { process, now, tags, catalogue, keys, tagsChange }: Hello,
     link: SecondaryLink,
   ): Attachment | undefined {
     if (this.#isEnding || this.#started === undefined || this.#sharers.has(process))
       return undefined;
     if (keys !== undefined) this.#keys.adopt(keys);
+    this.#tags.adopt(tagsChange);
     // The process may know other versions than this engine, so it gets the complete state of each owner.
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
@@ -187,6 +201,7 @@ export class Hub implements EngineAudience {
     if (catalogue !== undefined) this.#followCatalogue(sharer, catalogue);
     if (tags !== undefined) this.#compareTags(client, tags);
     link.post({ kind: 'keys', ...this.#keys.present });
+    if (this.#tags.latest !== undefined) link.post({ kind: 'tags', change: this.#tags.latest });
     client.outbox.sendCheckpoint();
     this.#processesChanged();
     link.post(this.#started);
@@ -222,10 +237,14 @@ export class Hub implements EngineAudience {
       this.#routes.send({ kind: 'put-services', services, awaitSpread: false });
   }
 
-  #compareTags(client: EngineClient, tags: Tags): void {
+  #presentTags(): Tags {
     const { members } = this.#base.driver.checkpoint();
-    const present = members.find(({ name }) => name === this.#runtime.engine.name)?.tags;
-    const differing = [...tags.keys()].filter((key) => present?.get(key) !== tags.get(key));
+    return members.find(({ name }) => name === this.#runtime.engine.name)?.tags ?? new Map();
+  }
+
+  #compareTags(client: EngineClient, tags: Tags): void {
+    const present = this.#presentTags();
+    const differing = [...tags.keys()].filter((key) => present.get(key) !== tags.get(key));
     if (differing.length === 0) return;
     const text =
       'the shared node keeps its tags, which differ from those of this process: call setTags to replace them';
@@ -243,6 +262,7 @@ export class Hub implements EngineAudience {
   }
 
   #command(sharer: Sharer, id: number, command: Command): void {
+    if (command.kind === 'set-tags') this.#tags.changed(command.tags, processNow());
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });

@@ -11,6 +11,7 @@ import type { ClientRequest } from '../engine-client.ts';
 import type { ToHost } from '../port-protocol.ts';
 import type { RuntimeOptions } from '../runtime.ts';
 import type { VersionedKeys } from './shared-keys.ts';
+import type { TagsChange } from './shared-tags.ts';
 
 /** Raise it with every change of these messages, or of `port-protocol.ts`, that an older process would misread. */
 const sharingVersion = 1;
@@ -31,6 +32,8 @@ export interface Hello {
   readonly catalogue: CatalogueStart | undefined;
   /** The keys that it had from the last primary; missing if they never changed, and before 0.3.0. */
   readonly keys?: VersionedKeys;
+  /** The latest `setTags` that the process knows of. Missing before 0.3.0. */
+  readonly tagsChange?: TagsChange | undefined;
 }
 
 export type ToPrimary =
@@ -43,6 +46,7 @@ export type ToPrimary =
 export type ToSecondary =
   | ToHost
   | { readonly kind: 'refused'; readonly error: ErrorRecord }
+  | { readonly kind: 'tags'; readonly change: TagsChange }
   /** The secondaries, in the order in which they take over. */
   | { readonly kind: 'successors'; readonly processes: readonly string[] };
 

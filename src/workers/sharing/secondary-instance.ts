@@ -6,11 +6,13 @@ import { FolkmootError } from '../../model/error.ts';
 import { lossOf } from '../engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.ts';
 import type { ToEngine } from '../port-protocol.ts';
+import type { Sharing } from '../runtime.ts';
 import { MessageSocket } from './message-socket.ts';
 import type { Hello, ToPrimary, ToSecondary } from './protocol.ts';
 
 export interface SecondaryListener extends InstanceListener {
-  successors(processes: readonly string[]): void;
+  /** Receives what this process has to know if it takes over. */
+  remember(known: Partial<Sharing>): void;
 }
 
 export class SecondaryInstance implements EngineInstance {
@@ -24,7 +26,8 @@ export class SecondaryInstance implements EngineInstance {
     this.#socket = socket;
     this.#messages = new MessageSocket(socket, (message) => {
       if (message.kind === 'refused') loss = lossOf(FolkmootError.from(message.error));
-      else if (message.kind === 'successors') listener.successors(message.processes);
+      else if (message.kind === 'successors') listener.remember({ successors: message.processes });
+      else if (message.kind === 'tags') listener.remember({ tagsChange: message.change });
       else listener.message(message);
     });
     socket.once('close', () => {
@@ -62,6 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    this.#beat ??= setInterval(beat, intervalMs).unref();
+    // A process that was blocked has to read first: a write to a primary that has ended meanwhile destroys the
+    // socket, with all that the primary had sent.
+    this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

@@ -133,6 +133,7 @@ export class SharedInstance implements EngineInstance {
       now: processNow(),
       tags: resume === undefined ? tags : undefined,
       catalogue,
+      tagsChange: sharing.tagsChange,
       ...(version > 0 && { keys: { keys: runtime.keys, version } }),
     } as const;
     return this.#follow((inner) => new SecondaryInstance(socket, hello, { ...listener, ...inner }));

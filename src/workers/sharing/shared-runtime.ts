@@ -35,8 +35,8 @@ export async function startShared(
 ): Promise<Runtime> {
   const code = await threadCode();
   let known = sharing;
-  const successors = (processes: readonly string[]): void => {
-    known = { ...known, successors: processes };
+  const remember = (change: Partial<Sharing>): void => {
+    known = { ...known, ...change };
   };
   let instance: SharedInstance | undefined;
   let presence: Promise<KeptSocket | undefined> | undefined;
@@ -47,13 +47,13 @@ export async function startShared(
       // Now is when a new process looks for it.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
-        if (told.kind === 'keys') known = { ...known, keysVersion: told.version ?? 0 };
+        if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
         instanceListener.message(told);
       };
       instance = new SharedInstance({
         runtime: resumed,
         sharing: known,
-        listener: { ...instanceListener, message, successors },
+        listener: { ...instanceListener, message, remember },
         createThread: () => new Thread(createPool(code)),
       });
       return instance;

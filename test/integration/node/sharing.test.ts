@@ -91,7 +91,7 @@ describe.concurrent('processes that share a node', () => {
     expect(events).toEqual(['member-join host']);
   });
 
-  it('get the current keys from another when the one that takes over has missed their change', async () => {
+  it('get the current keys and tags from another when the one that takes over has missed their change', async () => {
     const [key, nextKey] = [1, 2].map((byte) => Buffer.alloc(16, byte).toString('base64')) as [
       string,
       string,
@@ -109,6 +109,7 @@ describe.concurrent('processes that share a node', () => {
     await second.keys.install(nextKey);
     await second.keys.use(nextKey);
     await second.keys.remove(key);
+    await second.setTags({ zone: 'b' });
     current.signal('SIGSTOP');
     await second.shutdown();
     behind.signal('SIGCONT');
@@ -118,6 +119,22 @@ describe.concurrent('processes that share a node', () => {
     await (await createRegistry(node)).register('mine', { port: 1 });
     await waitFor(() => host.registry.resolve('mine').length === 1);
     expect([...(await host.outside.keys.list()).keys]).toEqual([[nextKey, 2]]);
+    await waitFor(() => node.local.tags.get('zone') === 'b');
+    await waitFor(() => host.outside.members.get('host')?.tags.get('zone') === 'b');
+  });
+
+  it('keep the latest tags when the one that takes over was blocked while they changed', async () => {
+    await using host = await startHost(patient);
+    const primary = await host.share();
+    const next = host.spawn();
+    await host.offering(1);
+    next.signal('SIGSTOP');
+    // The engine sends a blocked process only a few batches.
+    for (let count = 1; count <= 10; count += 1) await primary.setTags({ count: `${count}` });
+    await primary.shutdown();
+    next.signal('SIGCONT');
+    const node = await host.share();
+    expect(node.local.tags.get('count')).toBe('10');
   });
 
   it('take over unnoticed after they have missed the whole term of another', async () => {

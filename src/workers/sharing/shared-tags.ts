@@ -1,0 +1,57 @@
+/**
+ * The latest `setTags` of a shared node. A process that takes over may have missed the call because it was blocked.
+ * It then repeats the call as soon as a process that knows of it connects.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+
+import { capabilityKey } from '../../catalogue/capability.ts';
+import type { Tags } from '../../model/member.ts';
+
+export interface TagsChange {
+  readonly tags: Tags;
+  /** When the call was made. A counter would not do, because a process that missed calls would reuse their numbers. */
+  readonly at: number;
+}
+
+export interface SharedTagsOptions {
+  /** The tags that the node has now. */
+  present(this: void): Tags;
+  set(this: void, tags: Tags): void;
+  /** Tells the other processes about a change. */
+  announce(this: void, change: TagsChange): void;
+}
+
+export class SharedTags {
+  readonly #options: SharedTagsOptions;
+  #latest: TagsChange | undefined;
+
+  constructor(options: SharedTagsOptions) {
+    this.#options = options;
+  }
+
+  get latest(): TagsChange | undefined {
+    return this.#latest;
+  }
+
+  changed(tags: Tags, now: number): void {
+    this.#keep({ tags, at: Math.max(now, (this.#latest?.at ?? 0) + 1) });
+  }
+
+  /** Applies a change if it is newer than the latest one. */
+  adopt(change: TagsChange | undefined): void {
+    if (change === undefined || change.at <= (this.#latest?.at ?? 0)) return;
+    const { present, set } = this.#options;
+    const [before, after] = [present(), change.tags].map(
+      (tags) => new Map([...tags].filter(([key]) => key !== capabilityKey)),
+    );
+    // Other members would see a `member-update` even for equal tags.
+    if (!isDeepStrictEqual(before, after)) set(change.tags);
+    this.#keep(change);
+  }
+
+  #keep(change: TagsChange): void {
+    this.#latest = change;
+    this.#options.announce(change);
+  }
+}
