@@ -119,9 +119,10 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
     await api.maintenance(false);
     expect(await instances('?passing')).toMatchObject([{ Service: { Port: 1 } }]);
 
-    // As from a snapshot: an older port, and a service that was deregistered since.
-    const [{ Service }] = (await instances()) as [{ readonly Service: object }];
-    for (const older of [{ Port: 9 }, { ID: 'api-1/gone' }]) {
+    // As from a snapshot: an older port, a service that was deregistered since, and one of an earlier process.
+    const [{ Service }] = (await instances()) as [{ readonly Service: { Meta: object } }];
+    const earlier = { ID: 'api-1/earlier', Meta: { ...Service.Meta, 'folkmoot-epoch': '1000' } };
+    for (const older of [{ Port: 9 }, { ID: 'api-1/gone' }, earlier]) {
       const at = { Node: 'api-1', Address: '127.0.0.1', SkipNodeUpdate: true };
       expect(
         await consul.put('catalog/register', { ...at, Service: { ...Service, ...older } }),

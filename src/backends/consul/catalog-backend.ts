@@ -86,7 +86,8 @@ export class CatalogBackend implements Backend {
       services: Object.values(objectOf(objectOf(node)['Services'])),
       checks,
     } as Found;
-    const sweep = straysOf(found, wanted).map((ServiceID) =>
+    // A snapshot can bring back the services of earlier processes, and no TTL would ever remove them.
+    const sweep = straysOf(found, wanted, 1).map((ServiceID) =>
       this.#write('deregister', { ServiceID }, signal),
     );
     this.#sweep = Promise.allSettled(sweep);

@@ -19,12 +19,20 @@ export interface Found {
   readonly checks: readonly ServiceCheck[];
 }
 
-/** Consul's ids of the services that this process has registered, and no longer has. */
-export function straysOf({ services }: Found, { node, epoch, has }: Wanted): readonly string[] {
+/**
+ * Consul's ids of the services under this registry's name that the registry does not offer. `epochMin` is the epoch
+ * of the oldest process whose services count.
+ */
+export function straysOf(
+  { services }: Found,
+  { node, epoch, has }: Wanted,
+  epochMin: number,
+): readonly string[] {
   return services
     .filter((service) => {
       const id = idIn(service.ID, node);
-      return id !== undefined && epochOf(service, node) === epoch && !has(id);
+      const writtenIn = epochOf(service, node);
+      return id !== undefined && writtenIn >= epochMin && writtenIn <= epoch && !has(id);
     })
     .map(({ ID }) => ID);
 }

@@ -127,7 +127,8 @@ export class ConsulBackend implements Backend {
     };
     const services = await read('services', 'ID');
     const found = { services, checks: await read('checks', 'ServiceID') } as Found;
-    const sweep = straysOf(found, wanted).map((id) => this.#deregister(id, signal));
+    // The services of earlier processes expire by their TTL.
+    const sweep = straysOf(found, wanted, wanted.epoch).map((id) => this.#deregister(id, signal));
     this.#sweep = Promise.allSettled(sweep);
     await Promise.all(sweep);
     const wrong = wrongEntries(found, wanted, (entry) => toConsul(entry, this.#options.ttlMs));
