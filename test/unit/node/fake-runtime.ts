@@ -23,6 +23,7 @@ import type {
   RuntimeOptions,
   RuntimeStats,
 } from '../../../src/workers/runtime.ts';
+import { idleStats } from '../../support/fake-engine.ts';
 
 export class FakeRuntime implements Runtime {
   readonly bound: Address = { ip: '127.0.0.1', port: 4_711 };
@@ -170,27 +171,7 @@ export async function rejection(promise: Promise<unknown>): Promise<FolkmootErro
 }
 
 const stats: RuntimeStats = {
-  members: 1,
-  failed: 0,
-  left: 0,
-  healthScore: 0,
-  incarnation: 1,
-  memberTime: 1,
-  eventTime: 1,
-  queryTime: 1,
-  nodeQueue: 0,
-  intentQueue: 0,
-  eventQueue: 0,
-  queryQueue: 0,
-  timers: 0,
-  exchanges: 0,
-  tethers: 0,
-  probes: 0,
-  probesFailed: 0,
-  refutations: 0,
-  coordinateResets: 0,
-  coordinatesRejected: 0,
-  drops: {},
+  ...idleStats(),
   packetsReceived: 0,
   packetsSent: 0,
   bytesReceived: 0,

@@ -8,7 +8,8 @@ import type {
 import type { Member } from '../../../src/model/member.ts';
 import { CatalogueChecker } from '../../../src/testing/catalogue-checker.ts';
 import { CatalogueHistory } from '../../../src/testing/catalogue-history.ts';
-import { FakeEngine, joined } from './fake-engine.ts';
+import { FakeEngine } from '../../support/fake-engine.ts';
+import { joined } from './scripted-engines.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -57,8 +58,8 @@ class FakeCatalogue implements CatalogueView {
 /** A member in its epoch `epoch`, as its tag says. */
 function member(name: string, epoch: number | undefined, change: Partial<Member> = {}): Member {
   const fact = joined(name, 1);
-  const engine = new FakeEngine({ name } as never);
-  engine.answer = () => [fact];
+  const engine = new FakeEngine();
+  engine.react = () => [fact];
   engine.step({ kind: 'start' }, 0);
   const tags = new Map(epoch === undefined ? [] : [['rg', `1:${epoch.toString(36)}`]]);
   const made = engine.members.get(name) as Member;

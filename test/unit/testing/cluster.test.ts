@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { epochMs } from '../../../src/testing/node-clock.ts';
 import { SimulationError, createSimulation } from '../../../src/testing/index.ts';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
-import { dialTo, fakeEngines, joined, pingTo } from './fake-engine.ts';
+import { dialTo, fakeEngines, joined, pingTo } from './scripted-engines.ts';
 
 /** Nodes whose engines do nothing by themselves. */
 function quiet(nodes: number, options: SimulationOptions = {}) {
@@ -12,9 +12,9 @@ function quiet(nodes: number, options: SimulationOptions = {}) {
   /** Has a node's engine do something now: by way of a command that nobody answers. */
   const act = (name: string, ...outputs: ReturnType<typeof pingTo>[]): void => {
     const engine = engines.of(name);
-    engine.answer = () => outputs;
+    engine.react = () => outputs;
     sim.setTags(name, {});
-    engine.answer = () => [];
+    engine.react = () => [];
   };
   return { sim, engines, act };
 }
@@ -24,7 +24,7 @@ describe('a simulated packet', () => {
     const { sim, engines, act } = quiet(2);
     act('n1', pingTo(2, 42));
     sim.run(10);
-    const [start, packet] = engines.of('n2').inputs;
+    const [start, packet] = engines.of('n2').steps;
     expect(start?.input.kind).toBe('start');
     expect(packet?.input).toMatchObject({
       kind: 'packet',
@@ -64,7 +64,7 @@ describe('a simulated packet', () => {
 
 describe('a simulated stream', () => {
   const pongs = () =>
-    fakeEngines(() => (input) => {
+    fakeEngines((input) => {
       if (input.kind !== 'stream-request') return [];
       const { stream } = input;
       const message = { kind: 'ack', sequence: 5, payload: null } as const;
@@ -78,10 +78,10 @@ describe('a simulated stream', () => {
     sim.start();
     prepare(sim);
     const engine = engines.of('n1');
-    engine.answer = (input) => (input.kind === 'command' ? [dialTo(index, 5)] : []);
+    engine.react = (input) => (input.kind === 'command' ? [dialTo(index, 5)] : []);
     sim.setTags('n1', {});
     sim.run(5_000);
-    const ended = engine.inputs.filter(({ input }) => input.kind.startsWith('exchange-'));
+    const ended = engine.steps.filter(({ input }) => input.kind.startsWith('exchange-'));
     expect(ended).toHaveLength(1);
     return ended[0]?.input;
   }
@@ -119,7 +119,7 @@ describe('a simulated stream', () => {
     expect(engines.of('n2').kinds().at(-1)).toBe('stream-request');
     sim.crash('n2');
     sim.run(100);
-    expect(engines.of('n1').inputs.at(-1)?.input).toMatchObject({ failure: { reason: 'closed' } });
+    expect(engines.of('n1').steps.at(-1)?.input).toMatchObject({ failure: { reason: 'closed' } });
   });
 
   it('tells nothing of success when no reply is expected', () => {
@@ -147,7 +147,7 @@ describe('a paused process', () => {
   it('reads all that waits before it judges a deadline, and says that it was paused', () => {
     const { engines } = paused('draining');
     expect(engines.of('n2').kinds()).toEqual(['start', 'packet', 'packet', 'paused', 'timer']);
-    expect(engines.of('n2').inputs[3]?.input).toEqual({ kind: 'paused', forMs: 1_000 });
+    expect(engines.of('n2').steps[3]?.input).toEqual({ kind: 'paused', forMs: 1_000 });
   });
 
   it('judges first when its driver is naive', () => {
@@ -162,14 +162,14 @@ describe('a paused process', () => {
 
   it('reads a reply that came in time although its own timeout has passed', () => {
     const { sim, engines, act } = quiet(2);
-    engines.of('n2').answer = (input) =>
+    engines.of('n2').react = (input) =>
       input.kind === 'stream-request'
         ? [{ kind: 'stream-reply', stream: input.stream, message: { kind: 'error', text: 'no' } }]
         : [];
     act('n1', dialTo(2));
     sim.faults.pause('n1', 3_000);
     sim.run(4_000);
-    const ended = engines.of('n1').inputs.filter(({ input }) => input.kind === 'exchange-failed');
+    const ended = engines.of('n1').steps.filter(({ input }) => input.kind === 'exchange-failed');
     expect(ended.map(({ input }) => input)).toMatchObject([
       { failure: { reason: 'remote-error', text: 'no' } },
     ]);
@@ -186,7 +186,7 @@ describe('a simulated node', () => {
     sim.faults.setClockRate('n1', 2);
     sim.run(1_000);
     expect(engine.kinds()).toEqual(['start', 'timer']);
-    expect(engine.inputs[1]?.now).toBe(epochMs - 3_600_000 + 700);
+    expect(engine.steps[1]?.now).toBe(epochMs - 3_600_000 + 700);
   });
 
   it('starts again with what it knew, or without', () => {
@@ -247,7 +247,7 @@ describe('a check', () => {
   it('finds an engine whose timer never lets time go on', () => {
     const { sim, engines } = quiet(1);
     const engine = engines.of('n1');
-    engine.answer = (_input, now) => {
+    engine.react = (_input, now) => {
       engine.deadline = now;
       return [];
     };
@@ -257,7 +257,7 @@ describe('a check', () => {
 
   it('says how to see a failure again', () => {
     const { sim, engines } = quiet(1, { seed: 4711 });
-    engines.of('n1').answer = () => {
+    engines.of('n1').react = () => {
       throw new RangeError('ouch');
     };
     const failing = (): unknown => {

@@ -10,10 +10,10 @@ import { FakeEngine } from '../../support/fake-engine.ts';
 type MadeEngine = FakeEngine & { readonly options: EngineOptions };
 
 /** A factory of fake engines. `of` returns the newest engine of a name. */
-export function fakeEngines() {
+export function fakeEngines(react: FakeEngine['react'] = () => []) {
   const made: MadeEngine[] = [];
   const createEngine: EngineFactory = (options) => {
-    const engine = Object.assign(new FakeEngine(), { options });
+    const engine = Object.assign(new FakeEngine(), { options, react });
     made.push(engine);
     return engine;
   };

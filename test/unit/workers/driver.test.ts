@@ -18,7 +18,7 @@ import { streamsMax } from '../../../src/workers/stream-server.ts';
 import type { ConnectionListener, Transport } from '../../../src/workers/transport.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { blockFor } from '../../integration/support/busy.ts';
-import { FakeEngine } from './fake-engine.ts';
+import { FakeEngine } from '../../support/fake-engine.ts';
 
 const plain: Security = { keyring: undefined, label: '' };
 const secret = (key: number): Security => ({
@@ -119,7 +119,7 @@ describe('the driver', () => {
 
   it('starts the engine once the sockets are open', async () => {
     const a = await node();
-    expect(a.engine.steps.map(({ input }) => input.kind)).toEqual(['start']);
+    expect(a.engine.kinds()).toEqual(['start']);
   });
 
   it('seals what the engine sends and hands its messages to the other engine', async () => {
@@ -330,7 +330,7 @@ describe('the driver', () => {
       });
     });
     await waitFor(() => a.engine.inputs('timer').length === 1);
-    const kinds = a.engine.steps.map(({ input }) => input.kind);
+    const kinds = a.engine.kinds();
     expect(kinds).toEqual(['start', 'command', 'packet', 'paused', 'timer']);
     const forMs = a.engine.inputs('paused')[0]?.forMs ?? 0;
     expect(forMs).toBeGreaterThan(200);

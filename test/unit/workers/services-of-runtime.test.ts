@@ -16,7 +16,7 @@ import { runtimeOptions } from '../../integration/support/runtime-options.ts';
 import { RuntimeRecorder } from '../../integration/support/runtime-recorder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeCatalogue, bytes, stateOf } from './fake-catalogue.ts';
-import { FakeEngine } from './fake-engine.ts';
+import { FakeEngine } from '../../support/fake-engine.ts';
 import { FakeRegistrar } from './fake-registrar.ts';
 
 const start: CatalogueStart = { limits: catalogueDefaults, epoch: 1 };
