@@ -80,6 +80,7 @@ describe.skipIf(lacking !== '')(`the manifests, on Kubernetes${lacking}`, () => 
 
   it('make one cluster of pods that start together, by DNS and by the API server', async () => {
     const names = logs().map(({ name }) => name);
+    expect([names.length, agents().length]).toEqual([3, 2]);
     for (const agent of agents()) {
       await waitFor(async () => {
         const members: { Name: string }[] = await read(agent, 'agent/members');

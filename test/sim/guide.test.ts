@@ -7,8 +7,9 @@ import type { FolkmootNode } from '../../src/index.ts';
 import { schedules } from '../../src/testing/fast-check.ts';
 import { createSimulation, runScenario, startCluster } from '../../src/testing/index.ts';
 import type { Scenario } from '../../src/testing/index.ts';
+import { seedOr } from '../support/seed.ts';
 
-fc.configureGlobal({ seed: 7, numRuns: 25 });
+fc.configureGlobal({ seed: seedOr(7), numRuns: 25 });
 
 /** Of the servers that are there, the first by name leads. Who is only suspected is there. */
 class Election {

@@ -81,6 +81,7 @@ describe('scaling down', () => {
     sim.runUntilConverged({ withinMs: minuteMs });
     for (let minute = 0; minute < 3; minute += 1) {
       sim.runUntilCataloguesConverged({ withinMs: 0 });
+      expect(sim.liveNodes).toHaveLength(12);
       for (const node of sim.liveNodes) {
         const owners = [...(node.catalogue?.heads() ?? [])].map(({ owner }) => owner);
         expect(owners.toSorted()).toEqual(nodes(1, 12).toSorted());

@@ -7,8 +7,9 @@ import type { FolkmootNode } from '../../src/index.ts';
 import { clusters, faults, schedules } from '../../src/testing/fast-check.ts';
 import { Schedule, startCluster } from '../../src/testing/index.ts';
 import type { Fault } from '../../src/testing/index.ts';
+import { seedOr } from '../support/seed.ts';
 
-const seed = 7;
+const seed = seedOr(7);
 const names = ['web-1', 'web-2', 'db-1'];
 
 /** Who runs and who stands still after some faults; throws on one that makes no sense. */

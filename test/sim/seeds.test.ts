@@ -201,6 +201,7 @@ describe('a node is ready', () => {
       await Promise.all(newcomers.map(async (name) => cluster.crash(name)));
       for (const name of newcomers) cluster.restart(name);
       await cluster.run(3_000);
+      expect(cluster.apps.size).toBe(12);
       for (const { knew } of cluster.apps.values())
         expect(await cluster.until(knew)).toContain('n1');
     }

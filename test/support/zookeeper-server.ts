@@ -15,7 +15,10 @@ import { waitFor } from './wait-for.ts';
 const ip = '127.0.0.1';
 const java = '/usr/bin/java';
 const jar = '/usr/share/java/zookeeper.jar';
-/** For TLS it needs a part of Netty that Debian's archive does not name. The variable names another release. */
+/**
+ * TLS needs a part of Netty that Debian's jar does not name. The variable selects another release. List its
+ * `zookeeper-jute` jar first, or the manifest loads the installed one, and the server drops every connection.
+ */
 const classPath =
   process.env['TEST_ZOOKEEPER_CLASSPATH'] ?? `${jar}:/usr/share/java/netty-codec.jar`;
 

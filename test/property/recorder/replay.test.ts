@@ -53,6 +53,7 @@ describe('a recording', () => {
       fc.property(scenarios, ({ seed, operations: script }) => {
         const cluster = recordedCluster({ seed, nodes: 4, trace: 'off' });
         play(cluster, script);
+        expect(cluster.instances.length).toBeGreaterThanOrEqual(4);
         for (const { engine, facts } of cluster.instances) {
           const result = replay(engine.recording());
           expect(result.by).toBe('engine');
@@ -73,6 +74,7 @@ describe('a recording', () => {
         ({ seed, operations: script }, inputsMax) => {
           const cluster = recordedCluster({ seed, nodes: 4, trace: 'off' }, { inputsMax });
           play(cluster, script);
+          expect(cluster.instances.length).toBeGreaterThanOrEqual(4);
           for (const { engine, facts } of cluster.instances) {
             const result = replay(engine.recording());
             expect(result.inputs).toBeLessThanOrEqual(inputsMax);

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import type { MemberStatus } from '../../../src/model/member.ts';
-import type { ServiceInstance } from '../../../src/registry/api.ts';
+import type { ChangeSet, ServiceInstance } from '../../../src/registry/api.ts';
 import { CatalogueStore } from '../../../src/registry/catalogue-store.ts';
 import { memberOffers } from '../../../src/registry/member-offers.ts';
 import { isHealthy } from '../../../src/registry/selection.ts';
@@ -232,7 +232,10 @@ describe('what the registry sees', () => {
         const model: Model = new Map();
         const folded = new Map<string, ServiceInstance>();
         let revision = -1;
-        registry.watch('log').subscribe((set) => {
+        const sets: ChangeSet[] = [];
+        // RxJS would keep an error in the subscriber from the property.
+        registry.watch('log').subscribe((set) => sets.push(set));
+        const fold = (set: ChangeSet): void => {
           expect(set.revision).toBeGreaterThan(revision);
           revision = set.revision;
           for (const instance of set.removed) expect(folded.delete(keyOf(instance))).toBe(true);
@@ -245,9 +248,10 @@ describe('what the registry sees', () => {
             folded.set(keyOf(instance), instance);
           }
           expect([...folded.values()].sort(byNodeAndId)).toEqual(set.instances);
-        });
+        };
         for (const now of steps) {
           apply(node, model, now);
+          for (const set of sets.splice(0)) fold(set);
           for (const service of services) {
             const known = registry.resolve(service, { healthy: false }).toSorted(byNodeAndId);
             expect(shown(known)).toEqual(expected(node, model, service));
@@ -263,6 +267,7 @@ describe('what the registry sees', () => {
         }
         // Nothing is kept for ever.
         node.clock.pass(60_000);
+        for (const set of sets) fold(set);
         expect(registry.freeze.isFrozen).toBe(false);
         expect(registry.resolve('log').every(({ nodeStatus }) => nodeStatus !== 'failed')).toBe(
           true,

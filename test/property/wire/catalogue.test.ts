@@ -87,7 +87,7 @@ describe('the bytes of the catalogue', () => {
 
   it('never throw when they are damaged, and what is still read can be written', () => {
     const seeds = fc
-      .sample(catalogueMessage, { numRuns: 200, seed: 7 })
+      .sample(catalogueMessage, { numRuns: 200 })
       .map((message) => codec.encodeSerf(message))
       .filter((bytes) => bytes.length < 2000);
     const wereRead = readMutations(seeds, (bytes) => {
@@ -118,7 +118,7 @@ describe('the bytes of the catalogue', () => {
   });
 
   it('never throw as records or outputs when damaged, and a record that is read can be written', () => {
-    const records = fc.sample(serviceRecord, { numRuns: 200, seed: 7 }).map(encodeServiceRecord);
+    const records = fc.sample(serviceRecord, { numRuns: 200 }).map(encodeServiceRecord);
     const recordsRead = readMutations(records, (bytes) => {
       const record = decodeServiceRecord('a', bytes);
       if (record !== undefined && bytes.length < 2000) encodeServiceRecord(record);
@@ -126,7 +126,7 @@ describe('the bytes of the catalogue', () => {
     });
     expect(recordsRead).toBeGreaterThan(mutations / 100);
     const outputs = fc
-      .sample(fc.array(checkOutput, { maxLength: 4 }), { numRuns: 200, seed: 7 })
+      .sample(fc.array(checkOutput, { maxLength: 4 }), { numRuns: 200 })
       .map(encodeCheckOutputs);
     const outputsRead = readMutations(outputs, (bytes) => decodeCheckOutputs(bytes) !== undefined);
     expect(outputsRead).toBeGreaterThan(mutations / 100);

@@ -21,7 +21,6 @@ describe('an output that is kept', () => {
         expect(bytes <= 4096).toBe(true);
         expect(kept === whole || bytes + Buffer.byteLength(next) > 4096).toBe(true);
       }),
-      { seed: 1 },
     );
   });
 });
@@ -44,7 +43,6 @@ describe('the end of what comes in pieces', () => {
         expect(missing === 0 || Buffer.byteLength(kept) > 4096 - 4).toBe(true);
         expect(Buffer.byteLength(kept)).toBeLessThanOrEqual(4096);
       }),
-      { seed: 1 },
     );
   });
 

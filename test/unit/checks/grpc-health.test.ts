@@ -42,7 +42,7 @@ describe('the health response', () => {
           status,
         );
       }),
-      { seed: 1, numRuns: 2000 },
+      { numRuns: 2000 },
     );
   });
 });

@@ -35,9 +35,8 @@ describe('after a gap', () => {
   });
 
   it('each fact is told to come from a checkpoint', () => {
-    for (const { cause } of story([], [...arrival(), ...failed])) {
-      expect(cause).toEqual({ kind: 'checkpoint' });
-    }
+    const causes = story([], [...arrival(), ...failed]).map(({ cause }) => cause);
+    expect(causes).toEqual(Array.from({ length: 4 }, () => ({ kind: 'checkpoint' })));
   });
 
   it('a member that came and failed is told to have done both, when it did', () => {

@@ -94,7 +94,7 @@ describe('compiling a machine', () => {
     });
   });
 
-  it('returns the same frozen step each time, so stepping does not allocate', () => {
+  it('returns the same frozen step each time', () => {
     const table = compile(lampWith({ on: { press: { target: 'on', actions: ['lamp-lit'] } } }));
     const step = table.step('off', { type: 'press', force: 1 }, start);
     expect(table.step('off', { type: 'press', force: 2 }, start)).toBe(step);

@@ -13,6 +13,7 @@ const document = readFileSync(join(root, 'SECURITY.md'), 'utf8');
 function tableOf(head: string): readonly (readonly string[])[] {
   const lines = document.split('\n');
   const start = lines.findIndex((line) => line.startsWith(`| ${head}`));
+  if (start === -1) throw new Error(`SECURITY.md has no table with the head '${head}'`);
   const rows: string[][] = [];
   for (const line of lines.slice(start + 2)) {
     if (!line.startsWith('|')) break;

@@ -43,7 +43,7 @@ describe('a tape', () => {
         expect(contents(tape)).toEqual(model);
         expect(tape.bytes).toBe(Buffer.concat(tape.pieces).length);
       }),
-      { numRuns: 50, seed: 20_250_601 },
+      { numRuns: 50 },
     );
   });
 

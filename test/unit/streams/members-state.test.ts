@@ -151,6 +151,6 @@ describe('members$', () => {
     });
     for (const name of names) view.apply(failure(name));
     expect(states).toBe(1 + names.length);
-    expect(last.every(({ status }) => status === 'failed')).toBe(true);
+    expect(last.map(({ status }) => status)).toEqual(names.map(() => 'failed'));
   });
 });

@@ -128,9 +128,13 @@ describe('what real agents sent to each other', () => {
   });
 
   it('is written back to what reads the same', () => {
-    for (const { transport, hex, keys } of loadVectors<CaptureVector>('capture-encrypted')) {
-      const { messages } =
-        transport === 'udp' ? openPacket(fromHex(hex), securityOf(keys)) : { messages: [] };
+    const packets = loadVectors<CaptureVector>('capture-encrypted').filter(
+      ({ transport }) => transport === 'udp',
+    );
+    expect(packets).not.toEqual([]);
+    for (const { hex, keys } of packets) {
+      const { messages } = openPacket(fromHex(hex), securityOf(keys));
+      expect(messages).not.toEqual([]);
       const again = messages.map((message) => openPacket(encodeMessage(message), securityOf([])));
       expect(again.flatMap((packet) => packet.messages)).toEqual(messages);
     }

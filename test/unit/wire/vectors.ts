@@ -27,6 +27,8 @@ export function dialectsOf(record: VectorRecord): ('old' | 'new')[] {
   const dialects: ('old' | 'new')[] = [];
   if (libs.includes('go-msgpack 0.5.5')) dialects.push('old');
   if (libs.includes('go-msgpack 2.1.5')) dialects.push('new');
+  // Tests loop over the result, and would check nothing.
+  if (dialects.length === 0) throw new Error(`${record.name} names no known library: ${libs}`);
   return dialects;
 }
 
