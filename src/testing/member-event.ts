@@ -25,35 +25,13 @@ export interface SimulatedEvent {
   readonly member: Member | undefined;
 }
 
-/** The kind of event that a fact causes for the user, if any. */
-export function eventKindOf(fact: Fact): SimulatedEventKind | undefined {
-  switch (fact.kind) {
-    case 'member-joined':
-      return 'member-join';
-    case 'member-left':
-      return 'member-leave';
-    case 'member-failed':
-      return 'member-failed';
-    case 'member-updated':
-      return 'member-update';
-    case 'member-reaped':
-      return 'member-reap';
-    case 'node-suspected':
-      return 'member-suspect';
-    case 'node-refuted':
-      return 'member-refuted';
-    case 'node-joined':
-    case 'node-refreshed':
-    case 'suspicion-confirmed':
-    case 'node-failed':
-    case 'node-left':
-    case 'node-forgotten':
-    case 'name-conflicted':
-    case 'member-leaving':
-    case 'member-stayed':
-    case 'member-time-advanced':
-      return undefined;
-    default:
-      return fact satisfies never;
-  }
-}
+/** The kind of event that each kind of fact causes. Other facts cause none. */
+export const eventKinds: Readonly<Partial<Record<Fact['kind'], SimulatedEventKind>>> = {
+  'member-joined': 'member-join',
+  'member-left': 'member-leave',
+  'member-failed': 'member-failed',
+  'member-updated': 'member-update',
+  'member-reaped': 'member-reap',
+  'node-suspected': 'member-suspect',
+  'node-refuted': 'member-refuted',
+};

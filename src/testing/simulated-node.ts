@@ -21,7 +21,7 @@ import { CatalogueSide } from './catalogue-side.ts';
 import { CommandTable } from './command-table.ts';
 import type { PendingCommand } from './command-table.ts';
 import { forkRandom } from './fork-random.ts';
-import { eventKindOf } from './member-event.ts';
+import { eventKinds } from './member-event.ts';
 import { NodeChecker } from './node-checker.ts';
 import { NodeClock } from './node-clock.ts';
 import type { SimulatedNodeSetup } from './node-setup.ts';
@@ -437,7 +437,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   #emitFact(fact: Fact): void {
     if (this.world.trace.isOn) this.#trace('fact', describeFact(fact));
     this.#checker?.fact(fact);
-    const kind = eventKindOf(fact);
+    const kind = eventKinds[fact.kind];
     if (kind === undefined) return;
     const { name } = fact;
     this.log.add({ kind, name, time: this.world.now, member: this.members.get(name) });

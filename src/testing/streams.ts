@@ -154,31 +154,20 @@ export class SimulatedStreams {
     // exchange.
     const flightMs = this.#flight(listener, dialler);
     if (flightMs === undefined) return;
-    const time = this.#world.now + flightMs;
-    this.#world.schedule({
-      kind: 'exchange-ended',
-      node: dialler,
-      epoch,
-      exchange,
-      outcome,
-      time,
-      sequence: 0,
-    });
+    this.#endAfter(flightMs, { node: dialler, epoch, exchange, outcome });
   }
 
   #fail(node: SimulatedNode, exchange: number, failure: ExchangeFailure, afterMs: number): void {
-    const time = this.#world.now + afterMs;
     const outcome = { kind: 'failed', failure } as const;
-    const { epoch } = node;
-    this.#world.schedule({
-      kind: 'exchange-ended',
-      node,
-      epoch,
-      exchange,
-      outcome,
-      time,
-      sequence: 0,
-    });
+    this.#endAfter(afterMs, { node, epoch: node.epoch, exchange, outcome });
+  }
+
+  #endAfter(
+    afterMs: number,
+    end: { node: SimulatedNode; epoch: number; exchange: number; outcome: ExchangeOutcome },
+  ): void {
+    const time = this.#world.now + afterMs;
+    this.#world.schedule({ kind: 'exchange-ended', ...end, time, sequence: 0 });
   }
 
   #flight(from: SimulatedNode, to: SimulatedNode): number | undefined {

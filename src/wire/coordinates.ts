@@ -8,7 +8,7 @@ import { encodeHead, encodeKey, StructFields } from './fields.ts';
 import { readList } from './msgpack-containers.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
-import { WireError } from './wire-error.ts';
+import { readOrNothing } from './struct.ts';
 
 /** The only version of the payload so far. */
 const pingVersion = 1;
@@ -43,12 +43,7 @@ export function encodeCoordinate({ vec, error, adjustment, height }: Coordinate)
  */
 export function decodeCoordinate(payload: Uint8Array): Coordinate | undefined {
   if (payload[0] !== pingVersion) return undefined;
-  try {
-    return readCoordinate(new MsgpackReader(payload, 1));
-  } catch (error) {
-    if (error instanceof WireError) return undefined;
-    throw error;
-  }
+  return readOrNothing(() => readCoordinate(new MsgpackReader(payload, 1)));
 }
 
 function readCoordinate(reader: MsgpackReader): Coordinate {

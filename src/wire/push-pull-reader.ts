@@ -2,7 +2,9 @@
 
 import type { Bytes, NodeEntry } from '../model/message.ts';
 import { StructFields } from './fields.ts';
+import { goStruct } from './go-struct.ts';
 import { limits } from './limits.ts';
+import { readInt } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';
@@ -11,9 +13,13 @@ const uint32Max = 0xffffffff;
 const none: Bytes = new Uint8Array(0);
 
 // The fields of each struct in order of declaration, because Go may send a struct as an array.
-const headerFields = new StructFields('Nodes', 'UserStateLen', 'Join');
 const nodeFields = new StructFields('Name', 'Addr', 'Port', 'Meta', 'Incarnation', 'State', 'Vsn');
-const userFields = new StructFields('UserMsgLen');
+const readHeaderFields = goStruct<PushPullHeader>({
+  nodeCount: ['Nodes', readInt, 0],
+  userBytes: ['UserStateLen', readInt, 0],
+  join: ['Join', (reader) => reader.bool(), false],
+});
+const readUserFields = goStruct({ userBytes: ['UserMsgLen', readInt, 0] });
 
 export interface PushPullHeader {
   readonly join: boolean;
@@ -26,40 +32,15 @@ export interface PushPullHeader {
  * processes, or above the limits.
  */
 export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
-  let join = false;
-  let nodeCount = 0;
-  let userBytes = 0;
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    switch (reader.field(headerFields, shape, index)) {
-      case 'Join':
-        join = reader.bool();
-        break;
-      case 'Nodes':
-        nodeCount = reader.int();
-        break;
-      case 'UserStateLen':
-        userBytes = reader.int();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  requireCount(nodeCount, limits.streamNodesMax);
-  requireCount(userBytes, limits.streamUserBytesMax);
-  return { join, nodeCount, userBytes };
+  const header = readHeaderFields(reader);
+  requireCount(header.nodeCount, limits.streamNodesMax);
+  requireCount(header.userBytes, limits.streamUserBytesMax);
+  return header;
 }
 
 /** Reads the header of a user message and returns the size of its payload. */
 export function readUserHeader(reader: MsgpackReader): number {
-  let userBytes = 0;
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    if (reader.field(userFields, shape, index) === 'UserMsgLen') userBytes = reader.int();
-    else reader.skip();
-  }
+  const { userBytes } = readUserFields(reader);
   requireCount(userBytes, limits.streamUserBytesMax);
   return userBytes;
 }

@@ -10,8 +10,9 @@ import type {
   QueryResponse,
 } from '../model/serf-message.ts';
 import { StructFields } from './fields.ts';
+import { goStruct } from './go-struct.ts';
 import { isKeyQuery } from './message-types.ts';
-import { readBytes, readList, readMap, readText } from './msgpack-containers.ts';
+import { readBytes, readBytesOrNull, readInt, readList, readMap, readText } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';
@@ -35,21 +36,30 @@ const queryFields = new StructFields(
   'Payload',
 );
 const responseFields = new StructFields('LTime', 'ID', 'From', 'Flags', 'Payload');
-const memberFields = new StructFields(
-  'Name',
-  'Addr',
-  'Port',
-  'Tags',
-  'Status',
-  'ProtocolMin',
-  'ProtocolMax',
-  'ProtocolCur',
-  'DelegateMin',
-  'DelegateMax',
-  'DelegateCur',
-);
-const keyRequestFields = new StructFields('Key');
-const keyResponseFields = new StructFields('Result', 'Message', 'Keys', 'PrimaryKey');
+
+const readUint8 = (reader: MsgpackReader): number => reader.uint(uint8Max);
+const readMember = goStruct<ConflictMember>({
+  name: ['Name', readText, ''],
+  address: ['Addr', readBytesOrNull, null],
+  port: ['Port', (reader) => reader.uint(portMax), 0],
+  tags: ['Tags', (reader) => readMap(reader, readText), null],
+  status: ['Status', readInt, 0],
+  protocolMin: ['ProtocolMin', readUint8, 0],
+  protocolMax: ['ProtocolMax', readUint8, 0],
+  protocolCurrent: ['ProtocolCur', readUint8, 0],
+  delegateMin: ['DelegateMin', readUint8, 0],
+  delegateMax: ['DelegateMax', readUint8, 0],
+  delegateCurrent: ['DelegateCur', readUint8, 0],
+});
+const readKeyRequestFields = goStruct<Omit<KeyRequest, 'kind'>>({
+  key: ['Key', readBytesOrNull, null],
+});
+const readKeyResponseFields = goStruct<Omit<KeyResponse, 'kind'>>({
+  result: ['Result', (reader) => reader.bool(), false],
+  message: ['Message', readText, ''],
+  keys: ['Keys', (reader) => readList(reader, readText), null],
+  primaryKey: ['PrimaryKey', readText, ''],
+});
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
@@ -156,106 +166,13 @@ export function readQueryResponse(reader: MsgpackReader): QueryResponse {
 }
 
 export function readConflictResponse(reader: MsgpackReader): ConflictResponse {
-  if (reader.isNil()) return { kind: 'conflict-response', member: null };
-  const member: Mutable<ConflictMember> = {
-    name: '',
-    address: null,
-    port: 0,
-    tags: null,
-    status: 0,
-    protocolMin: 0,
-    protocolMax: 0,
-    protocolCurrent: 0,
-    delegateMin: 0,
-    delegateMax: 0,
-    delegateCurrent: 0,
-  };
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) readMemberField(reader, shape, index, member);
-  return { kind: 'conflict-response', member };
-}
-
-function readMemberField(
-  reader: MsgpackReader,
-  shape: number,
-  index: number,
-  member: Mutable<ConflictMember>,
-): void {
-  switch (reader.field(memberFields, shape, index)) {
-    case 'Addr':
-      member.address = reader.bytesOrNull();
-      return;
-    case 'DelegateCur':
-      member.delegateCurrent = reader.uint(uint8Max);
-      return;
-    case 'DelegateMax':
-      member.delegateMax = reader.uint(uint8Max);
-      return;
-    case 'DelegateMin':
-      member.delegateMin = reader.uint(uint8Max);
-      return;
-    case 'Name':
-      member.name = reader.text();
-      return;
-    case 'Port':
-      member.port = reader.uint(portMax);
-      return;
-    case 'ProtocolCur':
-      member.protocolCurrent = reader.uint(uint8Max);
-      return;
-    case 'ProtocolMax':
-      member.protocolMax = reader.uint(uint8Max);
-      return;
-    case 'ProtocolMin':
-      member.protocolMin = reader.uint(uint8Max);
-      return;
-    case 'Status':
-      member.status = reader.int();
-      return;
-    case 'Tags':
-      member.tags = readMap(reader, readText);
-      return;
-    default:
-      reader.skip();
-  }
+  return { kind: 'conflict-response', member: reader.isNil() ? null : readMember(reader) };
 }
 
 export function readKeyRequest(reader: MsgpackReader): KeyRequest {
-  let key: Bytes | null = null;
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    if (reader.field(keyRequestFields, shape, index) === 'Key') key = reader.bytesOrNull();
-    else reader.skip();
-  }
-  return { kind: 'key-request', key };
+  return { kind: 'key-request', ...readKeyRequestFields(reader) };
 }
 
 export function readKeyResponse(reader: MsgpackReader): KeyResponse {
-  let result = false;
-  let message = '';
-  let keys: readonly string[] | null = null;
-  let primaryKey = '';
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    switch (reader.field(keyResponseFields, shape, index)) {
-      case 'Keys':
-        keys = readList(reader, readText);
-        break;
-      case 'Message':
-        message = reader.text();
-        break;
-      case 'PrimaryKey':
-        primaryKey = reader.text();
-        break;
-      case 'Result':
-        result = reader.bool();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  return { kind: 'key-response', result, message, keys, primaryKey };
+  return { kind: 'key-response', ...readKeyResponseFields(reader) };
 }

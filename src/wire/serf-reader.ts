@@ -10,7 +10,9 @@ import type {
 } from '../model/serf-message.ts';
 import { readCatalogueMessage } from './catalogue-reader.ts';
 import { StructFields } from './fields.ts';
+import { goStruct } from './go-struct.ts';
 import { serfTypes } from './message-types.ts';
+import { readBytesOrNull, readInt, readText } from './msgpack-containers.ts';
 import { copyBytes, MsgpackReader } from './msgpack-reader.ts';
 import {
   readConflictResponse,
@@ -33,8 +35,19 @@ const relayNestingMax = 2;
 const leaveFields = new StructFields('LTime', 'Node', 'Prune');
 const joinFields = new StructFields('LTime', 'Node');
 const eventFields = new StructFields('LTime', 'Name', 'Payload', 'CC');
-const relayFields = new StructFields('DestAddr', 'DestName');
-const udpAddressFields = new StructFields('IP', 'Port', 'Zone');
+
+type Destination = Pick<Relay, 'destinationAddress' | 'destinationPort' | 'destinationZone'>;
+
+const readDestination = goStruct<Destination>({
+  destinationAddress: ['IP', readBytesOrNull, null],
+  destinationPort: ['Port', readInt, 0],
+  destinationZone: ['Zone', readText, ''],
+});
+const nowhere: Destination = { destinationAddress: null, destinationPort: 0, destinationZone: '' };
+const readRelayHeader = goStruct({
+  destination: ['DestAddr', readDestination, nowhere],
+  destinationName: ['DestName', readText, ''],
+});
 
 /**
  * Reads one Serf message, type byte first. Like Go, ignores bytes after it. Throws a `WireError` if it is
@@ -145,39 +158,11 @@ function readUserEvent(reader: MsgpackReader): UserEventMessage {
   return { kind: 'user-event', time, name, payload, coalesce };
 }
 
-interface Destination {
-  ip: Bytes | null;
-  port: number;
-  zone: string;
-}
-
 function readRelay(reader: MsgpackReader, bytes: Uint8Array, nesting: number): Relay {
-  let name = '';
-  let destination: Destination = { ip: null, port: 0, zone: '' };
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    switch (reader.field(relayFields, shape, index)) {
-      case 'DestAddr':
-        destination = readDestination(reader);
-        break;
-      case 'DestName':
-        name = reader.text();
-        break;
-      default:
-        reader.skip();
-    }
-  }
+  const { destination, destinationName } = readRelayHeader(reader);
   const message = copyBytes(bytes, reader.position, bytes.length);
   refuseDangerousCargo(message, nesting);
-  return {
-    kind: 'relay',
-    destinationAddress: destination.ip,
-    destinationPort: destination.port,
-    destinationZone: destination.zone,
-    destinationName: name,
-    message,
-  };
+  return { kind: 'relay', ...destination, destinationName, message };
 }
 
 /**
@@ -189,26 +174,4 @@ function refuseDangerousCargo(message: Bytes, nesting: number): void {
   if (message[0] !== serfTypes.query && message[0] !== serfTypes.relay) return;
   if (nesting >= relayNestingMax) throw wireErrors.tooNested;
   readSerfMessage(message, nesting + 1);
-}
-
-function readDestination(reader: MsgpackReader): Destination {
-  const destination: Destination = { ip: null, port: 0, zone: '' };
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    switch (reader.field(udpAddressFields, shape, index)) {
-      case 'IP':
-        destination.ip = reader.bytesOrNull();
-        break;
-      case 'Port':
-        destination.port = reader.int();
-        break;
-      case 'Zone':
-        destination.zone = reader.text();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  return destination;
 }

@@ -1,0 +1,33 @@
+/**
+ * Reads a Go struct from a table of its fields. The table is short to write, but slower than a `switch`, so it is
+ * meant for rare messages.
+ */
+
+import { StructFields } from './fields.ts';
+import type { MsgpackReader } from './msgpack-reader.ts';
+
+type Read<T> = (reader: MsgpackReader) => T;
+
+/** The name of a field in Go, its reader, and its value if the message omits the field. */
+type Field<T> = readonly [name: string, read: Read<T>, zero: T];
+
+/** List the fields in Go's order of declaration, because Go may send a struct as an array. */
+export function goStruct<T extends object>(table: { readonly [Key in keyof T]: Field<T[Key]> }): Read<T> {
+  const rows = Object.entries<Field<unknown>>(table);
+  const fields = new StructFields(...rows.map(([, [name]]) => name));
+  const byName = new Map<unknown, { readonly key: string; readonly read: Read<unknown> }>(
+    rows.map(([key, [name, read]]) => [name, { key, read }]),
+  );
+  const zeros = Object.fromEntries(rows.map(([key, [, , zero]]) => [key, zero]));
+  return (reader) => {
+    const value = { ...zeros };
+    const shape = reader.struct();
+    const count = shape < 0 ? -1 - shape : shape;
+    for (let index = 0; index < count; index += 1) {
+      const field = byName.get(reader.field(fields, shape, index));
+      if (field === undefined) reader.skip();
+      else value[field.key] = field.read(reader);
+    }
+    return value as T; // The table has each key of `T`.
+  };
+}
