@@ -1,14 +1,14 @@
-/** Parses the options that say where servers are and who asks them. */
+/** Parses the options for server addresses and credentials. */
 
 import { optionError } from '../node/option-values.ts';
 
-/** Who asks. */
+/** The credentials for a server. */
 export interface Login {
   readonly user: string;
   readonly password: string;
 }
 
-/** One URL of a server, or several. `example`: what is right. */
+/** Parses one server URL or an array of them. `example` is a valid URL for the error message. */
 export function parseUrls(input: unknown, example: string): readonly URL[] {
   const urls = (Array.isArray(input) ? input : [input]).map((text: unknown) => {
     const url = typeof text === 'string' && URL.canParse(text) ? new URL(text) : undefined;

@@ -1,97 +1,105 @@
 /**
- * What a server has to do so that a registry works on it. Everything that is the same for all servers is in
- * this folder: the view, staleness, reconnecting, renewing, and registering again.
+ * The interface that each kind of server (Consul, etcd, ZooKeeper) implements. This folder also holds the logic that
+ * all of them share: the view, stale entries, reconnecting, renewing and registering again.
  */
 
 import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 
-/** An instance of a service, as it is written to a server and read from it. */
+/** A service instance in the form that is written to a server and read from it. */
 export interface Entry {
-  /** Who offers it: the name of a registry, or what the server has instead for entries of others. */
+  /**
+   * The name of the registry that offers the instance. For an entry of other software, this is the server's node name
+   * or the instance's address.
+   */
   readonly node: string;
-  /** Its address is never empty. */
+  /** The record's address is never empty. */
   readonly record: ServiceRecord;
   /**
-   * When the registry that wrote it was opened, in milliseconds since the Unix epoch. 0: something else than a
-   * registry of ours wrote it.
+   * When the owning registry was opened, in milliseconds since the Unix epoch. 0 means that other software wrote the
+   * entry.
    */
   readonly epoch: number;
   /** Orders the changes of one entry. */
   readonly version: number;
-  /** Whether its process lives, by its lease, session or TTL. Leave out entries that vanish with their process. */
+  /**
+   * Whether the owning process is alive, according to its lease, session or TTL. Always true on servers that delete the
+   * entries of a dead process.
+   */
   readonly isAlive: boolean;
-  /** How long it lasts without a renewal, if its owner says so. */
+  /** How long the entry lasts without a renewal. Missing if the owner did not store its TTL. */
   readonly ttlMs?: number;
-  /** What its checks said last, as far as the server knows. */
+  /** The latest outputs of the instance's checks that the server has. */
   readonly outputs: readonly CheckOutput[];
 }
 
-/** Entries by the server's own keys, each of which is unique on that server. */
+/** Entries by their unique key on the server. */
 export type Entries = ReadonlyMap<string, Entry>;
 
-/** Takes what a backend reads. An entry that did not change may be reported again: that is no change. */
+/** Receives what a backend reads. A backend may report an unchanged entry again, which has no effect. */
 export interface Sink {
   /** Replaces all entries. */
   all(entries: Entries): void;
   /** Replaces all entries of one service. */
   service(name: string, entries: Entries): void;
-  /** Names all services, and removes the entries of any other. */
+  /** Reports the names of all services. The entries of any other service are removed. */
   services(names: ReadonlySet<string>): void;
   /** Replaces one entry; `undefined` removes it. */
   entry(key: string, entry: Entry | undefined): void;
   /**
-   * Everything has been read. To be called once in each call of `follow`; until then the view counts as stale
-   * after a lost connection.
+   * Reports that the first complete read has finished. Each call of `follow` must call this once. After a lost
+   * connection, the view stays stale until then.
    */
   current(): void;
   /**
-   * The server has lost what it knew although the connection stands. To be called before entries are reported
-   * gone: they are then kept for a while, because their owners will register them again.
+   * Reports that the server has lost its data while the connection stayed open. Call this before you report the missing
+   * entries. The view then keeps them for a while, so that their owners can register them again.
    */
   restarted(): void;
-  /** Reports something of others that is passed over, because it cannot be read. */
+  /** Reports an entry that is skipped because it cannot be read. */
   unreadable(key: string, reason: string): void;
 }
 
-/** What a registry wants its server to have. */
+/** The entries that a registry expects to find on its server. */
 export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
-  /** The entries that were put and have not changed since. */
+  /** The entries that were written with `put` and have not changed since. */
   readonly entries: readonly Entry[];
-  /** Whether the registry has a service with this id at this moment, written or not. */
+  /** Whether the registry currently has a service with this id, even if it is not written yet. */
   has(this: void, id: string): boolean;
 }
 
 /**
- * The connection to one server, or to one cluster of them. A method that rejects with `ERR_BACKEND` was refused;
- * any other error is one that may pass. After an error of `follow` or `renew`, the connection counts as lost: the
- * signal of all requests is aborted, and after a while both are called again. A `put` or `remove` that failed is
- * repeated at the next renewal, unless it was refused.
+ * The connection to one server or one cluster of servers.
+ *
+ * A method rejects with `ERR_BACKEND` if the server refuses the request. Any other error is temporary.
+ *
+ * If `follow` or `renew` fails, the connection counts as lost. All requests are then aborted, and both methods are
+ * called again after a delay. If `put` or `remove` fails temporarily, it is retried at the next renewal.
  */
 export interface Backend {
-  /** The name of the server's product, for messages. */
+  /** The server's product name, such as `Consul`, for messages. */
   readonly product: string;
-  /** The longest time between two calls of `renew`, and of `audit`: a third of the lease or TTL. */
+  /** The longest interval between calls of `renew`, and between calls of `audit`. It is a third of the lease or TTL. */
   readonly renewMs: number;
-  /** The address by which others reach this machine, for services without one of their own. */
+  /** Returns this machine's address, which is the default address of its services. */
   ownAddress(signal: AbortSignal): Promise<string>;
   /**
-   * Reads all entries, reports them, and follows their changes until the signal is aborted. Called again after
-   * each loss; it may remember where it was, or read everything again.
+   * Reads all entries, reports them to `sink`, and then reports changes until the signal is aborted. It is called again
+   * after each lost connection, and may either resume or read everything again.
    */
   follow(sink: Sink, signal: AbortSignal): Promise<void>;
-  /** Writes an entry of this registry, or replaces it. It has to vanish, or be dead, when it is not renewed. */
+  /** Creates or replaces an entry of this registry. Without renewals, the entry must expire or be marked as dead. */
   put(entry: Entry, signal: AbortSignal): Promise<void>;
-  /** Deletes an entry of this registry or of a former one. It need not exist. */
+  /** Deletes an entry of this registry or of an earlier process. A missing entry is not an error. */
   remove(entry: Entry, signal: AbortSignal): Promise<void>;
   /**
-   * Renews the lease of these entries, which were put before. Returns those that the server no longer has, which
-   * are then put again. Without entries, only checks that the server answers.
+   * Renews the lease of entries that were written before. Returns the entries that the server has lost, so that they
+   * are written again. With no entries, it only checks that the server answers.
    */
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /**
-   * Reads what the server has of this registry, in all layouts and whichever services are followed. Deletes what is
-   * not wanted, and returns the entries that are missing or differ, which are then put again. Leaves alone what a
-   * newer process of the same name has written. Runs beside `put` and `remove`.
+   * Compares this registry's entries on the server with `wanted`, in all layouts and regardless of the `services`
+   * option. Deletes unwanted entries. Returns the entries that are missing or differ, so that they are written again.
+   * Ignores entries that a newer process with the same name has written. May run concurrently with `put` and `remove`.
    */
   audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]>;
   /** Releases sockets and the lease. */

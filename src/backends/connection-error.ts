@@ -1,4 +1,4 @@
-/** The error of a first connection that fails, with advice that fits its cause. */
+/** Builds the error for a failed first connection, with advice that matches the cause. */
 
 import { reasonOf } from '../model/check-result.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -14,10 +14,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** `cause`: why the last attempt failed; `undefined` if the first one has not ended. */
+/** `cause` is the error of the last attempt, or `undefined` if the first attempt is still pending. */
 export function connectionError(server: string, timeoutMs: number, cause: unknown): FolkmootError {
   const reason = reasonOf(cause ?? 'no answer');
-  // A server that says what is wrong needs no guess beside it.
+  // Other reasons come from the server itself and need no further advice.
   const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? '';
   const message = `No connection to ${server} within ${timeoutMs} ms: ${reason}. ${remedy}`.trim();
   return new FolkmootError('ERR_BACKEND_CONNECTION', message, { server, reason }, { cause });

@@ -1,6 +1,6 @@
 /**
- * An entry as JSON, for servers that store texts. The layout is documented in docs/BACKENDS.md; others may write
- * it too, and leave out what they do not know.
+ * Converts entries to and from JSON, for etcd and ZooKeeper. docs/BACKENDS.md describes the format. Other software may
+ * write it too, and may omit most fields.
  */
 
 import type {
@@ -22,7 +22,7 @@ interface StoredCheck {
   readonly output: CheckOutput;
 }
 
-/** What is stored of an entry. Its version is that of the server. */
+/** The JSON form of an entry. It has no version, because the server tracks versions itself. */
 export interface StoredEntry extends Omit<
   ServiceRecord,
   'port' | 'meta' | 'checks' | 'taggedAddresses' | 'nodeHealth'
@@ -30,7 +30,7 @@ export interface StoredEntry extends Omit<
   readonly node: string;
   readonly epoch: number;
   readonly ttlMs?: number;
-  /** `null` if it has none: releases before 0.3.0 would connect to port 0, but pass over this. */
+  /** `null` for a service without a port. Versions before 0.3.0 skip `null`, but would try to connect to port 0. */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
   readonly checks: readonly (CheckSummary & CheckOutput)[];
@@ -57,7 +57,7 @@ export function toStored({ node, epoch, ttlMs, record, outputs }: Entry): Stored
   return { ...place, ...rest, meta: Object.fromEntries(meta), checks, ...tagged, ...ttlOf(ttlMs) };
 }
 
-/** Returns the entry if the value has the name of a service, an address and a port. */
+/** Returns `undefined` unless the value has a service name, an address and a port. */
 export function fromStored(value: unknown, version: number): Entry | undefined {
   const stored = objectOf(value);
   const { service, address, node, id, epoch, weight, zone, mode } = stored;
@@ -88,21 +88,21 @@ export function fromStored(value: unknown, version: number): Entry | undefined {
   };
 }
 
-/** The TTL of an entry, if the stored value is one. */
+/** Returns `{ ttlMs }` if the stored value is a valid TTL, and `{}` otherwise. */
 export function ttlOf(ttlMs: unknown): Pick<Entry, 'ttlMs'> {
   return isWhole(ttlMs, timerMsMax) && ttlMs > 0 ? { ttlMs } : {};
 }
 
-/** Why {@link fromStored} returns nothing. */
+/** The reason to log when {@link fromStored} returns `undefined`. */
 export const noInstanceReason = 'it is not JSON with a service, an address and a port';
 
-/** Whether the stored text is that of a newer process than the one that wrote the entry under the same key. */
+/** Whether the stored JSON was written by a newer process with the same name as the entry's owner. */
 export function isOfNewerProcess(text: string, { node, epoch }: Entry): boolean {
   const stored = fromStored(parseJson(text), 0);
   return stored?.node === node && stored.epoch > epoch;
 }
 
-/** The fields that came with 0.3.0, as far as a stored value has them. */
+/** Reads the optional fields that were added in 0.3.0. */
 export function laterFields(stored: Json): Partial<ServiceRecord> {
   const { warningWeight, restartGraceMs, enableTagOverride } = stored;
   const { maintenanceReason, nodeMaintenanceReason } = stored;
@@ -121,13 +121,13 @@ export function laterFields(stored: Json): Partial<ServiceRecord> {
   };
 }
 
-/** What a stored check says about itself, beside its name and status. */
+/** Reads the optional fields of a stored check. */
 export function checkDetails({ kind, id, title, notes }: Json): Partial<CheckSummary> {
   const said = Object.entries({ kind, id, title, notes }).filter(([, value]) => isNamed(value));
   return Object.fromEntries(said);
 }
 
-/** Parses JSON that others may have written. */
+/** Returns `undefined` for invalid JSON, which other software may have written. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -136,7 +136,7 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** The value if it is an object, else an empty one. */
+/** Returns the value if it is an object or an array, and `{}` otherwise. */
 export function objectOf(value: unknown): Json {
   return typeof value === 'object' && value !== null ? (value as Json) : {};
 }
@@ -149,7 +149,7 @@ export function isUsableAddress(value: unknown): value is string {
   return isNamed(value) && isServiceAddress(value);
 }
 
-/** Metadata, of which numbers and truth values are taken as their texts. */
+/** Reads metadata. Numbers and booleans become strings, and other values are dropped. */
 export function metaOf(value: unknown): ReadonlyMap<string, string> {
   const isSimple = (one: unknown): boolean => ['string', 'number', 'boolean'].includes(typeof one);
   if (Array.isArray(value)) return new Map();
@@ -157,7 +157,7 @@ export function metaOf(value: unknown): ReadonlyMap<string, string> {
   return new Map(pairs.map(([key, one]) => [key, String(one)]));
 }
 
-/** Names are unique among the checks of an instance. */
+/** If several checks have the same name, the last one wins. */
 function checksOf(value: unknown): readonly StoredCheck[] {
   const checks = new Map<string, StoredCheck>();
   for (const stored of listOf(value).map(objectOf)) {

@@ -1,4 +1,4 @@
-/** The entries of a server, as they were last read, by node and by service. */
+/** Stores the entries that were last read from a server, indexed by node and by service. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -10,24 +10,24 @@ import type { Entries, Entry } from './backend.ts';
 export interface Stored {
   readonly key: string;
   readonly entry: Entry;
-  /** The same object as long as the record does not change. */
+  /** Stays the same object until the record changes. */
   readonly known: KnownService;
-  /** Whether the server has lost the entry, so that it is only kept for a while. */
+  /** Whether the server has lost the entry. The store then keeps it until `release`. */
   readonly isHeld: boolean;
-  /** What the server has in place of a held entry, if anything. */
+  /** The dead or outdated entry that the server has instead of the held entry, if there is one. */
   readonly instead?: Entry | undefined;
 }
 
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
-  /** By {@link nameKey}: Consul answers for a service in every letter case. */
+  /** Keyed by {@link nameKey}, because Consul ignores the letter case of service names. */
   readonly #byService = new Map<string, Set<string>>();
-  /** By the TTL that their owners state. */
+  /** The keys of the entries, grouped by the TTL that their owners have stored. */
   readonly #byTtl = new Map<number, Set<string>>();
   readonly #isHolding: () => boolean;
 
-  /** `isHolding`: whether entries that vanish or die now are kept, until `release`. */
+  /** While `isHolding` returns true, entries that vanish or die are kept until `release`. */
   constructor(isHolding: () => boolean) {
     this.#isHolding = isHolding;
   }
@@ -40,7 +40,7 @@ export class EntryStore {
     return new Set(this.#byNode.keys());
   }
 
-  /** `Infinity` if no entry states one. */
+  /** `Infinity` if no entry has a TTL. */
   get shortestTtlMs(): number {
     return [...this.#byTtl.keys()].reduce((a, b) => Math.min(a, b), Infinity);
   }
@@ -57,7 +57,7 @@ export class EntryStore {
     return this.#listed(this.#byNode.get(node));
   }
 
-  /** Stores all entries of a service, or of all services. Returns the nodes of which something changed. */
+  /** Replaces the entries of one service, or of all services. Returns the nodes whose entries changed. */
   replace(entries: Entries, service?: string): ReadonlySet<string> {
     const changed = new Set<string>();
     const before =
@@ -67,7 +67,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Drops the entries of all other services. Returns the nodes of which something changed. */
+  /** Drops the entries of every service that is not in `names`. Returns the nodes whose entries changed. */
   keepServices(names: ReadonlySet<string>): ReadonlySet<string> {
     const changed = new Set<string>();
     const kept = new Set(Array.from(names, nameKey));
@@ -84,7 +84,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Shows the entries that were held as the server has them. */
+  /** Stops holding entries, so that the store matches the server again. */
   release(): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const { key, isHeld, instead } of this.#byKey.values()) {
@@ -116,7 +116,10 @@ export class EntryStore {
     changed.add(stored.entry.node);
   }
 
-  /** Returns whether the entry is held. Only Folkmoot's registries are sure to write again what they still offer. */
+  /**
+   * Returns whether the entry is now held. Entries of other software are never held, because only Folkmoot is known to
+   * write lost entries again.
+   */
   #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
     const { key, entry, isHeld } = stored;
     if (entry.epoch === 0 || !entry.isAlive || !this.#isHolding()) return false;
@@ -137,10 +140,14 @@ export class EntryStore {
   }
 }
 
-/** Whether an entry takes an instance away without its owner's doing: it is dead, or an older state from a backup. */
+/**
+ * Whether `entry` would remove an instance against its owner's will, because it is marked as dead or comes from a
+ * backup.
+ */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // The versions of a restored server are low, so any change after the first one is taken for the owner's.
+  // A restored server restarts at low versions. So only the first older entry counts as a backup, and any further
+  // change counts as the owner's.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }
@@ -151,7 +158,8 @@ function isHealthy(record: ServiceRecord): boolean {
 
 function knownOf({ record, version, epoch }: Entry, before: Stored | undefined): KnownService {
   if (before !== undefined && isSameRecord(before.known.record, record)) return before.known;
-  // A server may say the time of the last change by what is left, such as the checks that a service still has.
+  // A changed record always gets a higher version. The server's own version can fall, for example when a check is
+  // removed in Consul.
   const isLater = before === undefined || before.entry.epoch !== epoch;
   const least = isLater ? version : before.known.version + 1;
   return { id: record.id, version: Math.max(version, least), time: 0, record };

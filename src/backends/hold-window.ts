@@ -1,21 +1,22 @@
 /**
- * Decides when a reader must not believe that an entry is gone. A server that was away or stood still ends the
- * leases of owners that live, so what vanishes then, or soon after, is held until they had time to write it again.
+ * Decides when a reader keeps entries that have vanished from the server. A server that was down or paused expires the
+ * leases of live owners. Entries that vanish during or soon after such an outage are held until their owners have had
+ * time to write them again.
  */
 
 import type { Clock } from '../registry/clock.ts';
 
 export interface HoldWindowOptions {
   readonly clock: Clock;
-  /** How long owners have to write their entries again. */
+  /** The time that owners get to write their entries again. */
   readonly holdMs: number;
-  /** Called when what is still held is really gone. */
+  /** Called when the window closes. Entries that are still held are then really gone. */
   closed(this: void): void;
 }
 
 export class HoldWindow {
   readonly #options: HoldWindowOptions;
-  /** When the server counts as silent, unless it answers before. */
+  /** The time from which the server counts as silent. Each answer moves it forward. */
   #silentAt = Infinity;
   #isLost = false;
   #cancel: (() => void) | undefined;
@@ -28,19 +29,19 @@ export class HoldWindow {
     return this.#cancel !== undefined || this.#isAway;
   }
 
-  /** Notes that the server has answered a renewal, and is asked again within `nextMs`. */
+  /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // A lease can run out after two missed renewals, so a reader has to doubt before that.
+    // A lease can expire after two missed renewals, so the window must open before that.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
-  /** Keeps the window open until `open` is called. */
+  /** Records a lost connection. The window stays open until `holdMs` after {@link back}. */
   lost(): void {
     this.#isLost = true;
   }
 
-  /** Notes that a lost connection is back. */
+  /** Records that a lost connection is back. */
   back(): void {
     this.#isLost = false;
     this.open();
@@ -52,7 +53,7 @@ export class HoldWindow {
     this.end();
     this.#cancel = clock.after(holdMs, () => {
       this.#cancel = undefined;
-      // Otherwise the server's next answer opens it again.
+      // If the server is still away, the window stays open, and the server's next answer restarts the timer.
       if (!this.#isAway) closed();
     });
   }
@@ -62,7 +63,7 @@ export class HoldWindow {
     this.#cancel = undefined;
   }
 
-  /** By the clock, not by a timer: the deletions of a server that wakes up may come before any timeout. */
+  /** Reads the clock instead of using a timer. A server that resumes may report deletions before a timer would fire. */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;
   }

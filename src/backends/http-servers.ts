@@ -1,4 +1,4 @@
-/** Sends HTTP requests to one of several servers that know the same, and to the next one when that fails. */
+/** Sends HTTP requests to one of several equivalent servers, and switches to the next server after a failure. */
 
 import { request as requestHttp, Agent as HttpAgent } from 'node:http';
 import type { IncomingHttpHeaders, IncomingMessage, RequestOptions } from 'node:http';
@@ -8,35 +8,35 @@ import type { CheckTls } from '../checks/check-spec.ts';
 import { tlsOptions } from '../checks/tls-options.ts';
 import { parseJson } from './entry-json.ts';
 
-/** Maximum size of an answer: all instances of one service, or the names of all. */
+/** Maximum size of a response. The largest responses list all instances of a service, or the names of all services. */
 const bodyBytesMax = 64 * 1024 * 1024;
 
-/** How long a request may take by default, in addition to the time that it asks the server to wait. */
+/** The default timeout of a request. A request's `waitMs` is added to it. */
 const requestTimeoutMs = 10_000;
 
-/** A connection that serves no request is closed after this time, because servers count it against a limit. */
+/** Idle connections are closed after this time, because servers limit the number of connections. */
 const idleMs = 10_000;
 
-/** When the system asks whether a silent connection still stands. */
+/** The idle time after which TCP keep-alive probes begin. */
 const keepAliveMs = 15_000;
 
 export interface HttpServersOptions {
   readonly urls: readonly URL[];
   readonly tls: CheckTls | undefined;
   readonly timeoutMs?: number;
-  /** Maximum number of connections for requests that are answered at once. Further ones wait for these. */
+  /** Maximum number of connections for non-blocking requests. Further requests wait for a free connection. */
   readonly promptConnectionsMax: number;
 }
 
 export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST';
-  /** Encoded, with a slash at its start; it is put after the path of the server's URL. */
+  /** URL-encoded, with a leading slash. It is appended to the path of the server's URL. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly headers?: Readonly<Record<string, string>>;
-  /** It is sent as JSON. */
+  /** The JSON body. */
   readonly body?: string;
-  /** How long the server may wait before it answers. */
+  /** How long the server may hold the request, as in a blocking query. */
   readonly waitMs?: number;
 }
 
@@ -48,13 +48,13 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** Requests that wait must not keep the others from getting through. */
+  /** Blocking requests have their own agents, so that they cannot delay other requests. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
-  /** The answers that go on. */
+  /** The streaming responses that are open. */
   readonly #streams = new Set<IncomingMessage>();
   #at = 0;
-  /** The address of this machine, as the last connection had it. */
+  /** The local address of the most recent connection. */
   localAddress: string | undefined;
 
   constructor(options: HttpServersOptions) {
@@ -62,12 +62,12 @@ export class HttpServers {
     this.#prompt = agentsOf(options.promptConnectionsMax);
   }
 
-  /** The server that is asked now. */
+  /** The URL of the server that currently gets the requests. */
   get url(): URL {
     return this.#options.urls[this.#at] as URL; // `#at` is always within the list, which is not empty.
   }
 
-  /** Returns the answer, if `isServed` says that the server could serve the request or refuse it. */
+  /** Returns the response if `isServed` accepts it. Otherwise throws, and switches to the next server. */
   async send(
     request: HttpRequest,
     signal: AbortSignal,
@@ -81,9 +81,9 @@ export class HttpServers {
   }
 
   /**
-   * Yields the lines of an answer that goes on until the signal is aborted.
+   * Yields the lines of a streaming response until the signal is aborted.
    *
-   * @throws the error of `refused` for an answer that is no success.
+   * @throws the error that `refused` returns, if the status is 300 or higher.
    */
   async *lines(
     request: HttpRequest,
@@ -120,7 +120,7 @@ export class HttpServers {
     try {
       return await ask(url);
     } catch (error) {
-      // Requests that fail at the same time must not skip a server.
+      // If several requests fail together, only the first one switches servers. Otherwise a server would be skipped.
       const isFailure = !signal.aborted && !(error instanceof TooLargeError);
       if (isFailure && url === this.url) this.#useNext(error as Error);
       throw error;
@@ -130,7 +130,7 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Nothing would notice any more if the former server, which they come from, stands still.
+    // Streams from the previous server are closed, because no request would notice if that server hangs.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 
@@ -141,7 +141,7 @@ export class HttpServers {
     take: Take<T>,
   ): Promise<T> {
     const timeoutMs = (this.#options.timeoutMs ?? requestTimeoutMs) + (request.waitMs ?? 0);
-    // `AbortSignal.any` would leave a trace of each request at the signal, which lasts as long as the connection.
+    // `AbortSignal.any` would leak memory for each request, because `signal` lives as long as the session.
     const ended = new AbortController();
     const end = (): void => ended.abort(signal.reason);
     signal.throwIfAborted();
@@ -152,9 +152,10 @@ export class HttpServers {
     try {
       return await this.#once(url, request, ended.signal, take);
     } catch (error) {
-      // If the request was aborted, this throws the reason for that instead of the error that followed.
+      // If the request was aborted, throw the abort reason instead of the resulting socket error.
       ended.signal.throwIfAborted();
-      // The server had closed an idle connection just then; all requests can be repeated.
+      // The server closed an idle connection just as it was reused. A retry is safe, because all requests are
+      // idempotent.
       if (error instanceof ReusedError) return await this.#once(url, request, ended.signal, take);
       throw error;
     } finally {
@@ -202,7 +203,7 @@ function agentsOf(maxSockets: number): Agents {
   return { http: new HttpAgent(options), https: new HttpsAgent(options) };
 }
 
-/** A connection that had served before was lost before an answer came. */
+/** A reused keep-alive connection was lost before the response arrived. */
 class ReusedError extends Error {}
 
 function targetOf(url: URL, { path, query = {} }: HttpRequest): URL {
@@ -229,7 +230,7 @@ async function read(response: IncomingMessage): Promise<ServerAnswer> {
 }
 
 async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
-  /** The line that has not ended yet. */
+  /** The chunks of the current, incomplete line. */
   let parts: string[] = [];
   let length = 0;
   response.setEncoding('utf8');
@@ -252,14 +253,14 @@ export class TooLargeError extends Error {
   }
 }
 
-/** Parses an answer. What is no JSON, such as the page of a proxy, throws an error that quotes it. */
+/** Parses a response body. If it is not JSON, such as a proxy's error page, the error quotes its first line. */
 export function jsonOf(text: string): unknown {
   const value = parseJson(text);
   if (value === undefined) throw new Error(`an answer is not JSON: ${firstLine(text)}`);
   return value;
 }
 
-/** What people can read of an answer. */
+/** Returns the first line of a response body, shortened and without control characters, for messages. */
 export function firstLine(text: string): string {
   return (text.trim().slice(0, 300).split('\n')[0] ?? '').replaceAll(/\p{Cc}/gu, ' ').trim();
 }

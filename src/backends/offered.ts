@@ -1,9 +1,12 @@
-/** Which instances stand in layouts of others, whose readers know no checks, modes or weights. */
+/**
+ * Decides which instances are published for gRPC and Curator clients. These clients know nothing of checks, modes or
+ * weights.
+ */
 
 import type { ServiceRecord } from '../model/service.ts';
 import { recordStatus, weightOf } from '../model/service.ts';
 
-/** Whether an instance takes requests, and can be reached. */
+/** Whether an instance accepts requests and has a port. */
 export function isOffered(record: ServiceRecord): boolean {
   const { mode, port } = record;
   const status = recordStatus(record);

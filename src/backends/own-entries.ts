@@ -1,7 +1,7 @@
 /**
- * Writes the services of this registry to the server: one request after another for each of them, the latest
- * state wins. What could not be written, or was lost by the server, is written as soon as it answers.
- * An audit finds what the server has otherwise, such as after it was restored from a backup.
+ * Writes the services of this registry to the server. Each service has at most one request in flight, and its latest
+ * state wins. Failed writes and lost entries are written again as soon as the server answers. A periodic audit repairs
+ * other differences, for example after a restore from a backup.
  */
 
 import type { CommandResult } from '../core/output.ts';
@@ -18,29 +18,29 @@ export interface OwnEntriesOptions {
   readonly backend: Backend;
   readonly view: ServerView;
   readonly log: NodeLogger;
-  /** The name of this registry, when it was opened, and its address. */
+  /** The name of this registry. */
   readonly node: string;
   readonly epoch: number;
   address(this: void): string;
-  /** What the checks of a service said last. */
+  /** Returns the latest outputs of a service's checks. */
   outputs(this: void, id: string): Promise<readonly CheckOutput[]>;
-  /** The signal of the present session; `undefined` while the connection is lost. */
+  /** Returns the abort signal of the current session, or `undefined` while disconnected. */
   session(this: void): AbortSignal | undefined;
 }
 
 interface Own {
   readonly id: string;
-  /** What the server is to have; `null`: nothing. */
+  /** The record that the server should have. `null` means that the entry should be deleted. */
   record: ServiceRecord | null;
   /** Increases with each change of `record`. */
   version: number;
-  /** The version that the server has; 0: none, as far as is known. */
+  /** The version that the server has. 0 means that the server is not known to have any version. */
   written: number;
-  /** What was written last, for renewals and the deletion. */
+  /** The entry that was last written. Renewals and the deletion need it. */
   entry: Entry | undefined;
-  /** Whether it was seen on the server since it was written. */
+  /** Whether the entry was read back from the server since it was last written. */
   isSeen: boolean;
-  /** Whether a newer process of the same name has the entry. */
+  /** Whether a newer process with the same name has overwritten the entry. */
   isTaken: boolean;
   writing: Promise<void> | undefined;
 }
@@ -55,8 +55,8 @@ export class OwnEntries {
   }
 
   /**
-   * Writes an encoded record, or deletes it (`null`). Fails only if the server refuses it: while the connection
-   * is lost, the change waits.
+   * Writes an encoded record, or deletes the entry if `body` is `null`. Fails only if the server refuses the change.
+   * While disconnected, the change is queued.
    */
   async put(id: string, body: Uint8Array | null): Promise<CommandResult> {
     const own = this.#own(id);
@@ -70,28 +70,28 @@ export class OwnEntries {
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
-      // The registrar puts the former record again, if there was one.
+      // If there was an earlier record, the registrar restores it with another `put`.
       if (before === null) this.#forget(own);
       return { ok: false, error: error.toRecord() };
     }
   }
 
   /**
-   * Renews the lease, and notes what the server has lost with it.
+   * Renews the lease, and marks the entries that the server has lost as unwritten.
    *
-   * @throws the error of a lost connection.
+   * @throws if the connection is lost.
    */
   async renew(signal: AbortSignal): Promise<void> {
     const entries = this.#entries((own) => own.written > 0);
     this.#unwrite(await this.#options.backend.renew(entries, signal));
   }
 
-  /** Writes what the server lacks. Logs what fails. */
+  /** Writes all unwritten entries. Failures are logged. */
   async flush(): Promise<void> {
     await Promise.all([...this.#byId.values()].map((own) => this.#writeLater(own)));
   }
 
-  /** Compares what the server has with what is wanted, and puts it right. Logs what fails. */
+  /** Compares the server's entries with the local ones, and repairs any difference. Failures are logged. */
   async audit(signal: AbortSignal): Promise<void> {
     const { backend, node, epoch, log } = this.#options;
     const entries = this.#entries((own) => own.written === own.version);
@@ -103,13 +103,16 @@ export class OwnEntries {
       log.warn({ id: wrong[0]?.id, services: wrong.length }, text);
       await Promise.all(wrong.map((own) => this.#writeLater(own)));
     } catch (error) {
-      // Renewals decide whether the connection is lost.
+      // A failed audit does not end the session. Only renewals decide whether the connection is lost.
       const text = `the services of this registry could not be read back from ${backend.product}`;
       if (!signal.aborted) log.warn({ reason: reasonOf(error) }, text);
     }
   }
 
-  /** Deletes what former processes of the same name have left. What cannot be deleted vanishes by its lease. */
+  /**
+   * Deletes the entries of earlier processes with the same name. An entry that cannot be deleted expires with its
+   * lease.
+   */
   async removeFormerLife(): Promise<void> {
     const { session, node } = this.#options;
     const signal = session();
@@ -124,7 +127,7 @@ export class OwnEntries {
     }
   }
 
-  /** The entries that were last written of the services that this registry offers. */
+  /** Returns the last written entry of each offered service that passes `isWritten`. */
   #entries(isWritten: (own: Own) => boolean): readonly Entry[] {
     return [...this.#byId.values()]
       .filter((own) => own.record !== null && !own.isTaken && isWritten(own))
@@ -155,7 +158,7 @@ export class OwnEntries {
       own.isSeen = true;
       own.isTaken = false;
     } else if (entry === undefined && (own.isSeen || own.isTaken)) {
-      // Somebody has deleted it, or its lease ran out while this process did not run.
+      // Somebody has deleted the entry, or its lease expired while this process was blocked.
       own.isSeen = false;
       own.isTaken = false;
       own.written = 0;
@@ -197,7 +200,7 @@ export class OwnEntries {
     this.#byId.delete(own.id);
   }
 
-  /** As `#write`, for changes that nobody waits for. */
+  /** Like `#write`, but logs a refusal instead of throwing it. */
   async #writeLater(own: Own): Promise<void> {
     try {
       await this.#write(own);
@@ -214,7 +217,7 @@ export class OwnEntries {
     return own.writing;
   }
 
-  /** Writes until the server has the latest version. Throws if that is refused. */
+  /** Writes until the server has the latest version. Throws if the server refuses that version. */
   async #writeAll(own: Own): Promise<void> {
     while (own.written !== own.version) {
       const { version } = own;
@@ -224,7 +227,7 @@ export class OwnEntries {
         await this.#writeOne(own, signal);
         own.written = version;
       } catch (error) {
-        // It is tried again at the next renewal, which finds out whether the connection is lost.
+        // The write is retried at the next renewal, which also detects a lost connection.
         if (!FolkmootError.is(error)) return this.#noteFailure(own, signal, error);
         if (own.version === version) throw error;
       }
@@ -246,18 +249,21 @@ export class OwnEntries {
       if (own.entry !== undefined && !own.isTaken) await backend.remove(own.entry, signal);
       return;
     }
-    // A server knows no nodes: what their checks say is in the record of each service.
+    // Servers store no node records. The result of the node's checks is part of each service's record instead.
     if (record.service === nodeRecordService) return;
     const lease = { isAlive: true, ttlMs: 3 * backend.renewMs };
     const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
     own.isSeen = false;
     own.entry = entry;
     await backend.put(entry, signal);
-    // Only now, so that the service is never missing.
+    // The old entry is removed after the write, so that readers never see the service missing.
     await this.#removeFormer(record, signal);
   }
 
-  /** Deletes what a former process has left at the address that this service has now, so that it is not there twice. */
+  /**
+   * Deletes an earlier process's entry for the same service, address and port, so that the instance is not listed
+   * twice.
+   */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
     // Without a port, several living processes can offer a service at one address.
@@ -269,7 +275,10 @@ export class OwnEntries {
     }, signal);
   }
 
-  /** Never fails a registration: another user may own what is left, and it vanishes by its lease. */
+  /**
+   * Never throws, so that the registration succeeds. The old entry may belong to another user, and it expires with its
+   * lease anyway.
+   */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;
     for (const { key, entry } of view.leftBy(isLeft)) {

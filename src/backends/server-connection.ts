@@ -1,4 +1,7 @@
-/** The running parts between a registry and its server: the view, the link, the writer, and the checks. */
+/**
+ * Connects a registry to its server. It owns the view, the link, the writer of this registry's entries, and the health
+ * checks.
+ */
 
 import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
 import type { CheckRunResult } from '../checks/registrar-protocol.ts';
@@ -16,11 +19,11 @@ import type { ResolvedServerOptions } from './server-options.ts';
 import { ServerView } from './server-view.ts';
 import { throttledLog } from './throttled-log.ts';
 
-/** What tests replace. */
+/** Time and randomness, which tests replace. */
 export interface ServerTools {
   readonly clock: Clock;
   readonly random: Random;
-  /** Resolves after so many ms; rejects when the signal is aborted. Keeps the process alive. */
+  /** Resolves after `ms`, or rejects when the signal is aborted. The timer keeps the process alive. */
   pause(this: void, ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
@@ -31,12 +34,12 @@ export class ServerConnection {
   readonly #link: ServerLink;
   readonly #own: OwnEntries;
   readonly #registrarOptions: RegistrarOptions;
-  /** Created with the first service: who only reads needs no checks. */
+  /** Created for the first service, because a registry that only reads needs no checks. */
   #registrar: Promise<Registrar> | undefined;
   #address: string;
   #isClosed = false;
 
-  /** `checks`: what the checks of this process need of the registry. */
+  /** `checks` has the callbacks that the registrar needs from the registry. */
   constructor(
     backend: Backend,
     options: ResolvedServerOptions,
@@ -78,12 +81,12 @@ export class ServerConnection {
     };
   }
 
-  /** The address for services without one of their own; known once the connection is open. */
+  /** The default address of services. It is known once the connection is open. */
   get address(): string {
     return this.#address;
   }
 
-  /** Sends requests to the registrar of this thread. */
+  /** Sends a request to the registrar, which runs in this thread. */
   readonly ask: AskRegistrar = async (what, request, prepare) => {
     if (this.#isClosed) {
       const message = `Cannot ${what}: the registry is closed.`;
@@ -96,13 +99,13 @@ export class ServerConnection {
     throw FolkmootError.from(reply.error);
   };
 
-  /** Takes the result of a function check. */
+  /** Passes the result of a function check to the registrar. */
   async ran(result: CheckRunResult): Promise<void> {
     (await this.#registrar)?.ran(result);
   }
 
   /**
-   * Connects, and resolves when all services were read once.
+   * Connects, and resolves after the first complete read of the services.
    *
    * @throws FolkmootError `ERR_BACKEND`, `ERR_BACKEND_CONNECTION`.
    */
@@ -120,7 +123,7 @@ export class ServerConnection {
     }
   }
 
-  /** The last known state can still be read. */
+  /** After closing, the view still has the last known state. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await (await this.#registrar)?.close();
@@ -142,7 +145,7 @@ export class ServerConnection {
   }
 }
 
-/** Loads the checks, which are half of what a registry on a server consists of. */
+/** Loads the health checks on demand, because they are half of the code that a backend needs. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

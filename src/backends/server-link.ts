@@ -1,6 +1,7 @@
 /**
- * Keeps the connection to a server: one session after another, each of which reads everything, follows it, and
- * renews and audits the own entries. Between them it waits longer and longer, by a random part.
+ * Keeps the connection to a server by running one session after another. Each session reads all entries, follows their
+ * changes, and renews and audits this registry's entries. Sessions are separated by an exponential back-off with
+ * jitter.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -16,14 +17,14 @@ import { connectionError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from './server-view.ts';
 
-/** Bounds of the time between two sessions. */
+/** The shortest and the longest delay between two sessions. */
 const reconnectMsMin = 100;
 const reconnectMsMax = 10_000;
 
-/** The shortest time between two renewals that the TTL of another owner can cause. */
+/** The shortest interval between renewals, however short the TTL of another owner is. */
 const paceMsMin = 333;
 
-/** A session that lasted so long was a good one: the next wait is the shortest again. */
+/** A session that lasts this long resets the back-off. */
 export const steadyMs = 10_000;
 
 export interface ServerLinkOptions {
@@ -32,7 +33,7 @@ export interface ServerLinkOptions {
   readonly log: NodeLogger;
   readonly random: Random;
   now(this: void): number;
-  /** Resolves after so many ms; rejects when the signal is aborted. Keeps the process alive. */
+  /** Resolves after `ms`, or rejects when the signal is aborted. The timer keeps the process alive. */
   pause(this: void, ms: number, signal: AbortSignal): Promise<void>;
 }
 
@@ -48,16 +49,16 @@ export class ServerLink {
     this.#options = options;
   }
 
-  /** The signal of the present session; `undefined` while the connection is lost. */
+  /** The abort signal of the current session, or `undefined` while disconnected. */
   get session(): AbortSignal | undefined {
     return this.#session?.signal;
   }
 
   /**
-   * Connects, and resolves when everything was read once.
+   * Connects, and resolves after the first complete read.
    *
-   * @throws FolkmootError `ERR_BACKEND` if the server refuses it, `ERR_BACKEND_CONNECTION` if none could be
-   *   reached within `timeoutMs`.
+   * @throws FolkmootError `ERR_BACKEND` if the server refuses a request, or `ERR_BACKEND_CONNECTION` if no server
+   * answers within `timeoutMs`.
    */
   async open(own: OwnEntries, timeoutMs: number): Promise<void> {
     const { pause, backend } = this.#options;
@@ -106,10 +107,10 @@ export class ServerLink {
         const text = `The connection to ${backend.product} is lost: ${reason}. What was last read is kept until it is back.`;
         view.lost(text);
       }
-      // The reason may change while it is away, such as to a password that is refused.
+      // Every attempt is logged, because the reason can change, for example from a timeout to a wrong password.
       if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
-      // After a restart of the server, others keep our entries for one TTL only.
+      // The delay must stay short: after a server restart, readers hold this registry's entries for only one TTL.
       const maxMs = Math.min(reconnectMsMax, backend.renewMs);
       const delayMs = backOffMs(failures + 1, { firstMs: reconnectMsMin, maxMs }, random);
       await pause(delayMs, signal).catch(ignore);
@@ -121,7 +122,7 @@ export class ServerLink {
     const { backend, view } = this.#options;
     const session = new AbortController();
     const { signal } = session;
-    // One for each request that is under way.
+    // Each pending request adds a listener, so the default limit would cause warnings.
     setMaxListeners(0, signal);
     this.#session = session;
     try {
@@ -143,13 +144,16 @@ export class ServerLink {
     }
   }
 
-  /** Renewals also show whether the server stands still, which ends the shortest leases first. */
+  /**
+   * The interval between renewals. It follows the shortest TTL of any owner, because renewals also detect a paused
+   * server, which expires the shortest leases first.
+   */
   get #paceMs(): number {
     const { backend, view } = this.#options;
     return Math.min(backend.renewMs, Math.max(paceMsMin, view.shortestTtlMs / 3));
   }
 
-  /** Keeps its pace however long the answers take, and waits for no write: the lease depends on it. */
+  /** Renews at a steady interval. It never waits for writes, because a slow write must not let the lease expire. */
   async #renew(own: OwnEntries, signal: AbortSignal): Promise<never> {
     const { view, pause } = this.#options;
     await pause(this.#paceMs, signal);
@@ -172,7 +176,7 @@ export class ServerLink {
   }
 }
 
-/** Passes nothing on once the session has ended: its answers are old then. */
+/** Wraps the view in a sink that ignores late responses after the session has ended. */
 function guarded(view: ServerView, signal: AbortSignal, current: () => void): Sink {
   const unless = <Args extends readonly unknown[]>(take: (...args: Args) => void) => {
     return (...args: Args): void => {
@@ -191,5 +195,5 @@ function guarded(view: ServerView, signal: AbortSignal, current: () => void): Si
 }
 
 function ignore(): void {
-  // The wait was ended early, on purpose.
+  // The pause was aborted on purpose.
 }

@@ -1,4 +1,4 @@
-/** The options that the registries on all servers have. */
+/** The options that Consul, etcd and ZooKeeper registries have in common. */
 
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -16,27 +16,30 @@ import { parseTls } from '../registry/tls-input.ts';
 import { resolveRegistryOptions } from '../registry/registry-options.ts';
 import type { RegistryOptions, ResolvedRegistryOptions } from '../registry/registry-options.ts';
 
-/** What every registry on a server takes, whatever the server is. */
+/** The options that `connectConsul`, `connectEtcd` and `connectZooKeeper` all accept. */
 export interface ServerRegistryOptions extends Pick<
   RegistryOptions,
   'zone' | 'limits' | 'minHealthy'
 > {
   /**
-   * The name under which this process offers services: `node` of its instances. Unique among living processes. A
-   * process that starts again under its name replaces what it had. Default: the host name and a random part.
+   * The name of this process, which its instances show as `node`. It must be unique among running processes. A process
+   * that restarts with the same name replaces its earlier services. Default: the host name and a random suffix.
    */
   readonly name?: string;
-  /** The address by which others reach this machine. Default: the one that the server sees, or its agent has. */
+  /** The address at which other machines reach this machine. Default: detected from the connection to the server. */
   readonly address?: string;
-  /** How long the services of a process that has died stay, in milliseconds. Default 15,000. */
+  /** How long the services of a dead process stay registered, in milliseconds. Default 15,000. */
   readonly ttlMs?: number;
-  /** For connections by TLS: what a check of kind `http` takes. */
+  /** The TLS settings for the server, in the same form as for an `http` check. */
   readonly tls?: CheckTlsInput;
-  /** Which services to follow. Default: all. */
+  /** The names of the services to read and watch. Default: all. */
   readonly services?: readonly string[];
-  /** How long to try to connect at first, in milliseconds. Default 10,000. */
+  /** The timeout for the first connection, in milliseconds. Default 10,000. */
   readonly connectTimeoutMs?: number;
-  /** A pino logger, or any object with its four methods; `false`: none. Default: warnings, on standard error. */
+  /**
+   * A pino logger, an object with `debug`, `info`, `warn` and `error` methods, or `false` for no logging. Default:
+   * warnings go to standard error.
+   */
   readonly logger?: NodeLogger | false;
 }
 
@@ -45,7 +48,7 @@ export interface ResolvedServerOptions {
   readonly address: string | undefined;
   readonly ttlMs: number;
   readonly tls: CheckTls | undefined;
-  /** Which services to follow; `undefined`: all. */
+  /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
   readonly connectTimeoutMs: number;
   readonly log: NodeLogger;
@@ -104,7 +107,10 @@ function parseAddress(address: unknown): string {
   throw optionError('address', address, remedy);
 }
 
-/** The names of services as they stand in keys and paths: encoded by Folkmoot, and maybe not by others. */
+/**
+ * Returns each service name both URL-encoded and as it is. Folkmoot encodes names in keys and paths, but other software
+ * may not.
+ */
 export function pathNamesOf(services: readonly string[]): readonly string[] {
   return [...new Set(services.flatMap((name) => [encodeURIComponent(name), name]))];
 }
@@ -115,4 +121,12 @@ function parseServices(services: unknown): readonly string[] {
     return [...new Set(services as readonly string[])];
   }
   throw optionError('services', services, "Give a list of names, such as ['log'].");
+}
+
+/**
+ * The timeout for a request to the server. Entries are renewed after a third of their TTL. A timeout of another third
+ * leaves the last third for trying the next server. With less than 2 s, a busy server would count as dead.
+ */
+export function requestTimeoutMsOf(ttlMs: number): number {
+  return Math.max(2_000, Math.floor(ttlMs / 3));
 }

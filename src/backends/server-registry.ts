@@ -1,4 +1,4 @@
-/** Opens a registry on a server: the parts that every registry has, on the connection to a backend. */
+/** Opens a registry on a server by combining the common registry parts with a backend connection. */
 
 import { setTimeout as pauseFor } from 'node:timers/promises';
 
@@ -24,11 +24,11 @@ const systemTools: ServerTools = {
   pause: (ms, signal) => pauseFor(ms, undefined, signal === undefined ? {} : { signal }),
 };
 
-/** There are no network coordinates: `near` is as good as random. */
+/** Servers have no network coordinates, so `near` gives a random order. */
 const nowhere: CoordinateView = new Map();
 
 /**
- * Connects, and resolves when all services were read once.
+ * Connects, and resolves after the first complete read of the services.
  *
  * @throws FolkmootError `ERR_BACKEND`, `ERR_BACKEND_CONNECTION`.
  */

@@ -1,4 +1,4 @@
-/** What a registry asks of its server: outputs of checks, and statistics. */
+/** Provides check outputs and statistics for a registry on a server. */
 
 import { FolkmootError } from '../model/error.ts';
 import { noInstance } from '../registry/member-source.ts';
@@ -7,7 +7,7 @@ import type { RegistrySource } from '../registry/registry-parts.ts';
 import { parseText } from '../registry/service-values.ts';
 import type { ServerView } from './server-view.ts';
 
-/** The longest name of a service that can be asked for. */
+/** Maximum length of a service name in a lookup, in bytes. */
 const nameBytesMax = 1_024;
 
 export interface ServerSourceOptions {
@@ -20,7 +20,7 @@ export interface ServerSourceOptions {
 
 export function serverSource({ product, view, ask, self }: ServerSourceOptions): RegistrySource {
   return {
-    // Others may have given names that ours refuse to register.
+    // Lookups accept any name, because other software may register names that Folkmoot would refuse.
     parseName: (name) => parseText('service', name, { bytesMin: 1, bytesMax: nameBytesMax }),
     outputs: async (node, id) => {
       const isOwn = node === self && view.isOwn(id);
@@ -37,7 +37,7 @@ export function serverSource({ product, view, ask, self }: ServerSourceOptions):
   };
 }
 
-/** Statistics that only gossip has. */
+/** These statistics apply only to gossip. */
 const noGossip = {
   bytes: 0,
   tombstones: 0,

@@ -1,6 +1,6 @@
 /**
- * The registry's view of a server: what was last read from it, with this registry's own services as they are
- * here. While the connection is lost, everything is kept and marked as stale.
+ * The registry's view of a server. It combines the entries last read from the server with the local state of this
+ * registry's own services. While the connection is lost, all entries are kept and marked as stale.
  */
 
 import { BehaviorSubject, Subject } from 'rxjs';
@@ -24,7 +24,7 @@ export interface ServerViewOptions extends Omit<HoldWindowOptions, 'closed'> {
   /** When this registry was opened. */
   readonly epoch: number;
   readonly log: NodeLogger;
-  /** Called when what the server has under the name of this registry has changed. */
+  /** Called when the server's entries under this registry's name have changed. */
   ownChanged(this: void): void;
 }
 
@@ -35,12 +35,12 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #options: ServerViewOptions;
   readonly #window: HoldWindow;
   readonly #store = new EntryStore(() => this.#window.isOpen);
-  /** The services of this registry, by id: they are shown as they are here, whatever the server says. */
+  /** This registry's own services, by id. They are shown in their local state, whatever the server has. */
   readonly #own = new Map<string, KnownService>();
   readonly #byKey = new WeakMap<KnownService, KnownService>();
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
-  /** The present state, which `#freeze` emits once the instances are as it says. */
+  /** The current freeze state. `#freeze` emits it only after the instances have been updated to match. */
   #state: Freeze = steady;
   #freezes = 0;
   #unreadable = 0;
@@ -65,13 +65,13 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     };
   }
 
-  /** The number of entries on the server, of those who offer them, and how often one was passed over. */
+  /** The numbers of owners and entries on the server, and how often an unreadable entry was skipped. */
   get sizes(): Readonly<Record<'owners' | 'services' | 'recordsUnreadable', number>> {
     const { nodes, size } = this.#store;
     return { owners: nodes.size, services: size, recordsUnreadable: this.#unreadable };
   }
 
-  /** The shortest TTL among the entries; `Infinity` if none states one. */
+  /** The shortest TTL of any entry, or `Infinity` if no entry has a TTL. */
   get shortestTtlMs(): number {
     return this.#store.shortestTtlMs;
   }
@@ -104,19 +104,19 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     );
   }
 
-  /** Notes that the server has answered a renewal, and is asked again within `nextMs`. */
+  /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     this.#window.heard(nextMs);
   }
 
-  /** Shows a service of this registry as it is here; `undefined`: it is deregistered. */
+  /** Sets the local state of one of this registry's services. `undefined` removes the service. */
   setOwn(id: string, known: KnownService | undefined): void {
     if (known === undefined) this.#own.delete(id);
     else this.#own.set(id, known);
     this.#refresh([this.#options.self]);
   }
 
-  /** Notes that the connection is lost, for a reason that people can read. */
+  /** Freezes the view because the connection is lost. `text` explains the reason to the user. */
   lost(text: string): void {
     if (this.#state.isFrozen) return;
     const members = [...this.#store.nodes].filter((node) => node !== this.#options.self);
@@ -126,7 +126,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#enter({ isFrozen: true, reason: 'disconnected', text, since, members });
   }
 
-  /** Notes that all is known as the server has it. */
+  /** Ends a freeze, because the view matches the server again. */
   current(): void {
     if (!this.#state.isFrozen) return;
     this.#window.back();
@@ -145,7 +145,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return entries;
   }
 
-  /** What former processes of this registry have left: entries under its name, or at an address that is now its own. */
+  /** Returns the entries that were written by processes older than this one and that match `isFormer`. */
   leftBy(isFormer: (entry: Entry) => boolean): readonly Stored[] {
     const { epoch } = this.#options;
     return [...this.#store.all].filter(
@@ -207,8 +207,9 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   /**
-   * The entries of a node by id. A service may be on a server twice, such as at two agents of Consul after its
-   * registry changed over: the newer one counts. Entries of others keep their own, by a longer id.
+   * Returns a node's entries by id. A service can be on the server twice, for example at two Consul agents after a
+   * failover. The newer entry then wins. If the id of an entry from other software is taken, the entry is listed under
+   * its server key.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
@@ -216,7 +217,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     const others: Stored[] = [];
     for (const stored of this.#store.of(node)) {
       const { entry, known } = stored;
-      // What this registry itself wrote is shown as it is here.
+      // This registry's own entries come from `#own` instead.
       if (node === self && entry.epoch === epoch) continue;
       const other = listed.get(known.id);
       if (entry.epoch === 0) others.push(stored);
@@ -231,7 +232,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return listed;
   }
 
-  /** The service with its key as the id: the same object each time. */
+  /** Returns a copy of the service with its server key as the id. The copy is cached, so its identity is stable. */
   #renamed({ key, known }: Stored): KnownService {
     const renamed = this.#byKey.get(known) ?? {
       ...known,

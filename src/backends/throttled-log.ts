@@ -1,9 +1,9 @@
-/** Logs what may repeat at each renewal or reconnection once a minute, with the number of repeats as `unsaid`. */
+/** Limits repeated log entries to one per minute. The field `unsaid` counts the entries that were suppressed. */
 
 import { LogThrottle } from '../core/log-throttle.ts';
 import type { NodeLogger } from '../node/logger.ts';
 
-/** Lines with the same text and `reason` are repeats of each other. */
+/** Two log entries count as repeats if they have the same message and the same `reason`. */
 export function throttledLog(log: NodeLogger, now: () => number): NodeLogger {
   const throttle = new LogThrottle();
   const at = (level: keyof NodeLogger) => {

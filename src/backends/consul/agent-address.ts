@@ -1,4 +1,4 @@
-/** Finds the address by which the cluster knows the agent on this machine. */
+/** Finds the address that the local Consul agent advertises to its cluster. */
 
 import { networkInterfaces } from 'node:os';
 
@@ -11,13 +11,14 @@ interface Member {
   readonly Addr: string;
 }
 
-/** @throws FolkmootError `ERR_BACKEND` if the token allows no way to find it. */
+/** @throws FolkmootError `ERR_BACKEND` if the token lacks the permissions to find the address. */
 export async function agentAddress(client: ConsulClient, signal: AbortSignal): Promise<string> {
   const request = { path: ['agent', 'self'] };
   const self = await client.send(request, signal);
   if (self.status < 300) return (jsonOf(self.text) as { readonly Member: Member }).Member.Addr;
   if (self.status !== 403) throw refusal(request, self);
-  // That takes `agent:read`. The members take `node:read`, and the agent is the one with an address of this machine.
+  // `agent/self` needs `agent:read`, but the member list needs only `node:read`. In that list, the agent is the member
+  // that has an address of this machine.
   const members = await client.read({ path: ['agent', 'members'] }, signal);
   const own = new Set(
     Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)),

@@ -1,18 +1,18 @@
 /**
- * Follows something in Consul by blocking queries, by the rules of Consul's documentation: an index that goes
- * back starts anew, it is never 0 in a query that is to wait, and what changes all the time is polled.
+ * Watches a Consul endpoint with blocking queries. It follows the rules in Consul's documentation: start again if the
+ * index goes backwards, never block with index 0, and limit the rate if the data changes constantly.
  */
 
 import type { ConsulAnswer } from './consul-client.ts';
 
-/** So many answers may come as fast as they can; then one each `pacedMs`. */
+/** This many responses may arrive in a burst. After that, the rate is limited to one per `pacedMs`. */
 export const answersAtOnceMax = 10;
 export const pacedMs = 1_000;
 
 export interface BlockingQuery {
-  /** Asks for what is newer than `index`; 0: for what there is now. */
+  /** Blocks until the data is newer than `index`. With index 0, it returns the current data at once. */
   ask(this: void, index: number): Promise<ConsulAnswer>;
-  /** Called with each answer that may be new, at first with `isBack` false. `isBack`: whether the index went back. */
+  /** Called with each response that may have new data. `isBack` is true if the index went backwards. */
   take(this: void, answer: ConsulAnswer, isBack: boolean): void;
   now(this: void): number;
   pause(this: void, ms: number): Promise<void>;
@@ -22,7 +22,7 @@ export interface BlockingQuery {
 export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
   let last = 0;
-  /** When the next answer would be on time if one came each `pacedMs`. */
+  /** The rate limiter's state: the time at which all responses so far would have arrived at one per `pacedMs`. */
   let dueAt = now();
   for (;;) {
     const answer = await ask(index);

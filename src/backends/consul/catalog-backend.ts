@@ -1,6 +1,7 @@
 /**
- * Registers services in Consul's catalog under a member of its pool, as its agents do: no agent has them, and
- * they live as long as the member, by its gossip. Reads are those of {@link ConsulBackend}.
+ * Registers services directly in Consul's catalog, under a Folkmoot node that is a member of Consul's gossip pool. No
+ * agent knows these services, and they are healthy as long as the member is alive. Reading is left to {@link
+ * ConsulBackend}.
  */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
@@ -19,11 +20,11 @@ import type { ConsulRegistration } from './consul-layout.ts';
 export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
-  /** Whether it takes part in the gossip. What is written after its leave would bring it back into the catalog. */
+  /** Whether the member is still in the pool. A write after its leave would put the member back into the catalog. */
   isAlive(this: void): boolean;
 }
 
-/** How long a service waits for its node before it counts as not written yet. */
+/** How long a write waits for the member to appear in the catalog. After that, the write fails and is retried later. */
 const arrivalMs = 3_000;
 
 export class CatalogBackend implements Backend {
@@ -32,7 +33,10 @@ export class CatalogBackend implements Backend {
   readonly #client: ConsulClient;
   readonly #reader: ConsulBackend;
   readonly #owner: CatalogOwner;
-  /** Consul cannot deregister on a condition, so a registration waits until strays are gone. */
+  /**
+   * The pending deregistration of stray services. Consul has no conditional deregistration, so new registrations wait
+   * for it.
+   */
   #sweep: Promise<unknown> = Promise.resolve();
 
   constructor(client: ConsulClient, reader: ConsulBackend, owner: CatalogOwner) {
@@ -76,7 +80,9 @@ export class CatalogBackend implements Backend {
     return this.#reader.renew([], signal);
   }
 
-  /** No agent puts the catalog right for these services. It also loses them when the node counts as left for a while. */
+  /**
+   * No agent's anti-entropy repairs these services. The catalog also drops them if the node is briefly seen as left.
+   */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     const { name, isAlive } = this.#owner;
     const node = await this.#client.read({ path: ['catalog', 'node', name] }, signal);
@@ -95,7 +101,10 @@ export class CatalogBackend implements Backend {
     return wrongEntries(found, wanted, (entry) => this.#registrationOf(entry));
   }
 
-  /** The gossip of the node stands for the check that a process renews. No path has the id, so it needs no escaping. */
+  /**
+   * Omits the process's TTL check, because the node's `serfHealth` check replaces it. The id needs no escaping, because
+   * it never appears in a URL path.
+   */
   #registrationOf(entry: Entry): ConsulRegistration {
     const { id, body, results } = toConsul(entry, this.renewMs, plainServiceId(entry));
     const Checks = body.Checks.filter(({ CheckID }) => CheckID !== aliveCheckId(id));
@@ -103,8 +112,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * The checks of the owner and of its services. Waits a moment for the node, which Consul's leader adds after its
-   * join. Services without it would make a node that nobody ever takes out of the catalog.
+   * Returns the checks of the member and its services. Waits briefly until Consul's leader has added the member to the
+   * catalog. A service that is registered earlier would create a catalog node that nothing ever removes.
    */
   async #checksOfNode(signal: AbortSignal): Promise<readonly ServiceCheck[]> {
     const { name, isAlive } = this.#owner;

@@ -1,4 +1,4 @@
-/** The queries by which one session reads the services of a datacenter. */
+/** The queries that one session uses to read the services of a datacenter. */
 
 import type { Entry, Sink } from '../backend.ts';
 import { isPort } from '../entry-json.ts';
@@ -10,10 +10,10 @@ import type { ConsulAnswer, ConsulClient, ConsulRequest } from './consul-client.
 import { fromConsul, keyOf } from './consul-layout.ts';
 import type { ConsulInstance } from './consul-layout.ts';
 
-/** How long Consul may hold a query. Proxies often end what is silent for a minute. */
+/** How long Consul may hold a blocking query. Proxies often close a connection that is silent for a minute. */
 export const waitMs = 50_000;
 
-/** Statuses that are about the name in a path, not about the agent or the token. */
+/** These HTTP statuses mean that the service name in the path is at fault, not the agent or the token. */
 const aboutName: ReadonlySet<number> = new Set([301, 307, 308, 400, 404, 414, 431]);
 
 export interface CatalogQueryOptions {
@@ -26,7 +26,7 @@ export interface CatalogQueryOptions {
 
 type Query = Pick<ConsulRequest, 'path' | 'query'>;
 
-/** Consul does not answer for one service, but may for the others. */
+/** Consul rejects the name of one service. Other services may still be readable. */
 class NameError extends Error {}
 
 export class CatalogQueries {
@@ -36,7 +36,7 @@ export class CatalogQueries {
     this.#options = options;
   }
 
-  /** Calls `take` with the parsed answer, at first and after each change, until a request fails. */
+  /** Calls `take` with the first parsed response and again after each change, until a request fails. */
   follow(query: Query, signal: AbortSignal, take: (value: unknown) => void): Promise<never> {
     const { sink, now, pause } = this.#options;
     return followQuery({
@@ -51,7 +51,7 @@ export class CatalogQueries {
     });
   }
 
-  /** Reports the instances of a service until a request fails, and calls `read` each time. */
+  /** Reports the instances of a service after each change, until a request fails. Calls `read` after each report. */
   async followService(name: string, signal: AbortSignal, read: () => void): Promise<never> {
     for (;;) {
       await this.follow(serviceQuery(name), signal, (instances) => {
@@ -63,7 +63,9 @@ export class CatalogQueries {
     }
   }
 
-  /** Reports the instances of a service once, if it `isWanted` by then. Returns the nodes that have them. */
+  /**
+   * Reads a service once, and reports its instances if `isWanted` is still true. Returns the nodes that have instances.
+   */
   async readService(
     name: string,
     signal: AbortSignal,
@@ -81,7 +83,8 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // Consul adds up to a sixteenth. Even a query that does not block leaves the connections of renewals free.
+    // Consul adds up to 1/16 of the wait as jitter. Other reads claim a wait of 1 ms, which keeps them off the
+    // connections that renewals use.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);
@@ -90,7 +93,7 @@ export class CatalogQueries {
     throw new NameError(`Consul answers ${answer.status} ${firstLine(answer.text)}`.trim());
   }
 
-  /** Passes over a service that cannot be read. Throws any other error again. */
+  /** Skips a service that cannot be read. Rethrows any other error. */
   #skip(name: string, error: unknown): void {
     if (!(error instanceof NameError || error instanceof TooLargeError)) throw error;
     const { sink } = this.#options;

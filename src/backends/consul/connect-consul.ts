@@ -1,4 +1,4 @@
-/** Opens a registry on Consul, and checks its options. */
+/** Validates the options and opens a registry on Consul. */
 
 import { filter, firstValueFrom } from 'rxjs';
 
@@ -17,23 +17,24 @@ import { ConsulBackend } from './consul-backend.ts';
 import { ConsulClient } from './consul-client.ts';
 
 export interface ConsulOptions extends ServerRegistryOptions {
-  /**
-   * The HTTP API of the agent on this machine, or of several agents. Default `'http://127.0.0.1:8500'`.
-   */
+  /** The URL of the local agent's HTTP API, or an array of URLs. Default `'http://127.0.0.1:8500'`. */
   readonly url?: string | readonly string[];
-  /** An ACL token. It needs `service:write` for what is registered, `service:read` and `node:read` for the rest. */
+  /** An ACL token. It needs `service:write` to register services, and `service:read` and `node:read` to read them. */
   readonly token?: string;
   /**
-   * A node with the option `consul`, to which services then belong in the catalog, instead of to the agent. They
-   * live as long as it does, without a TTL, and the registry closes when it leaves. `name` is then its name by
-   * default. Default: none.
+   * A node that was created with the `consul` option and that owns the services instead of the agent. The services have
+   * no TTL and live as long as the node. The registry closes when the node leaves. `name` defaults to the node's name.
+   * Default: none.
    */
   readonly node?: FolkmootNode;
-  /** The datacenter to read from. Default: that of the agent, to which services are always registered. */
+  /**
+   * The datacenter to read from. Services are always registered in the agent's datacenter. Default: the agent's
+   * datacenter.
+   */
   readonly datacenter?: string;
   /**
-   * Up to so many services are followed by one connection each; more share these. Default 8: Consul accepts 200
-   * connections from all processes of one machine.
+   * The maximum number of connections for watching services. Each service gets its own connection until there are more
+   * services than this. Default 8.
    */
   readonly connectionsMax?: number;
 }
@@ -50,9 +51,10 @@ const consulOptions = [
 export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', connectionsMax: 8 });
 
 /**
- * Connects to Consul, and resolves when all services were read.
+ * Connects to Consul, and resolves after the first complete read of the services.
  *
- * @throws FolkmootError `ERR_OPTION`; `ERR_BACKEND` if Consul refuses it; `ERR_BACKEND_CONNECTION`.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if Consul refuses a request, or
+ * `ERR_BACKEND_CONNECTION` if Consul cannot be reached.
  */
 export async function connectConsul(options: ConsulOptions = {}): Promise<Registry> {
   refuseUnknown('', options, consulOptions);
@@ -79,7 +81,7 @@ export async function connectConsul(options: ConsulOptions = {}): Promise<Regist
 }
 
 function ownerOf(node: FolkmootNode): CatalogOwner {
-  // Programs without types may give anything.
+  // JavaScript callers may pass any value.
   const tags = (node as Partial<FolkmootNode> | null)?.local?.tags;
   if (tags?.get('role') !== 'node' || !tags.has('dc')) {
     throw optionError('node', node, 'Give a node that was created with the option consul.');
@@ -91,7 +93,7 @@ function isInPool(state: FolkmootNode['state']): boolean {
   return state === 'alive' || state === 'restarting';
 }
 
-/** Takes the services out before the node goes, and reads no more. */
+/** Closes the registry when the node starts to leave, so that its services are deregistered first. */
 async function closeWith(node: FolkmootNode, registry: Registry, log: NodeLogger): Promise<void> {
   try {
     await firstValueFrom(node.state$.pipe(filter((state) => !isInPool(state))));
@@ -101,7 +103,7 @@ async function closeWith(node: FolkmootNode, registry: Registry, log: NodeLogger
   }
 }
 
-/** A token that was read from a file ends with a line break. */
+/** Trims the token, because a token from a file often ends with a line break. */
 function parseToken(value: unknown): string | undefined {
   const token = typeof value === 'string' ? value.trim() : value;
   if (token === undefined) return undefined;

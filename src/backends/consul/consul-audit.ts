@@ -1,4 +1,4 @@
-/** Compares what an agent or the catalog has of a registry with what it registered. */
+/** Compares the services in a Consul agent or catalog with the services that a registry has registered. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -13,15 +13,15 @@ export interface ServiceCheck extends ConsulCheck {
   readonly ServiceID: string;
 }
 
-/** What Consul has at one node. */
+/** The services and checks that Consul has for one node. */
 export interface Found {
   readonly services: readonly Service[];
   readonly checks: readonly ServiceCheck[];
 }
 
 /**
- * Consul's ids of the services under this registry's name that the registry does not offer. `epochMin` is the epoch
- * of the oldest process whose services count.
+ * Returns the Consul ids of services that have this registry's name but that it does not offer. Services of processes
+ * older than `epochMin` are ignored.
  */
 export function straysOf(
   { services }: Found,
@@ -37,7 +37,7 @@ export function straysOf(
     .map(({ ID }) => ID);
 }
 
-/** The entries that Consul lacks, or has otherwise than `registrationOf` says. */
+/** Returns the entries that are missing in Consul or that differ from `registrationOf(entry)`. */
 export function wrongEntries(
   found: Found,
   { node, epoch, entries }: Wanted,
@@ -55,7 +55,7 @@ export function wrongEntries(
   });
 }
 
-/** 0 if the service is not one of this owner. */
+/** Returns 0 if the service does not belong to `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;
@@ -65,7 +65,7 @@ function isSameService({ body }: ConsulRegistration, found: Service): boolean {
   const { Name, Address, Port, Tags, Meta, Weights } = body;
   const TaggedAddresses = body.TaggedAddresses ?? {};
   const mayOverride = body.EnableTagOverride === true;
-  // Consul derives tagged addresses of its own from the address.
+  // Ignore the tagged addresses that Consul adds by itself.
   const tagged = Object.entries(found.TaggedAddresses ?? {}).filter(
     ([name]) => Object.hasOwn(TaggedAddresses, name) || !/^[lw]an_ipv[46]$/.test(name),
   );
@@ -78,7 +78,7 @@ function isSameService({ body }: ConsulRegistration, found: Service): boolean {
   );
 }
 
-/** Checks that an operator has added, as `consul maint` does, are no difference. */
+/** Ignores checks that an operator has added, for example with `consul maint`. */
 function areSameChecks({ id, body }: ConsulRegistration, found: readonly ServiceCheck[]): boolean {
   const wanted = new Map(body.Checks.map((check) => [check.CheckID, check]));
   const isWritten = ({ CheckID, Type }: ServiceCheck): boolean =>
@@ -90,7 +90,7 @@ function areSameChecks({ id, body }: ConsulRegistration, found: readonly Service
     written.length === wanted.size &&
     written.every(({ CheckID, Status, Notes }) => {
       const check = wanted.get(CheckID);
-      // Renewals decide the status of this one.
+      // The status of the process's TTL check depends on the renewals, so it is not compared.
       if (CheckID === aliveCheckId(id)) return true;
       return check?.Status === Status && (check.Notes ?? '') === Notes;
     })

@@ -1,6 +1,6 @@
 /**
- * Consul as the server of a registry. Services are registered at an agent, each with a check that the process
- * renews (TTL), and one for each of its own checks.
+ * The backend for Consul. It registers services at an agent. Each service gets one TTL check that the process renews,
+ * and one more check for each of its health checks.
  */
 
 import { setTimeout as pauseFor } from 'node:timers/promises';
@@ -22,7 +22,7 @@ import { ServiceWatches } from './service-watches.ts';
 export interface ConsulBackendOptions {
   readonly ttlMs: number;
   readonly datacenter: string | undefined;
-  /** Which services to follow; `undefined`: all. */
+  /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
   readonly connectionsMax: number;
 }
@@ -32,11 +32,14 @@ export class ConsulBackend implements Backend {
   readonly renewMs: number;
   readonly #client: ConsulClient;
   readonly #options: ConsulBackendOptions;
-  /** What the agent has of this registry, by id. */
+  /** The registrations that the agent is known to have, by Consul's service id. */
   readonly #registered = new Map<string, ConsulRegistration>();
-  /** Whether the agent can have anything of this registry. */
+  /** False until the first write. Until then there is nothing to audit. */
   #hasWritten = false;
-  /** Consul cannot deregister on a condition, so a registration waits until strays are gone. */
+  /**
+   * The pending deregistration of stray services. Consul has no conditional deregistration, so new registrations wait
+   * for it.
+   */
   #sweep: Promise<unknown> = Promise.resolve();
 
   constructor(client: ConsulClient, options: ConsulBackendOptions) {
@@ -45,7 +48,10 @@ export class ConsulBackend implements Backend {
     this.renewMs = Math.floor(options.ttlMs / 3);
   }
 
-  /** An agent on this machine knows the address that the cluster uses; to another one, this machine has its own. */
+  /**
+   * With a local agent, this is the agent's advertised address. With a remote agent, it is the local address of the
+   * connection.
+   */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
     return isLoopback(local) ? agentAddress(this.#client, signal) : local;
@@ -78,12 +84,12 @@ export class ConsulBackend implements Backend {
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
-      // Until it is done, nobody knows what the agent has.
+      // If the request fails, the agent's state is unknown.
       this.#registered.delete(id);
       const query = { 'replace-existing-checks': 'true' };
       const path = ['agent', 'service', 'register'];
       await this.#client.ask({ method: 'PUT', path, query, body }, signal);
-      // Agents give a check that they have known the status which it had then.
+      // The agent restores the old status of a check that it already knew, so all results are reported again.
       await this.#report(registration, undefined, signal);
     }
     this.#registered.set(id, registration);
@@ -114,10 +120,10 @@ export class ConsulBackend implements Backend {
     return gone.flat();
   }
 
-  /** Compares with the agent, whose own anti-entropy keeps the catalog as it is. */
+  /** Audits the agent only. The agent's own anti-entropy keeps the catalog in sync. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // The filters only shorten the answers; other names would have to be escaped.
+    // The filter only makes the response smaller. It uses the plain end of the name, which needs no escaping.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };
@@ -141,7 +147,7 @@ export class ConsulBackend implements Backend {
     return Promise.resolve();
   }
 
-  /** Reports the results that are new. Returns whether the agent knows the checks. */
+  /** Sends the check results that have changed. Returns false if the agent does not know one of the checks. */
   async #report(
     { results }: ConsulRegistration,
     before: ConsulRegistration | undefined,

@@ -14,11 +14,11 @@ export interface ConsulClientOptions {
 
 export interface ConsulRequest {
   readonly method?: 'GET' | 'PUT';
-  /** Each part is encoded, but has to be routable all the same. */
+  /** The path segments. They are URL-encoded later, and must still pass {@link isRoutable}. */
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly body?: object;
-  /** How long Consul may wait before it answers. */
+  /** How long Consul may hold a blocking query. */
   readonly waitMs?: number;
 }
 
@@ -29,7 +29,7 @@ export interface ConsulAnswer {
   readonly text: string;
 }
 
-/** All processes of a machine share the 200 connections that Consul accepts from one address. */
+/** Few connections, because all processes on a machine share Consul's limit of 200 per client address. */
 const promptConnectionsMax = 4;
 
 export class ConsulClient {
@@ -41,16 +41,15 @@ export class ConsulClient {
     this.#servers = new HttpServers({ urls, tls, promptConnectionsMax });
   }
 
-  /** The address of this machine, as the last connection had it. */
+  /** The local address of the most recent connection. */
   get localAddress(): string | undefined {
     return this.#servers.localAddress;
   }
 
   /**
-   * Returns the answer if its status is 2xx.
+   * Returns the response if its status is 2xx.
    *
-   * @throws FolkmootError `ERR_BACKEND` if Consul refuses the request (4xx); any other error means that the agent
-   *   cannot serve now.
+   * @throws FolkmootError `ERR_BACKEND` if Consul refuses the request (4xx). Any other error is temporary.
    */
   async ask(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
     const answer = await this.send(request, signal);
@@ -59,8 +58,8 @@ export class ConsulClient {
   }
 
   /**
-   * Returns any answer except that the agent cannot serve now: too many requests or connections (429), and no
-   * leader, or none that answers (500 and above).
+   * Returns the response, even a refusal. Throws if the agent is temporarily unable to serve: with status 429 (too many
+   * requests or connections) or 5xx (no reachable leader).
    */
   async send(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
     const { method = 'GET', path, query, body, waitMs } = request;
@@ -77,14 +76,14 @@ export class ConsulClient {
     return { status, index: Number.isSafeInteger(index) && index > 0 ? index : 0, text };
   }
 
-  /** As `ask`, for a request about a service or check. Returns whether Consul knows that. */
+  /** Like `ask`, for a request about a service or check. Returns false if Consul does not know the service or check. */
   async askIfKnown(request: ConsulRequest, signal: AbortSignal): Promise<boolean> {
     const answer = await this.send(request, signal);
     if (answer.status >= 300 && !isUnknown(answer)) throw refusal(request, answer);
     return answer.status < 300;
   }
 
-  /** As `ask`, but returns the parsed body. */
+  /** Like `ask`, but returns the parsed body. */
   async read(request: ConsulRequest, signal: AbortSignal): Promise<unknown> {
     return jsonOf((await this.ask(request, signal)).text);
   }
@@ -107,8 +106,8 @@ function isServed(answer: ServerAnswer): boolean {
 }
 
 /**
- * Whether the agent does not know the service or check that was named. Later releases say so with 404, Consul 1.8
- * with 500.
+ * Whether the response says that the service or check is unknown. Consul 1.8 uses status 500 for this, and later
+ * versions use 404.
  */
 function isUnknown({ status, text }: Pick<ConsulAnswer, 'status' | 'text'>): boolean {
   return status === 404 || (status === 500 && unknown.test(text));
@@ -137,7 +136,9 @@ function remedyOf(status: number): string {
   return 'Check the service, and that this is the HTTP API of Consul.';
 }
 
-/** @throws FolkmootError `ERR_BACKEND` for a service that Consul would register, but show to no reader. */
+/**
+ * @throws FolkmootError `ERR_BACKEND` for a service name that Consul would accept, but that nobody could then look up.
+ */
 export function demandRoutable(service: string): void {
   if (isRoutable(service)) return;
   const reason = `Consul cannot be asked for a service named ${JSON.stringify(service)}`;

@@ -1,34 +1,39 @@
 /**
- * The ids of services and checks in Consul. They are part of the paths of requests, where escaping as in a URL does
- * not help: Consul's router judges the decoded path.
+ * The ids of services and checks in Consul. They appear in request paths, and URL encoding does not protect them there,
+ * because Consul's router looks at the decoded path.
  */
 
 import type { Entry } from '../backend.ts';
 
-/** Ends an id that is escaped. */
+/** The suffix that marks an escaped id. */
 const mark = '~escaped';
 
 /**
- * Whether a text can end a path. The router redirects a path with `//`, `/./` or `/../`, and refuses one with
- * characters that Go does not call printable.
+ * Whether a string is safe at the end of a request path. Consul's router redirects paths with `//`, `/./` or `/../`,
+ * and rejects unprintable characters.
  */
 export function isRoutable(text: string): boolean {
   return !/^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|\p{C}|(?! )\p{Z}/u.test(text);
 }
 
-/** The id of a service in the catalog. Several registries may use one node, so it has the name of its own. */
+/**
+ * The id of a service in the catalog. It starts with the registry's name, because several registries may share a Consul
+ * node.
+ */
 export function plainServiceId({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `${node}/${record.id}`;
 }
 
-/** The id of a service at an agent. */
+/** The id of a service at an agent. It is escaped if it would not be safe in a request path. */
 export function serviceId(entry: Pick<Entry, 'node' | 'record'>): string {
   const plain = plainServiceId(entry);
   if (isRoutable(aliveCheckId(plain)) && !plain.endsWith(mark)) return plain;
   return `${escaped(entry.node)}/${escaped(entry.record.id)}${mark}`;
 }
 
-/** The id that its owner gave a service; `undefined` if Consul's id is none of this owner. */
+/**
+ * Recovers the original service id from a Consul id. Returns `undefined` if the Consul id does not belong to `owner`.
+ */
 export function idIn(consulId: string, owner: string): string | undefined {
   const start = `${escaped(owner)}/`;
   const rest = consulId.slice(start.length, -mark.length);
@@ -41,22 +46,22 @@ export function idIn(consulId: string, owner: string): string | undefined {
   return consulId.startsWith(`${owner}/`) ? consulId.slice(owner.length + 1) : undefined;
 }
 
-/** The check by which a process says that it lives. */
+/** The id of the TTL check that the process renews while it is alive. */
 export function aliveCheckId(service: string): string {
   return `${service}/alive`;
 }
 
-/** The check that has the verdicts of one of the service's own. */
+/** The id of the Consul check that mirrors one of the service's health checks. */
 export function checkId(service: string, name: string): string {
   return `${service}/check/${isRoutable(name) ? name : escaped(name) + mark}`;
 }
 
-/** Consul's own id for the check that takes a service out for maintenance. */
+/** The id that Consul itself uses for a service's maintenance check. */
 export function maintenanceCheckId(service: string): string {
   return `_service_maintenance:${service}`;
 }
 
-/** Has `~` and four hexadecimal digits for each UTF-16 unit but letters, digits, `_` and `-`. */
+/** Replaces each UTF-16 unit with `~` and four hex digits, except for letters, digits, `_` and `-`. */
 function escaped(text: string): string {
   // oxlint-disable-next-line unicorn/prefer-code-point -- Surrogates are escaped one by one.
   return text.replaceAll(

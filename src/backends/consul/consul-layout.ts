@@ -1,6 +1,6 @@
 /**
- * How a service stands in Consul, and back. What Consul has a field for is there; the rest is in metadata whose
- * keys begin with `folkmoot-`, and in the notes of checks. The layout is documented in docs/BACKENDS.md.
+ * Converts services to and from Consul's format. Fields that Consul lacks are stored in `folkmoot-*` metadata keys and
+ * in the notes of checks. docs/BACKENDS.md describes the format.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -19,7 +19,7 @@ import { aliveCheckId, checkId, idIn, maintenanceCheckId, serviceId } from './co
 import { readMeta, writeMeta } from './consul-meta.ts';
 import { readNotes, writeNotes } from './consul-notes.ts';
 
-/** An instance as `/v1/health/service/:name` has it; fields that are not used are left out. */
+/** An instance as `/v1/health/service/:name` returns it, without the fields that Folkmoot does not use. */
 export interface ConsulInstance {
   readonly Node: { readonly Node: string; readonly Address: string };
   readonly Service: {
@@ -61,7 +61,7 @@ interface CheckDefinition {
   readonly DeregisterCriticalServiceAfter?: string;
 }
 
-/** What is registered, and the results of its checks by their ids. */
+/** A registration request, and the results of its checks by check id. */
 export interface ConsulRegistration {
   readonly id: string;
   readonly body: Omit<ConsulInstance['Service'], 'Service' | 'ModifyIndex'> & {
@@ -71,10 +71,10 @@ export interface ConsulRegistration {
   readonly results: ReadonlyMap<string, { readonly Status: CheckStatus; readonly Output: string }>;
 }
 
-/** How long a verdict is valid: the process alone has to renew its sign of life. */
+/** The TTL of a check result is ten years, so it never expires. Only the `process` check needs renewals. */
 const verdictTtl = '87600h';
 
-/** The shortest time after which Consul deregisters what is critical. */
+/** The shortest delay that Consul allows for deregistering a critical service. */
 const deregisterAfter = '1m';
 
 export function toConsul(entry: Entry, ttlMs: number, id = serviceId(entry)): ConsulRegistration {
@@ -120,7 +120,7 @@ export function toConsul(entry: Entry, ttlMs: number, id = serviceId(entry)): Co
   return { id, body, results: new Map(results) };
 }
 
-/** Whether two registrations differ in nothing but the results of checks. */
+/** Whether two registrations are equal, apart from the results of their checks. */
 export function isSameButForResults(a: ConsulRegistration, b: ConsulRegistration): boolean {
   const defined = ({ body }: ConsulRegistration): object => ({
     ...body,
@@ -129,7 +129,7 @@ export function isSameButForResults(a: ConsulRegistration, b: ConsulRegistration
   return isDeepStrictEqual(defined(a), defined(b));
 }
 
-/** As Consul's own maintenance mode, which all its readers heed. */
+/** Builds the same check as Consul's own maintenance mode, so that all Consul clients respect it. */
 function maintenanceCheck(id: string, record: ServiceRecord): CheckDefinition {
   const { mode, maintenanceReason, nodeMaintenanceReason } = record;
   const hasReason = Boolean(maintenanceReason) || nodeMaintenanceReason !== undefined;
@@ -154,7 +154,7 @@ function metaOf({ node, epoch, ttlMs, record }: Entry): Readonly<Record<string, 
   });
 }
 
-/** The key of an instance, unique in a datacenter. */
+/** The key of an instance, which is unique within a datacenter. */
 export function keyOf({ Node, Service }: ConsulInstance): string {
   return `${Node.Node}/${Service.ID}`;
 }
@@ -202,7 +202,7 @@ export function fromConsul(instance: ConsulInstance): Entry {
   };
 }
 
-/** The tagged addresses without those that Consul derives from the address of the service. */
+/** Returns the tagged addresses, except the ones that Consul adds by itself. */
 function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Service']): object {
   const isDerived = ([name, tagged]: readonly [string, ConsulAddress]): boolean =>
     /^[lw]an_ipv[46]$/.test(name) && tagged.Address === Address && tagged.Port === Port;
@@ -213,7 +213,10 @@ function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Serv
   );
 }
 
-/** The reasons for maintenance. In Folkmoot's own check they follow the mode; in Consul's they are the notes. */
+/**
+ * Reads the reasons for maintenance. Folkmoot stores them after the mode in the check's notes. For other software, the
+ * whole notes are the reason.
+ */
 function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
   const reasons = checks
     .filter(({ CheckID }) => isMaintenance(CheckID))
@@ -238,7 +241,10 @@ function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
   return reasons.every((reason) => reason === 'draining') ? 'draining' : 'maintenance';
 }
 
-/** The checks by names that are unique: several of an instance may share one in Consul. `ownId`: that of a service of Folkmoot. */
+/**
+ * Gives each check a unique name, because Consul allows duplicate names. `ownId` is the Consul id of the service if
+ * Folkmoot registered it.
+ */
 function named(
   checks: readonly ConsulCheck[],
   ownId: string | undefined,

@@ -1,6 +1,6 @@
 /**
- * Fits the metadata of a service, and that of the layout, into what Consul allows: 64 pairs, plain keys,
- * and values of 512 bytes. The keys of the layout begin with `folkmoot-`.
+ * Fits a service's metadata and Folkmoot's own `folkmoot-*` keys into Consul's limits: 64 pairs, plain keys, and values
+ * of up to 512 bytes.
  */
 
 import { objectOf, parseJson } from '../entry-json.ts';
@@ -9,12 +9,12 @@ type Pair = readonly [string, string];
 
 const prefix = 'folkmoot-';
 
-/** Consul's own rules. */
+/** These limits are Consul's. The prefixes are reserved by Consul and by Folkmoot. */
 const plainKey = /^(?!consul-|folkmoot-)[A-Za-z0-9_-]{1,128}$/;
 const valueBytesMax = 512;
 const pairsMax = 64;
 
-/** `own`: the pairs of the layout, without the prefix. */
+/** `own` has Folkmoot's own pairs, with keys that lack the `folkmoot-` prefix. */
 export function writeMeta(
   meta: ReadonlyMap<string, string>,
   own: Readonly<Record<string, string>>,
@@ -33,7 +33,7 @@ export function writeMeta(
   }
 }
 
-/** Divides metadata into that of users and that of the layout. */
+/** Splits Consul's metadata into the user's pairs and Folkmoot's own pairs. */
 export function readMeta(all: Readonly<Record<string, string>>): {
   readonly meta: ReadonlyMap<string, string>;
   readonly own: ReadonlyMap<string, string>;
@@ -52,7 +52,7 @@ export function readMeta(all: Readonly<Record<string, string>>): {
   return { meta, own };
 }
 
-/** Pairs as JSON, cut into as many values as it takes. */
+/** Encodes pairs as JSON, and splits the JSON into values that fit Consul's size limit. */
 function packed(pairs: readonly Pair[]): readonly Pair[] {
   if (pairs.length === 0) return [];
   const parts: string[] = [];

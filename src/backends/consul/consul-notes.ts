@@ -1,4 +1,7 @@
-/** The notes of a check in Consul: the text for people, and a last line with what Consul has no field for. */
+/**
+ * Reads and writes the notes of a Consul check. They hold the user's text, and a last line of JSON with the fields that
+ * Consul lacks.
+ */
 
 import { objectOf, parseJson } from '../entry-json.ts';
 

@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/consul`: the registry of services on Consul, instead of gossip. */
+/** The public exports of `folkmoot/consul`: a service registry that uses Consul instead of gossip. */
 
 export { connectConsul, consulDefaults } from './connect-consul.ts';
 export type { ConsulOptions } from './connect-consul.ts';

@@ -1,6 +1,6 @@
 /**
- * Follows the services of a datacenter: their names by one blocking query, and each of them by one of its own. From
- * the first service that gets no connection, a {@link SharedWatch} follows them all.
+ * Watches the services of a datacenter. One blocking query watches the list of names, and each service gets a blocking
+ * query of its own. If there are more services than connections, a {@link SharedWatch} takes over all of them.
  */
 
 import { CatalogQueries } from './catalog-queries.ts';
@@ -10,20 +10,20 @@ import { SharedWatch } from './shared-watch.ts';
 
 export interface ServiceWatchOptions extends CatalogQueryOptions {
   readonly signal: AbortSignal;
-  /** Which services to follow; `undefined`: all. */
+  /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
   readonly connectionsMax: number;
-  /** Called when a query failed: the others are of no use without it. */
+  /** Called when any query fails. The view would be incomplete without that query, so the session ends. */
   failed(this: void, error: unknown): void;
 }
 
 export class ServiceWatches {
   readonly #options: ServiceWatchOptions;
   readonly #queries: CatalogQueries;
-  /** What ends the query of each service, while each has one. */
+  /** The abort controller of each service's blocking query. Empty once the shared watch has taken over. */
   readonly #stops = new Map<string, AbortController>();
   #shared: SharedWatch | undefined;
-  /** The services of the first list that were not read yet. */
+  /** The services from the first list of names that have not been read yet. */
   #unread: Set<string> | undefined;
   #isCurrent = false;
   #skipped: ReadonlySet<string> = new Set();
@@ -37,12 +37,13 @@ export class ServiceWatches {
     const { services, connectionsMax, signal, failed } = this.#options;
     signal.addEventListener('abort', () => this.#stopBut(new Set()));
     if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // Its index moves with every registration, which a shared watch has to know of.
+    // The list of services is watched even if the names are known. Its index changes with every registration, which the
+    // shared watch needs to know.
     const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
     this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }
 
-  /** Follows these services, and no others. */
+  /** Replaces the set of followed services. */
   #follow(all: readonly string[]): void {
     const { sink, connectionsMax } = this.#options;
     const names = this.#readable(all);
@@ -59,7 +60,7 @@ export class ServiceWatches {
     this.#read([...this.#unread].filter((name) => !names.has(name)));
   }
 
-  /** Reports the others, each once. */
+  /** Returns the names that Consul can look up. Each of the other names is reported as unreadable once. */
   #readable(all: readonly string[]): ReadonlySet<string> {
     const skipped = new Set(all.filter((name) => !isRoutable(name)));
     for (const name of skipped) {
@@ -92,7 +93,7 @@ export class ServiceWatches {
     return new SharedWatch({
       ...this.#options,
       queries: this.#queries,
-      // The query for the checks takes one of the connections.
+      // The blocking query for the checks uses one of the connections.
       readsMax: Math.max(1, this.#options.connectionsMax - 1),
       read: (name) => this.#read([name]),
     });

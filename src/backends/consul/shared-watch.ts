@@ -1,7 +1,7 @@
 /**
- * Follows more services than there are connections. One blocking query for all checks tells which services have
- * changed, and those are read at once. A change that no check shows, such as a new port, is only known to have
- * happened somewhere: all services are then read in turn, at a limited pace.
+ * Watches more services than there are connections. One blocking query watches all checks, and a service is read as
+ * soon as one of its checks changes. Other changes, such as a new port, cannot be traced to a service. After any
+ * registration, all services are therefore read in turn, at a limited rate.
  */
 
 import { TooLargeError } from '../http-servers.ts';
@@ -10,18 +10,18 @@ import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
-/** The time between two reads of services that may not have changed. */
+/** The interval between reads when all services are read in turn. */
 const turnMs = 20;
 
-/** The longest list of names in a filter, which is part of a URL. */
+/** Maximum length of the list of names in a filter, because the filter is part of a URL. */
 const filterLengthMax = 2_000;
 
 export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'pause'> {
   readonly queries: CatalogQueries;
   readonly signal: AbortSignal;
-  /** The only services that will ever be followed, if they are known. */
+  /** The `services` option. With it, the query for the checks can be filtered. */
   readonly services: readonly string[] | undefined;
-  /** How many services are read at once. */
+  /** Maximum number of concurrent reads. */
   readonly readsMax: number;
   read(this: void, name: string): void;
   failed(this: void, error: unknown): void;
@@ -35,15 +35,17 @@ interface Check {
   readonly ModifyIndex: number;
 }
 
-/** For each service and each node, a text that changes with its checks. */
+/** For each service and each node, a string that changes whenever one of its checks changes. */
 type Fingerprints = Readonly<Record<'services' | 'nodes', ReadonlyMap<string, string>>>;
 
 export class SharedWatch {
   readonly #options: SharedWatchOptions;
-  /** The services to follow, with the nodes that have their instances once they were read. */
+  /** Maps each followed service to the nodes that have its instances. The value is `undefined` until the first read. */
   #nodes = new Map<string, ReadonlySet<string> | undefined>();
   #fingerprints: Fingerprints | undefined;
-  /** The services to read now, those that wait for their turn, and those that are being read. */
+  /**
+   * `#due` has the services to read now, `#waiting` those that wait for their turn, and `#reading` those being read.
+   */
   readonly #due = new Set<string>();
   readonly #waiting = new Set<string>();
   readonly #reading = new Set<string>();
@@ -52,11 +54,11 @@ export class SharedWatch {
   constructor(options: SharedWatchOptions) {
     this.#options = options;
     this.#followChecks().catch(options.failed);
-    // Some changes show in neither query, such as the address of a node.
+    // Some changes, such as a node's new address, trigger neither blocking query. A periodic read finds them.
     this.#sweepEvery(waitMs).catch(options.failed);
   }
 
-  /** Follows these services and no others. To be called whenever any registration in the catalog has changed. */
+  /** Replaces the set of followed services. Call it whenever any registration in the catalog has changed. */
   follow(names: ReadonlySet<string>): void {
     const before = this.#nodes;
     this.#nodes = new Map(Array.from(names, (name) => [name, before.get(name)]));
@@ -100,7 +102,7 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // A service that is read before the checks could change between the two unnoticed.
+    // The checks must be read first. Otherwise a change between the two reads would go unnoticed.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;
@@ -126,12 +128,12 @@ export class SharedWatch {
   async #takeTurns(): Promise<void> {
     const { pause, signal } = this.#options;
     this.#isTakingTurns = true;
-    // Also visits the names that are added meanwhile.
+    // A Set iterator also visits names that are added during the loop.
     for (const name of this.#waiting) {
       this.#waiting.delete(name);
       this.#due.add(name);
       this.#run();
-      // Services that are known to have changed must not queue behind these.
+      // Add one name at a time, so that services with a known change do not wait behind a long queue.
       do await pause(turnMs, signal);
       while (this.#due.has(name));
     }
@@ -139,7 +141,10 @@ export class SharedWatch {
   }
 }
 
-/** Leaves out the checks of other services, if the names need no escaping. Checks of nodes have no service. */
+/**
+ * Builds a filter for the checks of these services, and of nodes, whose service name is empty. Returns `undefined` if a
+ * name would need escaping.
+ */
 function filterOf(services: readonly string[] | undefined): string | undefined {
   const names = services?.join('|') ?? '';
   const isPlain = /^[\w.|-]+$/.test(names) && names.length <= filterLengthMax;

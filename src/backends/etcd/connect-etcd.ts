@@ -1,8 +1,7 @@
-/** Opens a registry on etcd, and checks its options. */
+/** Validates the options and opens a registry on etcd. */
 
-import { patienceOf } from '../patience.ts';
 import { openServerRegistry } from '../server-registry.ts';
-import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
+import { requestTimeoutMsOf, resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseLogin, parseUrls } from '../access-options.ts';
 import { optionError, refuseUnknown } from '../../node/option-values.ts';
@@ -11,16 +10,17 @@ import { EtcdBackend } from './etcd-backend.ts';
 import { EtcdClient } from './etcd-client.ts';
 
 export interface EtcdOptions extends ServerRegistryOptions {
-  /**
-   * The client URL of a member of the cluster, or of several. Default `'http://127.0.0.1:2379'`.
-   */
+  /** The client URL of an etcd member, or an array of URLs. Default `'http://127.0.0.1:2379'`. */
   readonly url?: string | readonly string[];
-  /** Who asks, with `password`; needs to read and write all keys below both prefixes. */
+  /**
+   * The user name, to be given with `password`. The user must be allowed to read and write all keys under both
+   * prefixes.
+   */
   readonly user?: string;
   readonly password?: string;
-  /** Below which keys services are. Default `'folkmoot/services/'`. */
+  /** The key prefix of the full service records. Default `'folkmoot/services/'`. */
   readonly prefix?: string;
-  /** Below which keys gRPC's endpoints are. Default `'folkmoot/grpc/'`. */
+  /** The key prefix of the endpoints for gRPC clients. Default `'folkmoot/grpc/'`. */
   readonly grpcPrefix?: string;
 }
 
@@ -40,9 +40,10 @@ export const etcdDefaults = Object.freeze({
 });
 
 /**
- * Connects to etcd, and resolves when all services were read.
+ * Connects to etcd, and resolves after the first complete read of the services.
  *
- * @throws FolkmootError `ERR_OPTION`; `ERR_BACKEND` if etcd refuses it; `ERR_BACKEND_CONNECTION`.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if etcd refuses a request, or
+ * `ERR_BACKEND_CONNECTION` if etcd cannot be reached.
  */
 export async function connectEtcd(options: EtcdOptions = {}): Promise<Registry> {
   refuseUnknown('', options, etcdOptions);
@@ -60,7 +61,7 @@ export async function connectEtcd(options: EtcdOptions = {}): Promise<Registry> 
     urls: parseUrls(url, etcdDefaults.url),
     tls: resolved.tls,
     login: parseLogin(user, password),
-    timeoutMs: patienceOf(resolved.ttlMs),
+    timeoutMs: requestTimeoutMsOf(resolved.ttlMs),
   });
   const { ttlMs, services } = resolved;
   return openServerRegistry(new EtcdBackend(client, { ttlMs, services, prefixes }), resolved);

@@ -1,4 +1,4 @@
-/** etcd as the server of a registry. All entries of a registry have one lease, and vanish with it. */
+/** The backend for etcd. All entries of a registry share one lease, and vanish when it expires. */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
@@ -11,19 +11,19 @@ import { endpointKey, endpointValue, serviceKey, serviceValue } from './etcd-lay
 import { EtcdReader } from './etcd-reader.ts';
 import type { EtcdReaderOptions } from './etcd-reader.ts';
 
-/** etcd takes so many operations in one transaction, unless it was told otherwise. */
+/** etcd's default limit for the number of operations in one transaction. */
 const operationsMax = 128;
 
-/** How long the end of the lease may take when a registry is closed. */
+/** How long to wait for etcd to revoke the lease when the registry closes. */
 const closeMsMax = 1_000;
 
 export interface EtcdBackendOptions extends EtcdReaderOptions {
   readonly ttlMs: number;
 }
 
-/** What etcd has, or may have, of a service of this registry. */
+/** The keys that etcd may have for one of this registry's services. */
 interface Written {
-  /** The key, and those of former names of the service that may still be there. */
+  /** The current key, and any keys under earlier names of the service that may still exist. */
   readonly keys: ReadonlySet<string>;
   readonly lease: string;
 }
@@ -45,7 +45,7 @@ export class EtcdBackend implements Backend {
   readonly #client: EtcdClient;
   readonly #options: EtcdBackendOptions;
   readonly #reader: EtcdReader;
-  /** By the id of the service. */
+  /** Keyed by service id. */
   readonly #written = new Map<string, Written>();
   #lease: Promise<string> | undefined;
 
@@ -56,7 +56,10 @@ export class EtcdBackend implements Backend {
     this.renewMs = Math.floor(options.ttlMs / 3);
   }
 
-  /** A member on this machine has the address by which the others reach it; to another one, this machine has its own. */
+  /**
+   * With a local etcd member, this is the host in that member's peer URL. With a remote member, it is the local address
+   * of the connection.
+   */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
     if (!isLoopback(local)) return local;
@@ -75,7 +78,7 @@ export class EtcdBackend implements Backend {
     if (!isPut) throw new Error('a new lease has run out at once');
   }
 
-  /** Returns false if the lease has run out, and the next attempt gets a new one. */
+  /** Returns false if the lease has expired. The next attempt then gets a new lease. */
   async #put(entry: Entry, signal: AbortSignal): Promise<boolean> {
     const { prefixes } = this.#options;
     const { id } = entry.record;
@@ -92,11 +95,11 @@ export class EtcdBackend implements Backend {
         ? deletionOf(endpointKey(prefixes, entry))
         : putOf(endpointKey(prefixes, entry), endpoint, lease),
     ];
-    // An answer may be lost after etcd has done it.
+    // Record the key first, because etcd may apply the write even if its response is lost.
     this.#written.set(id, { keys: keys.add(key), lease });
     const answer = await this.#client.send('kv/txn', { success }, signal);
     if (isUnknownLease(answer)) {
-      // The other entries are gone too; the next renewal finds it out.
+      // The other entries have expired with the lease too. The next renewal notices that.
       if (this.#lease === pending) this.#lease = undefined;
       return false;
     }
@@ -128,7 +131,7 @@ export class EtcdBackend implements Backend {
     }
     const lease = await pending;
     const answer = await this.#client.ask('lease/keepalive', { ID: lease }, signal);
-    // The answer is that of a stream, of which there is one line.
+    // `keepalive` is a streaming method, so its single message is wrapped in `result`.
     const { result } = answer as { readonly result?: { readonly TTL?: string } };
     const isGone = Number(result?.TTL ?? 0) <= 0;
     if (isGone && this.#lease === pending) this.#lease = undefined;
@@ -165,14 +168,14 @@ export class EtcdBackend implements Backend {
   async close(): Promise<void> {
     const lease = await this.#lease?.catch(() => undefined);
     if (lease !== undefined) {
-      // Without an answer it ends by itself.
+      // If etcd does not answer, the lease expires by itself.
       const signal = AbortSignal.timeout(closeMsMax);
       await this.#client.ask('lease/revoke', { ID: lease }, signal).catch(() => undefined);
     }
     this.#client.close();
   }
 
-  /** What etcd has at these keys. */
+  /** Reads the current values of these keys. */
   async #read(keys: readonly string[], signal: AbortSignal): Promise<Map<string, KeyValue>> {
     const found = new Map<string, KeyValue>();
     for (let at = 0; at < keys.length; at += operationsMax) {
@@ -186,7 +189,7 @@ export class EtcdBackend implements Backend {
     return found;
   }
 
-  /** Deletes those keys of the lease that belong to no service, unless they are written again meanwhile. */
+  /** Deletes leased keys that belong to no service. A key that was written again in the meantime is kept. */
   async #deleteStrays(leased: readonly KeyValue[], signal: AbortSignal): Promise<void> {
     const written = [...this.#written.values()].flatMap(({ keys }) => [...keys]);
     const wanted = new Set(written.flatMap((key) => this.#bothKeys(key)));
@@ -212,7 +215,7 @@ export class EtcdBackend implements Backend {
     return this.#bothKeys(key).map(deletionOf);
   }
 
-  /** The key of an instance, and that of its endpoint. */
+  /** Returns an instance's key and the key of its gRPC endpoint. */
   #bothKeys(key: string): readonly string[] {
     const { services, grpc } = this.#options.prefixes;
     return [key, grpc + key.slice(services.length)];

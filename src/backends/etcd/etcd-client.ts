@@ -1,6 +1,6 @@
 /**
- * Sends requests to etcd's HTTP API, which has each method of its gRPC API: bytes are base64, and integers of 64 bits
- * are texts.
+ * Sends requests to etcd's HTTP gateway, which mirrors its gRPC API in JSON. Bytes are base64, and 64-bit integers are
+ * strings.
  */
 
 import type { Login } from '../access-options.ts';
@@ -14,7 +14,7 @@ export interface EtcdClientOptions {
   readonly urls: readonly URL[];
   readonly tls: CheckTls | undefined;
   readonly login: Login | undefined;
-  /** How long a request may take. */
+  /** The timeout of a request. */
   readonly timeoutMs: number;
 }
 
@@ -25,7 +25,7 @@ export interface KeyValue {
   readonly lease?: string;
 }
 
-/** What a watch reports. Fields with their default are left out. */
+/** A message from a watch. etcd omits fields that have their default value. */
 export interface WatchAnswer {
   readonly events?: readonly { readonly type?: 'DELETE'; readonly kv: KeyValue }[];
   readonly created?: boolean;
@@ -34,27 +34,30 @@ export interface WatchAnswer {
   readonly compact_revision?: string;
 }
 
-/** gRPC's codes, as far as they matter here. */
+/** The gRPC status codes that need special handling. */
 const codes = { notFound: 5, unauthenticated: 16 };
 
-/** Codes of errors that may pass: etcd is overloaded, or has no leader, has lost the request, or has compacted a revision. */
+/**
+ * The gRPC status codes of temporary errors: etcd is overloaded, has no leader, has lost the request, or has compacted
+ * the revision.
+ */
 const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
 
 /**
- * The extra time for a login. etcd hashes each password slowly, and after an outage all clients log in at once:
- * one that gives up and asks again only adds to the queue.
+ * Extra time for a login. etcd hashes passwords slowly, and after an outage all clients log in at once. A client that
+ * times out and retries only makes the queue longer.
  */
 const loginMs = 3_000;
 
-/** Connections for requests that are answered at once. */
+/** Maximum number of connections for non-blocking requests. */
 const promptConnectionsMax = 8;
 
 export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * Requests that begin at the same time log in once. It is forgotten with each loss of the connection: a cluster
-   * that comes back without its data answers to an old one only when it has written as much as it had then.
+   * The login token, shared by concurrent requests. It is dropped whenever the connection is lost. A cluster that lost
+   * its data would block requests with the old token until it reached that token's revision again.
    */
   #token: Promise<string> | undefined;
 
@@ -63,15 +66,15 @@ export class EtcdClient {
     this.#login = login;
   }
 
-  /** The address of this machine, as the last connection had it. */
+  /** The local address of the most recent connection. */
   get localAddress(): string | undefined {
     return this.#servers.localAddress;
   }
 
   /**
-   * Calls a method, such as `kv/range`, and returns its answer.
+   * Calls a method, such as `kv/range`, and returns the parsed response.
    *
-   * @throws FolkmootError `ERR_BACKEND` if etcd refuses the request; any other error means that it cannot serve now.
+   * @throws FolkmootError `ERR_BACKEND` if etcd refuses the request. Any other error is temporary.
    */
   async ask(method: string, body: object, signal: AbortSignal): Promise<unknown> {
     const answer = await this.send(method, body, signal);
@@ -79,7 +82,7 @@ export class EtcdClient {
     return jsonOf(firstMessage(answer.text));
   }
 
-  /** As `ask`, but returns refusals as well. */
+  /** Like `ask`, but returns the raw response, even for a refusal. */
   async send(method: string, body: object, signal: AbortSignal): Promise<ServerAnswer> {
     const token = this.#login === undefined ? undefined : this.#logIn(signal);
     const answer = await this.#send(method, body, signal, await token).catch((error: unknown) => {
@@ -89,16 +92,16 @@ export class EtcdClient {
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
-    // Users have changed once more, which is no refusal.
+    // The users have changed again since the new login. That is a temporary error, not a refusal.
     if (isOldToken(again)) throw new Error(`${method}: ${reasonIn(again)}`);
     return again;
   }
 
   /**
-   * Yields what a watch reports, until the signal is aborted. It ends if the server loses its leader. Each watch needs
-   * a request of its own: Go's HTTP server drops the rest of a body once it has begun to answer.
+   * Yields the messages of a watch until the signal is aborted or the server loses its leader. Each watch needs its own
+   * request, because Go's HTTP server discards the rest of a request body once it starts to respond.
    *
-   * @throws as `ask`.
+   * @throws the same errors as `ask`.
    */
   async *watch(watch: object, signal: AbortSignal): AsyncGenerator<WatchAnswer> {
     const token = this.#login === undefined ? undefined : await this.#logIn(signal);
@@ -146,7 +149,8 @@ export class EtcdClient {
     const method = 'auth/authenticate';
     const request = requestOf(method, JSON.stringify({ name, password }), {}, undefined);
     const answer = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);
-    // As etcd's own clients, so that access control can be turned on and off while programs run.
+    // Continue without a token, as etcd's own clients do. Access control can then be turned on and off while programs
+    // run.
     if (answer.text.includes('authentication is not enabled')) return '';
     if (answer.status >= 300) throw refusal(method, answer);
     return String(objectOf(parseJson(answer.text))['token']);
@@ -166,19 +170,22 @@ function requestOf(
 type Answer = Pick<ServerAnswer, 'status' | 'text'>;
 
 interface Fault {
-  /** gRPC's code; none if something else than etcd has answered. */
+  /** The gRPC status code. It is missing if the response did not come from etcd, but from a proxy for example. */
   readonly code: unknown;
   readonly message: string;
 }
 
-/** A stream has one message in each line. */
+/**
+ * Returns the first message of a streaming response, which has one message per line. Other responses are returned
+ * whole.
+ */
 function firstMessage(text: string): string {
   return /^\{"(?:result|error)":.*\}(?=\n)/.exec(text)?.[0] ?? text;
 }
 
 /**
- * The error in an answer, if it is one. That of a stream, as watches and renewals are, is nested and may come with
- * status 200; its code is `grpc_code` before etcd 3.6.
+ * Returns the error in a response, if there is one. Streaming methods (watches and renewals) nest the error and may
+ * send it with status 200. Before etcd 3.6, the nested code is named `grpc_code`.
  */
 function faultOf({ status, text }: Answer): Fault | undefined {
   if (status < 300 && !text.startsWith('{"error"')) return undefined;
@@ -195,16 +202,19 @@ function isServed(answer: Answer): boolean {
   return fault.code === undefined ? status < 500 && status !== 429 : !passing.has(fault.code);
 }
 
-/** What etcd says when users or roles have changed, in older and newer releases, or access control was turned on. */
+/**
+ * The errors that etcd returns after users or roles have changed, or after access control was turned on. The wording
+ * depends on the version.
+ */
 const outdatedLogin = /revision in header is old|revision of auth store is old|user name is empty/;
 
-/** Tokens end after a while, with the server that gave them, and when users or roles change. */
+/** A token becomes invalid when it expires, when its server restarts, or when users or roles change. */
 function isOldToken(answer: Answer): boolean {
   const { code, message = '' } = faultOf(answer) ?? {};
   return code === codes.unauthenticated || outdatedLogin.test(message);
 }
 
-/** Whether the lease that was named is gone. */
+/** Whether the response says that the lease does not exist. */
 export function isUnknownLease(answer: Answer): boolean {
   return faultOf(answer)?.code === codes.notFound;
 }
@@ -214,7 +224,7 @@ function reasonIn(answer: Answer): string {
   return `${status < 300 ? '' : status} ${faultOf(answer)?.message ?? ''}`.trim();
 }
 
-/** The error of a watch that etcd has ended. */
+/** Builds the error for a watch that etcd has cancelled. */
 export function cancellation({ cancel_reason = '', compact_revision }: WatchAnswer): Error {
   if (compact_revision !== undefined) {
     return new Error(`changes up to revision ${compact_revision} were compacted`);

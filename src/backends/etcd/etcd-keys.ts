@@ -1,16 +1,19 @@
-/** Keys, ranges and operations as etcd's HTTP API takes them. */
+/** Encodes keys, ranges and operations for etcd's HTTP gateway. */
 
 export interface Range {
   readonly key: string;
   readonly range_end: string;
 }
 
-/** All keys from one prefix to another, with those that have it. Both end with a slash, after which `0` sorts. */
+/**
+ * The range of all keys from the prefix `first` through the prefix `last`. Prefixes end with `/`, and `0` is the next
+ * character after `/`.
+ */
 export function rangeOf(first: string, last = first): Range {
   return { key: base64(first), range_end: base64(`${last.slice(0, -1)}0`) };
 }
 
-/** The smallest key after this one, both in base64. */
+/** Returns the smallest key that is greater than `key`. Both keys are base64. */
 export function after(key: string): string {
   return Buffer.concat([Buffer.from(key, 'base64'), Buffer.of(0)]).toString('base64');
 }

@@ -1,6 +1,6 @@
 /**
- * Where services stand in etcd: each instance with everything, and those that take requests once more as clients of
- * gRPC find them. The layout is documented in docs/BACKENDS.md.
+ * Defines how services are stored in etcd. Every instance has a key with its full record. Instances that accept
+ * requests have a second key for gRPC clients. docs/BACKENDS.md describes both layouts.
  */
 
 import type { Entry } from '../backend.ts';
@@ -16,13 +16,13 @@ import {
 import { isOffered } from '../offered.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 
-/** The prefixes of keys; they end with a slash. */
+/** The key prefixes of both layouts. Each ends with a slash. */
 export interface EtcdPrefixes {
   readonly services: string;
   readonly grpc: string;
 }
 
-/** Says in gRPC's layout which endpoints are ours: they are read from the other layout. */
+/** Marks the gRPC endpoints that Folkmoot wrote. Readers skip these and use the full record instead. */
 const mark = 'folkmoot';
 
 export function serviceKey(
@@ -44,7 +44,10 @@ export function serviceValue(entry: Entry): string {
   return JSON.stringify(toStored(entry));
 }
 
-/** What gRPC's clients read; `undefined` if the instance takes no requests, which they could not see. */
+/**
+ * The value that gRPC clients read. Returns `undefined` if the instance accepts no requests, because these clients
+ * cannot see its health.
+ */
 export function endpointValue({ record }: Entry): string | undefined {
   if (!isOffered(record)) return undefined;
   const { address, port } = record;
@@ -52,7 +55,10 @@ export function endpointValue({ record }: Entry): string | undefined {
   return JSON.stringify({ Op: 0, Addr: `${host}:${port}`, Metadata: mark });
 }
 
-/** Reads a key of either layout; `undefined`: it is no service; `null`: it repeats a key of the other layout. */
+/**
+ * Reads a key of either layout. Returns `undefined` if the value is not a service, and `null` if it duplicates a key of
+ * the other layout.
+ */
 export function readEntry(
   prefixes: EtcdPrefixes,
   key: string,

@@ -1,4 +1,4 @@
-/** Reads the services in etcd as of one revision, and watches them from there. */
+/** Reads all services from etcd at one revision, and watches for changes from that revision on. */
 
 import type { Entry, Sink } from '../backend.ts';
 import { noInstanceReason } from '../entry-json.ts';
@@ -11,15 +11,18 @@ import type { Range } from './etcd-keys.ts';
 import { readEntry } from './etcd-layout.ts';
 import type { EtcdPrefixes } from './etcd-layout.ts';
 
-/** Keys that are read at once; fewer if their values make the answer too large. */
+/** Maximum number of keys per read. The reader asks for fewer if the response would be too large. */
 const pageKeysMax = 500;
 
-/** Each watch takes a connection. With more services, one watch spans them all in each layout. */
+/**
+ * Maximum number of watches, because each needs a connection. With more services, one watch per layout covers all of
+ * them.
+ */
 const watchesMax = 8;
 
 export interface EtcdReaderOptions {
   readonly prefixes: EtcdPrefixes;
-  /** Which services to follow; `undefined`: all. */
+  /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
 }
 
@@ -43,7 +46,7 @@ export class EtcdReader {
     below.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
     const layouts = [prefixes.services, prefixes.grpc];
     this.#followed = layouts.flatMap((prefix) => below.map((name) => prefix + name));
-    // `a/` comes before `a/b/`, but its keys end later.
+    // The prefix `a/` sorts before `a/b/`, but its range ends later.
     const last = below.find((name) => below.at(-1)?.startsWith(name));
     this.#watched =
       this.#followed.length <= watchesMax
@@ -51,13 +54,13 @@ export class EtcdReader {
         : layouts.map((prefix) => rangeOf(`${prefix}${below[0]}`, `${prefix}${last}`));
   }
 
-  /** Resolves if etcd serves: any read that is not `serializable` needs a leader. */
+  /** Resolves if etcd has a leader. Any read works as a probe, unless it is `serializable`. */
   async probe(signal: AbortSignal): Promise<void> {
     const range = { key: this.#watched[0]?.key, keys_only: true };
     await this.#client.ask('kv/range', range, signal);
   }
 
-  /** As `Backend.follow`. */
+  /** Implements `Backend.follow`. */
   async follow(sink: Sink, signal: AbortSignal): Promise<void> {
     const entries = new Map<string, Entry>();
     let revision = 0;
@@ -101,7 +104,7 @@ export class EtcdReader {
     }
   }
 
-  /** Reads a range as of a revision; 0: as of the first answer. */
+  /** Reads a range in pages, at revision `asOf`. If `asOf` is 0, the first page decides the revision. */
   async *#pages(range: Range, asOf: number, signal: AbortSignal): AsyncGenerator<RangeAnswer> {
     let { key } = range;
     let revision = asOf;

@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/etcd`: the registry of services on etcd, instead of gossip. */
+/** The public exports of `folkmoot/etcd`: a service registry that uses etcd instead of gossip. */
 
 export { connectEtcd, etcdDefaults } from './connect-etcd.ts';
 export type { EtcdOptions } from './connect-etcd.ts';

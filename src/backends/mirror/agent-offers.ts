@@ -1,6 +1,6 @@
 /**
- * Offers services by the RPC port of an agent. The agent outlives this process, so each service has a TTL check that
- * is renewed from here, and is deregistered when that expires.
+ * Registers services through an agent's RPC port. The agent outlives this process, so each service gets a TTL check
+ * that this process renews. The agent deregisters the service when that check expires.
  */
 
 import { FolkmootError } from '../../model/error.ts';
@@ -10,13 +10,13 @@ import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { ExtensionName } from '../../ports/rpc/server/extensions.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
-/** The name of that check. */
+/** The name of the TTL check that the mirror renews. */
 const lifeCheck = 'mirror';
 
-/** How many renewals fit into a TTL. */
+/** The number of renewals within one TTL. */
 const renewalsPerTtl = 3;
 
-/** The fields of a copy that came with 0.3.0. */
+/** The service fields that were added in 0.3.0. */
 const wideFields: ReadonlySet<string> = new Set([
   'taggedAddresses',
   'warningWeight',
@@ -26,16 +26,16 @@ const wideFields: ReadonlySet<string> = new Set([
 export class AgentOffers implements CopyTarget {
   readonly #client: RpcClient;
   readonly #ttlMs: number;
-  /** What the agent is to have, by id. */
+  /** The services that the agent should have, by id. */
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
   #renewing: Promise<void> | undefined;
-  /** Resolves when the replacements that have begun are over. */
+  /** Resolves when all pending replacements of orphaned copies have finished. */
   #replaced: Promise<unknown> = Promise.resolve();
-  /** Whether the agent is older than 0.3.0, and knows no {@link wideFields}. */
+  /** Whether the agent is older than 0.3.0, and therefore rejects the {@link wideFields}. */
   #isNarrow = false;
 
-  /** `client` has to reconnect by itself. It is closed with the offers. */
+  /** `client` must reconnect by itself. Disposing of this object closes it. */
   constructor(client: RpcClient, ttlMs: number) {
     this.#client = client;
     this.#ttlMs = ttlMs;
@@ -51,7 +51,7 @@ export class AgentOffers implements CopyTarget {
     const id = input.id ?? input.service;
     if (orphan === undefined) await this.#put(id, input);
     else {
-      // One after another, so that one free place on the agent is enough for a takeover.
+      // Replace one copy at a time, so that the agent needs room for only one extra service.
       const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
       this.#replaced = replaced.catch(() => undefined);
       await replaced;
@@ -70,7 +70,7 @@ export class AgentOffers implements CopyTarget {
     try {
       await Promise.all([...this.#inputs.keys()].map((id) => this.#deregister(id)));
     } catch {
-      // What is not deregistered expires.
+      // Any remaining services expire by their TTL.
     }
     await this.#client.close();
   }
@@ -80,11 +80,11 @@ export class AgentOffers implements CopyTarget {
       await this.#put(id, input);
     } catch (error) {
       if (!isRefused(error) || !error.message.includes('The limit ')) throw error;
-      // There is no room for both, not even for a moment.
+      // The agent has no room for both copies, so the old copy has to go first.
       await this.#deregister(orphan);
       return this.#put(id, input);
     }
-    // If this fails, it expires.
+    // If this fails, the old copy expires by its TTL.
     return this.#deregister(orphan).catch(() => undefined);
   }
 
@@ -99,7 +99,10 @@ export class AgentOffers implements CopyTarget {
     await this.#send('folkmoot-update', { ...fields, id });
   }
 
-  /** Registers a service. The agent may have it already, if the answer to an earlier request was lost. */
+  /**
+   * Registers a service. If the agent already has it, because the response to an earlier request was lost, the service
+   * is updated instead.
+   */
   async #put(id: string, input: ServiceInput): Promise<void> {
     try {
       await this.#send('folkmoot-register', this.#withLife(input));
@@ -113,7 +116,7 @@ export class AgentOffers implements CopyTarget {
     }
   }
 
-  /** Sends a service, without the fields that the agent does not know. */
+  /** Sends a service. For an older agent, the fields that it rejects are left out. */
   async #send(command: ExtensionName, service: object): Promise<void> {
     if (!this.#isNarrow) {
       try {
@@ -144,7 +147,7 @@ export class AgentOffers implements CopyTarget {
       await this.#client.ask('folkmoot-deregister', { id });
     } catch (error) {
       if (!isRefused(error)) throw error;
-      // The agent has no such service any more.
+      // The agent no longer has the service.
     }
   }
 
@@ -160,7 +163,7 @@ export class AgentOffers implements CopyTarget {
     }
   }
 
-  /** The agent has started again, or could not be reached for so long that the service expired. */
+  /** Registers a service that the agent has lost, either in a restart or because its TTL expired. */
   async #registerAgain(id: string, input: ServiceInput): Promise<void> {
     if (!this.#inputs.has(id)) return;
     try {

@@ -1,17 +1,20 @@
-/** Which of several mirrors works: the one that has run longest. They see each other as a service on the target. */
+/**
+ * Elects the active mirror of a group: the mirror that has run longest. Each mirror registers itself as a service on
+ * the target, so that the others can see it.
+ */
 
 import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import { mirrorService } from '../../registry/comparison.ts';
 
 export interface MirrorCandidate {
   readonly name: string;
-  /** Mirrors that do the same work are of one group. */
+  /** Mirrors that do the same work have the same group. */
   readonly group: string;
-  /** When it was started, in milliseconds since the Unix epoch. */
+  /** When the mirror started, in milliseconds since the Unix epoch. */
   readonly since: number;
 }
 
-/** A mirror listens on no port, but agents before 0.3.0 need one. This one is reserved, and nobody uses it. */
+/** A mirror listens on no port, but agents before 0.3.0 require one. Port 1 is reserved and unused. */
 const noPort = 1;
 
 export function candidateInput({ name, group, since }: MirrorCandidate): ServiceInput {
@@ -19,7 +22,7 @@ export function candidateInput({ name, group, since }: MirrorCandidate): Service
   return { service: mirrorService, id: `${mirrorService}/${name}`, port: noPort, meta };
 }
 
-/** The name of the mirror of this group that is to work; `undefined`: the target shows none yet. */
+/** Returns the name of the group's active mirror, or `undefined` if the target lists no mirror yet. */
 export function chosenMirror(
   target: readonly ServiceInstance[],
   group: string,
@@ -33,7 +36,7 @@ export function chosenMirror(
   return first?.name;
 }
 
-/** The names of all mirrors that run, of any group. */
+/** Returns the names of all running mirrors, in any group. */
 export function candidateNames(target: readonly ServiceInstance[]): readonly string[] {
   return target.filter(isCandidate).map(nameOf);
 }

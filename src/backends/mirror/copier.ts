@@ -1,4 +1,6 @@
-/** Keeps copies on a side as they are wanted: the latest state wins, and what failed is tried again. */
+/**
+ * Keeps the copies on the target in sync with the wanted copies. The latest state wins, and failed writes are retried.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -8,17 +10,17 @@ import { endpointKey } from '../../registry/comparison.ts';
 import { reasonOf } from '../../model/check-result.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
-/** How many copies are written at once. */
+/** Maximum number of copies that are written concurrently. */
 const writesMax = 16;
 
-/** How often the checks of a copy are reported although nothing changed: a TTL check cannot last for ever. */
+/** Check results are reported again after this time even if nothing has changed, because a TTL cannot be infinite. */
 const reportAgainMs = 24 * 60 * 60 * 1_000;
 
 interface Kept {
   readonly offer: OfferedCopy;
-  /** As it was written last, with the statuses that were reported last. */
+  /** The copy as it was last written, with the last reported check statuses. */
   readonly input: ServiceInput;
-  /** When all its checks were reported last. */
+  /** When all checks of the copy were last reported. */
   readonly reportedAt: number;
 }
 
@@ -31,7 +33,7 @@ export interface CopierOptions {
 export class Copier {
   readonly #options: CopierOptions;
   readonly #kept = new Map<string, Kept>();
-  /** Why a copy could not be written, by its id. */
+  /** The reason for each failed write, by the id of the copy. */
   #failures: ReadonlyMap<string, string> = new Map();
   #wanted: ReadonlyMap<string, ServiceInput> = new Map();
   #orphans: ReadonlyMap<string, string> = new Map();
@@ -42,14 +44,14 @@ export class Copier {
     this.#options = options;
   }
 
-  /** How many copies there are. */
+  /** The number of copies on the target. */
   get size(): number {
     return this.#kept.size;
   }
 
   /**
-   * Resolves when all has been tried. Call it again with the same copies to repeat what failed. `orphans`: the ids of
-   * the copies that new ones replace, by endpoint.
+   * Writes the wanted copies, and resolves when each has been tried. Call it again to retry failed writes. `orphans`
+   * maps an endpoint to the id of a dead mirror's copy, which the new copy replaces.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
@@ -64,7 +66,7 @@ export class Copier {
     return this.#writing;
   }
 
-  /** Ends these copies, and leaves the others as they are. */
+  /** Deregisters these copies and keeps the others. */
   async drop(ids: ReadonlySet<string>): Promise<void> {
     const kept = [...this.#kept].filter(([id]) => !ids.has(id));
     return this.keep(new Map(kept.map(([id, { input }]) => [id, input])));
@@ -75,7 +77,7 @@ export class Copier {
       this.#isDue = false;
       const failures = new Map<string, string>();
       const ids = new Set([...this.#wanted.keys(), ...this.#kept.keys()]).values();
-      // The workers take from the same iterator.
+      // The concurrent loops share one iterator, so each id is written once.
       await Promise.all(
         Array.from({ length: writesMax }, async () => {
           for (const id of ids) {
@@ -89,7 +91,7 @@ export class Copier {
     }
   }
 
-  /** Resolves to the reason if it failed. */
+  /** Resolves to the reason if the write fails. */
   async #writeOne(id: string): Promise<string | undefined> {
     const { offers, now } = this.#options;
     const kept = this.#kept.get(id);
@@ -113,7 +115,7 @@ export class Copier {
     }
   }
 
-  /** Names each new reason once, with one of the copies that it concerns. */
+  /** Logs each new reason once, with the id of one affected copy as an example. */
   #warnOf(failures: ReadonlyMap<string, string>): void {
     const byReason = new Map<string, string[]>();
     for (const [id, reason] of failures) {
@@ -146,7 +148,7 @@ async function change(
   }
 }
 
-/** All but the statuses of the checks. */
+/** The service definition without the check statuses, which are reported separately. */
 function definitionOf(input: ServiceInput): object {
   return { ...input, checks: [...statusesOf(input).keys()] };
 }

@@ -1,4 +1,4 @@
-/** Which copies a mirror has to keep on its target. Pure. */
+/** Pure functions that decide which copies a mirror keeps on its target. */
 
 import { createHash } from 'node:crypto';
 
@@ -9,12 +9,12 @@ import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import { byEndpoint, endpointKey, isCopy, mirrorMark } from '../../registry/comparison.ts';
 import { candidateNames } from './candidates.ts';
 
-/** What the ids of all copies begin with, before the name of the mirror. */
+/** The id of every copy starts with this prefix, followed by the name of the mirror. */
 const idPrefix = 'mirror-';
 
 /**
- * The copies by id. Copies of other mirrors are not copied again, and what stands on the target in its own right needs
- * none: so mirrors in opposite directions leave each other's work alone.
+ * Returns the wanted copies, by id. Copies are never copied again, and an instance that is registered directly on the
+ * target needs no copy. Two mirrors in opposite directions therefore do not interfere.
  */
 export function wantedCopies(
   source: readonly ServiceInstance[],
@@ -45,8 +45,8 @@ export function replacedCopies(
 }
 
 /**
- * The ids of the copies that mirrors which have ended have left on the target, by their {@link endpointKey}. They
- * would expire by themselves, but may take the room that the next mirror's copies need.
+ * Returns the ids of the copies that dead mirrors have left on the target, by {@link endpointKey}. These copies would
+ * expire eventually, but until then they may use up the room that the new copies need.
  */
 export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<string, string> {
   const prefixes = candidateNames(target).map((name) => `${idPrefix}${name}/`);
@@ -56,10 +56,10 @@ export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<
   return new Map(orphans.map((copy) => [endpointKey(copy), copy.id]));
 }
 
-/** The longest id that agents before 0.3.0 take. */
+/** The longest id that agents before 0.3.0 accept. */
 const idBytesMax = 128;
 
-/** Readable if it is short enough for every registry. */
+/** The id contains the original's node and id. If that would be too long, it contains their hash instead. */
 function copyId(mirror: string, { node, id }: ServiceInstance): string {
   const original = `${node}/${id}`;
   const prefix = `${idPrefix}${mirror}/`;
@@ -85,7 +85,7 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
     ...(taggedAddresses !== undefined && { taggedAddresses }),
     ...(warningWeight !== undefined && { warningWeight }),
     ...(enableTagOverride !== undefined && { enableTagOverride }),
-    // Only the mirror reports them, at each change.
+    // The TTL is as long as possible, because the mirror reports each change of status itself.
     checks: checksOf(instance).map(({ name, status }) => ({
       name,
       ttlMs: timerMsMax,
@@ -94,8 +94,8 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
   };
 }
 
-/** A copy is on another node, so the checks of the original's node become one of its own. */
+/** A copy lives on another node, so the checks of the original's node become one extra check of the copy. */
 function checksOf(instance: ServiceInstance): readonly CheckSummary[] {
-  // The RPC port has added it already.
+  // Instances from the RPC port already have that extra check.
   return instance.checks.some(isOfNode) ? instance.checks : writtenChecks(instance);
 }

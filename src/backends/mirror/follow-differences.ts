@@ -1,4 +1,4 @@
-/** Follows two sides, and reports in what they differ. */
+/** Watches two registries and reports their differences. */
 
 import { combineLatest, concat, defer, of, switchMap, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -15,16 +15,16 @@ export interface Both<T> {
 }
 
 export interface Report {
-  /** How many instances there are to compare. */
+  /** The number of comparable instances on each side. */
   readonly instances: Both<number>;
   readonly differences: readonly LastingDifference[];
-  /** Why what is known of a side may be out of date; empty if it is not. */
+  /** For each side, the reason why its data may be outdated, or an empty string. */
   readonly outdated: Both<string>;
-  /** Whether there are no differences but those reported: younger ones may still pass. */
+  /** False while there are differences that are too recent to report, because they may still disappear. */
   readonly isSettled: boolean;
 }
 
-/** `now`: milliseconds since the Unix epoch. */
+/** `now` returns milliseconds since the Unix epoch. */
 export function followDifferences(
   { from, to }: Both<Side>,
   settleMs: number,

@@ -1,4 +1,4 @@
-/** The registry of a cluster as one side, by the RPC port of one of its agents. */
+/** A gossip cluster's registry as one side of a mirror or comparison. It is reached through an agent's RPC port. */
 
 import { Observable } from 'rxjs';
 
@@ -10,17 +10,17 @@ import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
 
-/** How long services are kept that an agent no longer knows after it has started again. */
+/** After an agent restarts, the services that it does not know yet are kept for this long. */
 const holdMs = 15_000;
 
-/** `connect` opens a client that reconnects by itself. */
+/** `connect` must return a client that reconnects by itself. */
 export async function gossipSide(
   connect: () => Promise<RpcClient>,
   services: readonly string[] | undefined,
 ): Promise<Side> {
   const client = await connect();
   const body = services === undefined ? {} : { services };
-  // Agents of this package send this type.
+  // The cast is safe, because Folkmoot's agents send this type.
   const ask = async () => (await client.ask('folkmoot-instances', body)) as InstancesAnswer;
   return {
     snapshot$: holdMissing(askedAfter(client.follow('folkmoot-changes', null), ask), holdMs),
@@ -30,8 +30,9 @@ export async function gossipSide(
 }
 
 /**
- * Asks after each signal, but never twice at once: for the signals that come meanwhile it asks once more. A request
- * that was lost with its connection, or came before the agent was ready, is made up for by the agent's first signal.
+ * Calls `ask` after each signal, with one request in flight at most. Signals that arrive during a request cause one
+ * more request. If the connection is lost or the agent is not ready, the error is ignored, because the agent signals
+ * again when it is back.
  */
 function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {

@@ -1,4 +1,7 @@
-/** Keeps what an agent knew while it starts again: a new process has to learn the cluster's services first. */
+/**
+ * Keeps an agent's instances for a while after the agent restarts, because the new process has to learn the cluster's
+ * services first.
+ */
 
 import { Observable } from 'rxjs';
 

@@ -1,4 +1,4 @@
-/** Remembers since when each difference between two registries has lasted. */
+/** Tracks how long each difference between two registries has lasted. */
 
 import { endpointKey } from '../../registry/comparison.ts';
 import type { Difference } from '../../registry/comparison.ts';
@@ -9,9 +9,9 @@ export interface LastingDifference extends Difference {
 }
 
 export interface Judgement {
-  /** Those that have lasted for `settleMs`. */
+  /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** When the next one will have lasted so long, if it stays; `undefined`: there is no younger one. */
+  /** When the next difference will reach `settleMs`, or `undefined` if no difference is waiting. */
   readonly nextAt: number | undefined;
 }
 
@@ -19,17 +19,17 @@ export class Ledger {
   readonly #settleMs: number;
   #since: ReadonlyMap<string, number> = new Map();
 
-  /** A change reaches two registries at different times: what is over within `settleMs` is no difference. */
+  /** A change reaches two registries at different times, so differences shorter than `settleMs` are ignored. */
   constructor(settleMs: number) {
     this.#settleMs = settleMs;
   }
 
-  /** Takes the present differences. What differs otherwise than before has still differed since then. */
+  /** Records the current differences. A difference keeps its start time as long as its endpoint differs in any way. */
   judge(differences: readonly Difference[], now: number): Judgement {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {
       const key = endpointKey(difference);
-      // A clock that was set back must not make a difference younger than none.
+      // If the clock was set back, the age must not become negative.
       const first = Math.min(this.#since.get(key) ?? now, now);
       since.set(key, first);
       return { ...difference, since: first };

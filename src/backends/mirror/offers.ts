@@ -1,4 +1,4 @@
-/** Offers services on one side for as long as this process lives. */
+/** The interface for registering copies on the target, where they last as long as this process. */
 
 import type { Registry, ServiceChange, ServiceInput } from '../../registry/api.ts';
 import type { CheckStatus } from '../../model/service.ts';
@@ -10,16 +10,16 @@ export interface OfferedCopy {
   deregister(): Promise<void>;
 }
 
-/** If the process dies, what it has registered here vanishes. Disposal deregisters all. */
+/** Services that are registered here vanish if the process dies. Disposal deregisters all of them. */
 export interface CopyTarget extends AsyncDisposable {
   /**
-   * Ids have to be unique among all processes that offer services on this side. `orphan`: the id of the same copy by
-   * a mirror that has ended, which a target with little room removes.
+   * Ids must be unique among all processes that register on this target. `orphan` is the id of a dead mirror's copy of
+   * the same instance. A target with limited room removes that copy.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
-/** The side has to end what is not renewed within the TTL, as the registries on servers do. */
+/** The registry must expire the services of a dead process, as Consul, etcd and ZooKeeper do. */
 export function registryOffers(registry: Registry): CopyTarget {
   return {
     register: (input) => registry.register(input),

@@ -1,4 +1,4 @@
-/** Opens a side by its URL. */
+/** Opens one side of a mirror or comparison from its URL. */
 
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
@@ -12,7 +12,7 @@ import { servers } from './servers.ts';
 import type { Variables, ServerLocation, ServerKind } from './servers.ts';
 
 export interface SideTools {
-  /** Connects to an agent, for `gossip`. */
+  /** Connects to an agent. It is called if the side is `gossip`. */
   connectAgent(this: void): Promise<RpcClient>;
   readonly environment: Variables;
   /** Default: all services. */
@@ -22,10 +22,10 @@ export interface SideTools {
 
 const gossip = 'gossip';
 
-/** @throws FolkmootError `ERR_OPTION` for a URL that is not valid; the errors of connecting. */
+/** @throws FolkmootError `ERR_OPTION` for an invalid URL, or the error of the failed connection. */
 export async function openSide(text: string, tools: SideTools): Promise<Side> {
   const { logger, environment, connectAgent } = tools;
-  // Mirrors have to see each other, whichever services they copy.
+  // Mirrors find each other through this service, so it is always followed.
   const services = tools.services && [...tools.services, mirrorService];
   if (text === gossip) return gossipSide(connectAgent, services);
   const { scheme = '', rest = '' } = /^(?<scheme>[a-z]+):\/\/(?<rest>.*)$/.exec(text)?.groups ?? {};
@@ -34,15 +34,15 @@ export async function openSide(text: string, tools: SideTools): Promise<Side> {
     const known = [gossip, ...Object.keys(servers).map((name) => `${name}://host:port`)];
     throw urlError(text, `is no registry: give ${known.join(' or ')}.`);
   }
-  const place = placeOf(text, rest, kind);
+  const location = locationOf(text, rest, kind);
   const options = { logger, ...(services !== undefined && { services }) };
   const connect: ConnectServer = (more) =>
-    kind.connect(place, { ...options, ...more }, environment);
+    kind.connect(location, { ...options, ...more }, environment);
   return serverSide(connect, services);
 }
 
 /** Parses `host:port,host:port?name=value`. */
-function placeOf(
+function locationOf(
   text: string,
   rest: string,
   { port, settings: known }: ServerKind,
@@ -56,15 +56,15 @@ function placeOf(
     throw urlError(text, `has the setting '${unknown}': there are ${names.join(', ')}.`);
   }
   const given = hosts === '' ? ['127.0.0.1'] : hosts.split(',');
-  const places = given.map((host) => (/:\d+$/.test(host) ? host : `${host}:${port}`));
-  if (match !== null && places.every((host) => URL.canParse(`http://${host}`))) {
+  const withPorts = given.map((host) => (/:\d+$/.test(host) ? host : `${host}:${port}`));
+  if (match !== null && withPorts.every((host) => URL.canParse(`http://${host}`))) {
     return {
-      hosts: places,
+      hosts: withPorts,
       isTls: settings.get('tls') === 'true',
       settings: new Map(settings),
     };
   }
-  throw urlError(text, 'is not valid: give scheme://host:port, or several hosts between commas.');
+  throw urlError(text, 'is not valid: give scheme://host:port, or several hosts separated by commas.');
 }
 
 function urlError(text: string, reason: string): FolkmootError {

@@ -1,4 +1,4 @@
-/** Keeps the services of one side in the other, unless another mirror of the same group already does. */
+/** Copies the services of one side to the other, unless another mirror of the same group is already active. */
 
 import {
   combineLatest,
@@ -20,9 +20,9 @@ import type { Both } from './follow-differences.ts';
 import type { Side } from './side.ts';
 
 export interface MirrorState {
-  /** The mirror that works; `undefined`: none is chosen yet. */
+  /** The name of the active mirror, or `undefined` if none is elected yet. */
   readonly working: string | undefined;
-  /** How many copies this one keeps. */
+  /** The number of copies that this mirror keeps. */
   readonly copies: number;
 }
 
@@ -31,20 +31,20 @@ export interface MirrorOptions extends MirrorCandidate {
   /** How long copies stay when their mirror dies. */
   readonly ttlMs: number;
   readonly stop$: Observable<unknown>;
-  /** Called when all that is known has been copied. */
+  /** Called after each round of copying. */
   copied(this: void, state: MirrorState): void;
   warn(this: void, text: string): void;
 }
 
 /**
- * A dead mirror has to be noticed before its copies vanish, so that the next one can replace them in time: it is a
- * candidate for this part of their TTL.
+ * A mirror's own registration has this fraction of the copies' TTL. The next mirror then notices a dead mirror early
+ * enough to replace its copies before they expire.
  */
 const candidateShare = 1 / 3;
-/** How often in a TTL what failed is tried again. */
+/** The number of times that failed writes are retried within one TTL. */
 const triesPerTtl = 3;
 
-/** Runs until `stop$` emits; then the copies are removed, or left to the next mirror. */
+/** Runs until `stop$` emits. The copies are then removed or handed over to the next mirror. */
 export async function runMirror(options: MirrorOptions): Promise<void> {
   const { sides, ttlMs, name, group, stop$, copied, warn } = options;
   const { from, to } = sides;
@@ -71,7 +71,10 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
   await handOver(to, copier, options);
 }
 
-/** If there is another mirror, waits until it has copied everything too, so that no service is missing meanwhile. */
+/**
+ * If there is another mirror, waits until it has made its own copies, so that no service is missing during the
+ * handover.
+ */
 async function handOver(to: Side, copier: Copier, { name, group, ttlMs }: MirrorOptions) {
   const left$ = to.snapshot$.pipe(
     filter(({ instances }) => chosenMirror(instances, group) !== name),

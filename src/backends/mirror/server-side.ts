@@ -1,4 +1,4 @@
-/** A registry on a server, such as Consul, as one side. */
+/** A registry on a server, such as Consul, as one side of a mirror or comparison. */
 
 import { auditTime, map, merge, startWith } from 'rxjs';
 
@@ -11,7 +11,7 @@ import { registryOffers } from './offers.ts';
 import { gatherMs } from './side.ts';
 import type { Side, Snapshot } from './side.ts';
 
-/** Copies may be as large as the originals, to which the limits of another registry have applied. */
+/** Copies get the highest possible limits, because the source registry may allow larger services than the default. */
 const widest = Object.fromEntries(
   (
     [
@@ -28,7 +28,7 @@ const widest = Object.fromEntries(
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
-/** `services`: default all. `connect` opens a registry with the given options, beside those that say where the server is. */
+/** `connect` opens a registry on the server with additional options. `services` defaults to all services. */
 export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
@@ -45,7 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // It only writes, and to follow a service can take a connection.
+      // This registry only writes. It follows a single service, because each followed service can cost a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

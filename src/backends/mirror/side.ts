@@ -1,4 +1,4 @@
-/** One of the two registries that are compared or mirrored, whatever it is on. */
+/** One of the two registries that are compared or mirrored, on gossip or on a server. */
 
 import type { Observable } from 'rxjs';
 
@@ -8,19 +8,19 @@ import type { CopyTarget } from './offers.ts';
 export interface Snapshot {
   /** All instances of the chosen services, in any state. */
   readonly instances: readonly ServiceInstance[];
-  /** Why some of them may be out of date; empty if they are not. */
+  /** The reason why the instances may be outdated, or an empty string. */
   readonly outdated: string;
 }
 
 export interface Side extends AsyncDisposable {
-  /** Emits the present state at first, and again after changes. */
+  /** Emits the current state on subscription, and again after each change. */
   readonly snapshot$: Observable<Snapshot>;
   /**
-   * Opens a connection of its own to offer services on this side. `name` is unique among them; `ttlMs`: how long
-   * the services stay if this process dies.
+   * Opens a separate connection for registering services on this side. `name` must be unique among such connections.
+   * `ttlMs` is how long the services stay if this process dies.
    */
   offers(this: void, name: string, ttlMs: number): Promise<CopyTarget>;
 }
 
-/** Changes of a server's registry within this time are emitted together. */
+/** Changes within this time are emitted as one snapshot. */
 export const gatherMs = 100;

@@ -1,4 +1,4 @@
-/** Opens a registry on ZooKeeper, and checks its options. */
+/** Validates the options and opens a registry on ZooKeeper. */
 
 import { openServerRegistry } from '../server-registry.ts';
 import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
@@ -14,12 +14,18 @@ import { ZooKeeperBackend } from './zookeeper-backend.ts';
 import { isPath } from './zookeeper-layout.ts';
 
 export interface ZooKeeperOptions extends ServerRegistryOptions {
-  /** Hosts and ports, such as `'zk-1:2181,zk-2:2181/chroot'`. Default `'127.0.0.1:2181'`. */
+  /**
+   * The hosts and ports of the servers, with an optional chroot path, such as `'zk-1:2181,zk-2:2181/chroot'`. Default
+   * `'127.0.0.1:2181'`.
+   */
   readonly servers?: string | readonly string[];
-  /** Who asks, with `password` (scheme `digest`). Below the paths that it creates, others can then only read. */
+  /**
+   * The user name for `digest` authentication, to be given with `password`. Other users can then only read the paths
+   * that this registry creates.
+   */
   readonly user?: string;
   readonly password?: string;
-  /** Below which path services are. Default `'/folkmoot/services'`. */
+  /** The base path of the full service records. Default `'/folkmoot/services'`. */
   readonly path?: string;
   /** The base path of Curator's service discovery. Default `'/folkmoot/curator'`. */
   readonly curatorPath?: string;
@@ -43,9 +49,10 @@ export const zooKeeperDefaults = Object.freeze({
 const defaultPort = 2_181;
 
 /**
- * Connects to ZooKeeper, and resolves when all services were read.
+ * Connects to ZooKeeper, and resolves after the first complete read of the services.
  *
- * @throws FolkmootError `ERR_OPTION`; `ERR_BACKEND` if ZooKeeper refuses it; `ERR_BACKEND_CONNECTION`.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if ZooKeeper refuses a request, or
+ * `ERR_BACKEND_CONNECTION` if ZooKeeper cannot be reached.
  */
 export async function connectZooKeeper(options: ZooKeeperOptions = {}): Promise<Registry> {
   refuseUnknown('', options, zooKeeperOptions);
@@ -72,7 +79,7 @@ export async function connectZooKeeper(options: ZooKeeperOptions = {}): Promise<
   return openServerRegistry(backend, resolved);
 }
 
-/** The address that a node would advertise; that of loopback if there is none for others. */
+/** Returns the private address that a node would advertise, or 127.0.0.1 if the machine has none. */
 function ownAddress(): string {
   try {
     return privateAddress({ ip: '0.0.0.0', port: 0 }).ip;
@@ -96,7 +103,7 @@ function parseServers(input: unknown): {
   return { servers, chroot: chroot === '' || chroot === '/' ? '' : parsePath('servers', chroot) };
 }
 
-/** Checks a path by ZooKeeper's rules, and removes a slash at its end. */
+/** Validates a ZooKeeper path and removes a trailing slash. */
 function parsePath(option: string, value: unknown): string {
   const path = typeof value === 'string' ? value.replace(/\/$/, '') : '';
   if (isPath(path)) return path;

@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/zookeeper`: the registry of services on ZooKeeper, instead of gossip. */
+/** The public exports of `folkmoot/zookeeper`: a service registry that uses ZooKeeper instead of gossip. */
 
 export { connectZooKeeper, zooKeeperDefaults } from './connect-zookeeper.ts';
 export type { ZooKeeperOptions } from './connect-zookeeper.ts';

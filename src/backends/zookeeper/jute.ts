@@ -1,4 +1,7 @@
-/** Jute, the encoding of ZooKeeper's protocol: integers in network order, texts and bytes after their length. */
+/**
+ * Jute, the encoding of ZooKeeper's protocol. Integers are big-endian. Strings and byte arrays are prefixed with their
+ * length.
+ */
 
 export class JuteWriter {
   readonly #parts: Buffer[] = [];
@@ -27,7 +30,7 @@ export class JuteWriter {
     return this.bytes(Buffer.from(value));
   }
 
-  /** All that was written, after its length. */
+  /** Returns the written bytes, prefixed with their length. */
   toFrame(): Buffer {
     const length = Buffer.alloc(4);
     length.writeInt32BE(this.#parts.reduce((sum, part) => sum + part.length, 0));
@@ -40,7 +43,7 @@ export class JuteWriter {
   }
 }
 
-/** Reads what a server has sent. Throws a `RangeError` if there is less than was promised. */
+/** Reads a message from a server. Throws a `RangeError` if the message is truncated. */
 export class JuteReader {
   readonly #buffer: Buffer;
   #at = 0;
@@ -61,7 +64,7 @@ export class JuteReader {
     return value;
   }
 
-  /** A length of -1 stands for no bytes. */
+  /** A length of -1 means no bytes. */
   bytes(): Buffer {
     const length = Math.max(0, this.int());
     const end = this.#at + length;
@@ -83,7 +86,7 @@ export class JuteReader {
   }
 }
 
-/** Joins the parts of a stream to frames. */
+/** Reassembles length-prefixed frames from the chunks of a stream. */
 export class Frames {
   #parts: Buffer[] = [];
   #length = 0;
@@ -93,7 +96,7 @@ export class Frames {
     this.#bytesMax = bytesMax;
   }
 
-  /** Returns the frames that are complete with this part, without their lengths. */
+  /** Returns the frames that this chunk completes, without their length prefixes. */
   add(part: Buffer): readonly Buffer[] {
     this.#parts.push(part);
     this.#length += part.length;

@@ -1,8 +1,11 @@
-/** Keeps a session with a ZooKeeper cluster: over one connection at a time, to the next server when one fails. */
+/**
+ * Keeps a session with a ZooKeeper cluster. It uses one connection at a time, and moves to the next server when the
+ * connection fails.
+ */
 
 import type { Login } from '../access-options.ts';
-import { patienceOf } from '../patience.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';
+import { within } from '../../system/within.ts';
 import { ZkConnection } from './zk-connection.ts';
 import type { ZkSession } from './zk-connection.ts';
 
@@ -15,11 +18,11 @@ export interface ZkClientOptions {
   readonly servers: readonly ZkServer[];
   readonly tls: CheckTls | undefined;
   readonly login: Login | undefined;
-  /** How long the session is to last without a connection. */
+  /** The session timeout to ask the server for. */
   readonly timeoutMs: number;
 }
 
-/** How long the end of a session may take. */
+/** How long to wait for the server to close the session. */
 const closeMsMax = 1_000;
 
 export class ZkClient {
@@ -33,7 +36,7 @@ export class ZkClient {
     this.#options = options;
   }
 
-  /** How long the session lasts without a connection, as the server has decided. */
+  /** The session timeout that the server has granted. */
   get timeoutMs(): number {
     return this.#session?.timeoutMs ?? this.#options.timeoutMs;
   }
@@ -42,7 +45,7 @@ export class ZkClient {
     return this.#options.login !== undefined;
   }
 
-  /** Returns the connection, which is opened if there is none. */
+  /** Returns the current connection, or opens a new one. */
   async connect(signal: AbortSignal): Promise<ZkConnection> {
     if (this.#connection?.isOpen === true) return this.#connection;
     this.#opening ??= this.#open(signal).finally(() => {
@@ -51,21 +54,19 @@ export class ZkClient {
     return this.#opening;
   }
 
-  /** Ends the session, and with it what was written in it. */
+  /** Closes the session, which deletes its ephemeral nodes. */
   async close(): Promise<void> {
     const connection = this.#connection;
     if (connection?.isOpen !== true) return;
-    const timer = setTimeout(() => connection.end(new Error('no answer')), closeMsMax);
-    await connection.ask('closeSession').catch(() => undefined);
-    clearTimeout(timer);
+    // Without an answer, the session expires by itself.
+    await within(closeMsMax, connection.ask('closeSession')).catch(() => undefined);
     connection.end(new Error('closed'));
   }
 
   async #open(signal: AbortSignal): Promise<ZkConnection> {
     const { servers, timeoutMs, tls, login } = this.#options;
     const server = servers[this.#at] as ZkServer; // `#at` is always within the list, which is not empty.
-    const patienceMs = patienceOf(timeoutMs);
-    const settings = { ...server, tls, login, timeoutMs, patienceMs };
+    const settings = { ...server, tls, login, timeoutMs };
     try {
       const connection =
         (await ZkConnection.open({ ...settings, session: this.#session }, signal)) ??
@@ -73,7 +74,7 @@ export class ZkClient {
       if (connection === undefined) throw new Error('the server opens no session');
       this.#session = connection.session;
       this.#connection = connection;
-      // A server that has lost its cluster ends its connections.
+      // A server that has lost its quorum closes its connections, so try the next server.
       connection.ended.catch(() => this.#useNext());
       return connection;
     } catch (error) {

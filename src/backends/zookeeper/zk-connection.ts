@@ -1,16 +1,16 @@
-/** One connection to a ZooKeeper server, by ZooKeeper's own protocol: `zookeeper.jute` of its sources describes it. */
+/** One connection to a ZooKeeper server. The file `zookeeper.jute` in ZooKeeper's source code defines the protocol. */
 
 import { connect as connectTcp } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
 import type { Login } from '../access-options.ts';
-import { patienceOf } from '../patience.ts';
+import { requestTimeoutMsOf } from '../server-options.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';
 import { tlsOptions } from '../../checks/tls-options.ts';
 import { Frames, JuteReader, JuteWriter } from './jute.ts';
 
-/** The kinds of requests that are used here. */
+/** The opcodes of the requests that Folkmoot uses. */
 export const operations = {
   create: 1,
   delete: 2,
@@ -43,14 +43,14 @@ export const errors = {
   throttled: -127,
 } as const;
 
-/** The numbers of messages that are no replies to an ordinary request. */
+/** The reserved request ids (xids) for watch events and for authentication. */
 const eventXid = -1;
 const authXid = -4;
 
-/** Maximum size of a message from a server: the names of all instances of a service. */
+/** Maximum size of a message from a server. The largest message lists the names of all instances of a service. */
 const frameBytesMax = 64 * 1024 * 1024;
 
-/** An error that a server has answered with. */
+/** An error code that the server has returned. */
 export class ZkError extends Error {
   readonly code: number;
 
@@ -64,7 +64,7 @@ export class ZkError extends Error {
 export interface ZkSession {
   readonly id: bigint;
   readonly password: Uint8Array;
-  /** What the server has made of the time that was asked for. */
+  /** The session timeout that the server has granted. */
   readonly timeoutMs: number;
 }
 
@@ -73,11 +73,9 @@ export interface ZkConnectionOptions {
   readonly port: number;
   readonly tls: CheckTls | undefined;
   readonly login: Login | undefined;
-  /** The session to go on with. */
+  /** The session to resume. */
   readonly session: ZkSession | undefined;
   readonly timeoutMs: number;
-  /** How long the server may take to open the session. */
-  readonly patienceMs: number;
 }
 
 interface Pending {
@@ -97,7 +95,7 @@ export class ZkConnection {
   #xid = 0;
   #silence: NodeJS.Timeout | undefined;
   #welcome: ((reader: JuteReader) => void) | undefined;
-  /** Called with the path of each node below a watch that has changed. */
+  /** Called with the path of each watched node that has changed. */
   changed: (path: string) => void = ignore;
 
   private constructor(socket: Socket) {
@@ -116,7 +114,8 @@ export class ZkConnection {
     options: ZkConnectionOptions,
     signal: AbortSignal,
   ): Promise<ZkConnection | undefined> {
-    const { host, port, tls, login, session, timeoutMs, patienceMs } = options;
+    const { host, port, tls, login, session, timeoutMs } = options;
+    const waitMs = requestTimeoutMsOf(timeoutMs);
     const socket =
       tls === undefined
         ? connectTcp({ host, port })
@@ -126,8 +125,8 @@ export class ZkConnection {
     const stop = (): void => connection.end(signal.reason as Error);
     signal.addEventListener('abort', stop);
     const timer = setTimeout(() => {
-      connection.end(new Error(`${host}:${port} did not answer within ${patienceMs} ms`));
-    }, patienceMs);
+      connection.end(new Error(`${host}:${port} did not answer within ${waitMs} ms`));
+    }, waitMs);
     try {
       signal.throwIfAborted();
       const isOpen = await connection.#begin(session, timeoutMs);
@@ -164,9 +163,9 @@ export class ZkConnection {
   }
 
   /**
-   * Sends a request, whose fields `write` adds, and returns the reply.
+   * Sends a request and returns the reply. `write` adds the fields of the request.
    *
-   * @throws ZkError if the server answers with an error; any other error if the connection is lost.
+   * @throws ZkError if the server returns an error. Any other error means that the connection is lost.
    */
   ask(
     operation: keyof typeof operations,
@@ -183,10 +182,11 @@ export class ZkConnection {
     for (const { reject } of this.#pending.splice(0)) reject(reason);
   }
 
-  /** Opens a session, or takes up a former one. Returns whether there is one. */
+  /** Opens a new session or resumes `former`. Returns false if the session has expired. */
   async #begin(former: ZkSession | undefined, timeoutMs: number): Promise<boolean> {
     const { id = 0n, password = Buffer.alloc(16) } = former ?? {};
-    // Servers that lag behind are made to catch up by `sync`, instead of by the last change that was seen.
+    // The last seen transaction id is sent as 0, so that even a restored server accepts the connection. `sync` makes a
+    // lagging server catch up instead.
     const request = new JuteWriter().int(0).long(0n).int(timeoutMs).long(id).bytes(password);
     const answered = new Promise<JuteReader>((resolve) => {
       this.#welcome = resolve;
@@ -220,14 +220,14 @@ export class ZkConnection {
     });
   }
 
-  /** Ends the connection if the server is silent for too long while an answer is due. */
+  /** Closes the connection if a reply is pending and the server stays silent for too long. */
   #expect(): void {
     clearTimeout(this.#silence);
     if (this.#pending.length === 0) return;
-    const patienceMs = patienceOf(this.session.timeoutMs);
+    const waitMs = requestTimeoutMsOf(this.session.timeoutMs);
     this.#silence = setTimeout(() => {
-      this.end(new Error(`no answer within ${patienceMs} ms`));
-    }, patienceMs);
+      this.end(new Error(`no answer within ${waitMs} ms`));
+    }, waitMs);
   }
 
   #take(part: Buffer): void {
@@ -262,5 +262,5 @@ export class ZkConnection {
 }
 
 function ignore(): void {
-  // Nobody wants to know.
+  // Does nothing, on purpose.
 }

@@ -1,4 +1,4 @@
-/** Requests about single nodes of ZooKeeper, which need not exist. */
+/** Requests for single ZooKeeper nodes. A missing node is not an error. */
 
 import { FolkmootError } from '../../model/error.ts';
 import type { JuteReader } from './jute.ts';
@@ -17,7 +17,7 @@ export interface ZkNode extends Stat {
 
 const checkAccess = 'Check the user, the password, and the access control lists of the paths.';
 
-/** Errors that will not pass by themselves, and what to do about them. */
+/** The permanent errors, each with advice for the user. */
 const remedies: ReadonlyMap<number, string> = new Map([
   [errors.unimplemented, 'It has to be ZooKeeper 3.6 or later.'],
   [errors.badArguments, "Check the paths and the service's name, which cannot be '.' or '..'."],
@@ -29,43 +29,43 @@ const remedies: ReadonlyMap<number, string> = new Map([
   [errors.quotaExceeded, 'Raise the quota of the path.'],
 ]);
 
-/** Paths of the children of a node. */
+/** The paths of a node's children. */
 export async function childrenOf(
   connection: ZkConnection,
   path: string,
 ): Promise<readonly string[]> {
-  try {
-    const reply = await connection.ask('getChildren', (body) => body.text(path).flag(false));
-    return reply.texts().map((name) => `${path}/${name}`);
-  } catch (error) {
-    if (isError(error, errors.noNode)) return [];
-    throw error;
-  }
+  const reply = await askIfThere(connection, 'getChildren', path);
+  return reply?.texts().map((name) => `${path}/${name}`) ?? [];
 }
 
 export async function readNode(
   connection: ZkConnection,
   path: string,
 ): Promise<ZkNode | undefined> {
-  try {
-    const reply = await connection.ask('getData', (body) => body.text(path).flag(false));
-    return { data: reply.text(), ...readStat(reply) };
-  } catch (error) {
-    if (isError(error, errors.noNode)) return undefined;
-    throw error;
-  }
+  const reply = await askIfThere(connection, 'getData', path);
+  return reply && { data: reply.text(), ...readStat(reply) };
 }
 
 export async function statOf(connection: ZkConnection, path: string): Promise<Stat | undefined> {
+  const reply = await askIfThere(connection, 'exists', path);
+  return reply && readStat(reply);
+}
+
+/** Reads without setting a watch. Returns `undefined` if the node does not exist. */
+async function askIfThere(
+  connection: ZkConnection,
+  operation: 'getChildren' | 'getData' | 'exists',
+  path: string,
+): Promise<JuteReader | undefined> {
   try {
-    return readStat(await connection.ask('exists', (body) => body.text(path).flag(false)));
+    return await connection.ask(operation, (body) => body.text(path).flag(false));
   } catch (error) {
     if (isError(error, errors.noNode)) return undefined;
     throw error;
   }
 }
 
-/** Deletes a node if it is there, and has this version; -1: any. */
+/** Deletes a node if it exists and has the given version. Version -1 matches any version. */
 export async function deleteNode(
   connection: ZkConnection,
   path: string,
@@ -93,7 +93,7 @@ export function isError(error: unknown, code: number): boolean {
   return error instanceof ZkError && error.code === code;
 }
 
-/** Makes an error of a refusal. */
+/** Runs `ask`, and turns a permanent ZooKeeper error into `ERR_BACKEND`. */
 export async function request<T>(name: string, ask: () => Promise<T>): Promise<T> {
   try {
     return await ask();

@@ -1,4 +1,4 @@
-/** ZooKeeper as the server of a registry. All that a registry writes is ephemeral, and vanishes with its session. */
+/** The backend for ZooKeeper. All entries are ephemeral nodes, which vanish when the session ends. */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
@@ -13,13 +13,13 @@ import { followServices } from './zookeeper-reader.ts';
 import type { ZooKeeperReaderOptions } from './zookeeper-reader.ts';
 
 export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
-  /** The address of this machine, for a server on it. */
+  /** Returns this machine's address. It is used if the server is reached over loopback. */
   ownAddress(this: void): string;
 }
 
-/** What may be there of a service of this registry. */
+/** The nodes that the server may have for one of this registry's services. */
 interface Written {
-  /** Below both of the layouts, also under a former name of the service. */
+  /** Paths relative to the base path of each layout. They include paths under earlier names of the service. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
 }
@@ -28,16 +28,16 @@ const ephemeral = 1;
 const container = 4;
 const permissions = { read: 1, all: 31 };
 
-/** So many times a node may be created or deleted by others while it is written. */
+/** Maximum number of attempts to write a node that other clients are creating or deleting at the same time. */
 const attemptsMax = 5;
 
 export class ZooKeeperBackend implements Backend {
   readonly product = 'ZooKeeper';
   readonly #client: ZkClient;
   readonly #options: ZooKeeperBackendOptions;
-  /** By the id of the service. */
+  /** Keyed by service id. */
   readonly #written = new Map<string, Written>();
-  /** Whether the server can have anything of this registry. */
+  /** False until the first write. Until then there is nothing to audit. */
   #hasWritten = false;
 
   constructor(client: ZkClient, options: ZooKeeperBackendOptions) {
@@ -67,10 +67,10 @@ export class ZooKeeperBackend implements Backend {
     const path = pathOf(entry);
     const before = this.#written.get(id)?.paths ?? [];
     this.#hasWritten = true;
-    // An answer may be lost after the server has done it.
+    // Record the path first, because the server may apply the write even if its reply is lost.
     this.#written.set(id, { paths: new Set([...before, path]), session });
     await request('create', async () => {
-      // The service of an id can change, and with it the path.
+      // An id can be registered again under another service name, which changes the path.
       for (const former of before) {
         if (former !== path) await this.#delete(connection, former);
       }
@@ -100,7 +100,7 @@ export class ZooKeeperBackend implements Backend {
     if (own !== undefined) this.#written.delete(entry.record.id);
   }
 
-  /** Any answer renews the session; this one comes from the leader, whose changes the server then has as well. */
+  /** Any request renews the session. `sync` also makes the server catch up with the leader. */
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const connection = await request('connect', () => this.#client.connect(signal));
     await request('sync', () => connection.ask('sync', (body) => body.text('/')));
@@ -131,7 +131,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes the nodes of this session that belong to no service, unless they are written again meanwhile. */
+  /** Deletes this session's nodes that belong to no service. A node that was written again in the meantime is kept. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
@@ -147,7 +147,7 @@ export class ZooKeeperBackend implements Backend {
     );
   }
 
-  /** Writes an ephemeral node of this session, in place of whatever is there. */
+  /** Writes an ephemeral node of this session, and replaces any existing node at that path. */
   async #store(connection: ZkConnection, path: string, data: string): Promise<void> {
     const bytes = Buffer.from(data);
     for (let attempt = 1; ; attempt += 1) {
@@ -168,7 +168,7 @@ export class ZooKeeperBackend implements Backend {
     }
   }
 
-  /** Creates what is missing above a node: containers, which ZooKeeper deletes when they are empty. */
+  /** Creates the missing parents of a node. They are container nodes, which ZooKeeper deletes once they are empty. */
   async #createParents(connection: ZkConnection, path: string): Promise<void> {
     const names = path.split('/').slice(1, -1);
     for (const index of names.keys()) {
@@ -177,7 +177,7 @@ export class ZooKeeperBackend implements Backend {
         await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
-        // ZooKeeper checks the right to create before it looks whether the node is there.
+        // ZooKeeper checks the permission first, so it may refuse to create a node that already exists.
         if (!(await isThere(connection, parent))) throw error;
       }
     }
@@ -191,7 +191,7 @@ export class ZooKeeperBackend implements Backend {
   ): Promise<void> {
     await connection.ask(kind === container ? 'createContainer' : 'create', (body) => {
       body.text(path).bytes(data);
-      // Below what a user has created, others may read only.
+      // With a login, the access control list gives other users read access only.
       const { isSecured } = this.#client;
       if (isSecured) body.int(2).int(permissions.all).text('auth').text('').int(permissions.read);
       else body.int(1).int(permissions.all);
@@ -207,7 +207,10 @@ export class ZooKeeperBackend implements Backend {
   }
 }
 
-/** Newer releases refuse to describe a node that may not be read, which tells that it is there. */
+/**
+ * Newer ZooKeeper versions refuse `exists` for a node that the user may not read. That refusal shows that the node
+ * exists.
+ */
 async function isThere(connection: ZkConnection, path: string): Promise<boolean> {
   try {
     return (await statOf(connection, path)) !== undefined;

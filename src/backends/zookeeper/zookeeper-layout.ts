@@ -1,24 +1,27 @@
 /**
- * Where services stand in ZooKeeper: each instance with everything, and those that take requests once more as Apache
- * Curator has them. The layout is documented in docs/BACKENDS.md.
+ * Defines how services are stored in ZooKeeper. Every instance has a node with its full record. Instances that accept
+ * requests have a second node in Apache Curator's format. docs/BACKENDS.md describes both layouts.
  */
 
 import type { Entry } from '../backend.ts';
 import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entry-json.ts';
 import { isOffered } from '../offered.ts';
 
-/** The paths below which services are. */
+/** The base paths of both layouts. */
 export interface ZkPaths {
   readonly services: string;
   readonly curator: string;
 }
 
-/** Whether ZooKeeper takes a path. */
+/** Whether a string is a valid ZooKeeper path. */
 export function isPath(path: string): boolean {
   return /^(?:\/(?!\.{1,2}(?:\/|$))[^/\p{Cc}\uD800-\uF8FF\uFFF0-\u{10FFFF}]+)+$/u.test(path);
 }
 
-/** The path of an instance below either of them. Commas in names are encoded. */
+/**
+ * The path of an instance, relative to either base path. Commas in names are URL-encoded, so a comma can separate node
+ * and id.
+ */
 export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `/${encodeURIComponent(record.service)}/${idOf({ node, record })}`;
 }
@@ -31,7 +34,10 @@ export function serviceData(entry: Entry): string {
   return JSON.stringify(toStored(entry));
 }
 
-/** What Curator reads; `undefined` if the instance takes no requests, which not all of its readers could see. */
+/**
+ * The data that Curator reads. Returns `undefined` if the instance accepts no requests, because some readers of this
+ * layout ignore `enabled`.
+ */
 export function curatorData(entry: Entry): string | undefined {
   const { record, epoch } = entry;
   if (!isOffered(record)) return undefined;
@@ -47,13 +53,17 @@ export function curatorData(entry: Entry): string | undefined {
     serviceType: 'DYNAMIC',
     uriSpec: null,
     enabled: true,
-    // Curator passes over what follows: the one is for those who read the layout of Nerve, the other says that it is ours.
+    // Curator ignores the next two fields. `host` is for readers of Nerve's format. `folkmoot` marks the node as
+    // written by Folkmoot.
     host: address,
     folkmoot: true,
   });
 }
 
-/** Reads a node of either layout; `undefined`: it is no service; `null`: it repeats a node of the other layout. */
+/**
+ * Reads a node of either layout. Returns `undefined` if the data is not a service, and `null` if it duplicates a node
+ * of the other layout.
+ */
 export function readEntry(
   paths: ZkPaths,
   path: string,

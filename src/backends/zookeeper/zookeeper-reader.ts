@@ -1,4 +1,4 @@
-/** Reads the services in ZooKeeper, and follows them by recursive watches. */
+/** Reads the services in ZooKeeper, and follows their changes with recursive watches. */
 
 import type { Entry, Sink } from '../backend.ts';
 import { noInstanceReason } from '../entry-json.ts';
@@ -12,13 +12,13 @@ import type { ZkPaths } from './zookeeper-layout.ts';
 
 export interface ZooKeeperReaderOptions {
   readonly paths: ZkPaths;
-  /** Which services to follow; `undefined`: all. */
+  /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
 }
 
 const recursive = 1;
 
-/** As `Backend.follow`. */
+/** Implements `Backend.follow`. */
 export async function followServices(
   connection: ZkConnection,
   { paths, services }: ZooKeeperReaderOptions,
@@ -27,7 +27,7 @@ export async function followServices(
 ): Promise<void> {
   const entries = new Map<string, Entry>();
   let isRead = false;
-  // Answers come in the order of the requests, so the last one about a path is the latest.
+  // Replies arrive in request order, so the last reply for a path has the newest data.
   const read = async (path: string): Promise<void> => {
     const node = await readNode(connection, path).catch(skipping(path, sink));
     const entry = node && readEntry(paths, path, node.data, node.changedAt);
@@ -61,7 +61,9 @@ export async function followServices(
   await abortable(connection.ended, signal);
 }
 
-/** Each node has an access control list of its own, so others can keep theirs from being read. */
+/**
+ * Returns an error handler that skips unreadable nodes. Other users can protect their nodes with access control lists.
+ */
 function skipping(path: string, sink: Sink): (error: unknown) => undefined {
   return (error) => {
     if (!isError(error, errors.noAuth)) throw error;
@@ -69,7 +71,7 @@ function skipping(path: string, sink: Sink): (error: unknown) => undefined {
   };
 }
 
-/** Whether a path is that of an instance, and not of a service or of a root. */
+/** Whether a path names an instance, rather than a service or a base path. */
 function isInstance({ services, curator }: ZkPaths, path: string): boolean {
   return [services, curator].some(
     (root) => path.startsWith(`${root}/`) && path.slice(root.length + 1).split('/').length === 2,
