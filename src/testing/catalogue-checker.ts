@@ -1,7 +1,6 @@
 /**
- * Checks the catalogue of one process instance of a node after each step. The state that it has for
- * an owner must be one that the owner really had, must never go back, and may only be kept for
- * known members.
+ * Checks a node's catalogue after each step, for the lifetime of one process. The node's copy of an owner's services
+ * must be a state that the owner really had. The copy must never go back in time, and may exist only for known members.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -18,18 +17,15 @@ import {
 } from './catalogue-history.ts';
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
-/** Up to this number of owners, all of them are checked after each step … */
+/** With up to this many owners, every owner is checked after each step. */
 const ownersSwept = 16;
 /**
- * … and with more owners, only after this number of steps. Owners that are reported as changed are
- * always checked.
+ * With more owners, all of them are checked once in this many steps. Owners that are reported as changed are always
+ * checked.
  */
 const stepsPerSweep = 64;
 
-/**
- * The tag of members that take part in the registry. It contains their epoch: `1:<epoch in base
- * 36>`, or `1-2:…`.
- */
+/** The tag that marks members with a registry. Its value includes their epoch: `1:<epoch in base 36>` or `1-2:…`. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services: a body sets a service, `null` deletes it. */
@@ -51,23 +47,23 @@ export class CatalogueChecker {
   readonly #node: CheckedNode;
   readonly #history: CatalogueHistory;
   readonly #isFull: boolean;
-  /** The head of each owner when it was last checked. */
+  /** The head (epoch and version) of each owner at the last check. */
   readonly #seen = new Map<string, OwnerHead>();
   /** The last heads of owners that have left, but are not forgotten yet. */
   readonly #gone = new Map<string, OwnerHead>();
-  /** The services that this node offers, and the changes that were requested since. */
+  /** The services that this node was last seen to offer. */
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
-  /** The epoch of each tag that was parsed. */
+  /** Caches the epoch of each parsed tag value. */
   readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;
 
   /**
-   * `known`: the state that this process instance takes over from an earlier one. `isFull`: also
-   * check what the node knows of other owners. Otherwise only its own services are recorded, so
-   * that other nodes can be checked against them.
+   * `known` is the state that this process inherits from an earlier engine. With `isFull`, the node's copies of other
+   * owners are checked too. Without it, the checker only records the node's own services, as a reference for other
+   * nodes.
    */
   constructor(
     node: CheckedNode,
@@ -123,8 +119,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks all owners: that their changes were reported, and that they may be in the catalogue. An
-   * owner without services need not be reported.
+   * Checks for every owner that its changes were reported and that it is allowed in the catalogue. An owner without
+   * services need not be reported.
    */
   #sweep(catalogue: CatalogueView): void {
     let count = 0;
@@ -226,7 +222,7 @@ export class CatalogueChecker {
     return this.#epochs.get(tag);
   }
 
-  /** Checks that the node's own services are the result of its first requests, in order, without a later one. */
+  /** Checks that the node's own services equal the result of applying the first n requests in order, for some n. */
   #checkOwn(catalogue: CatalogueView): void {
     const head = catalogue.self;
     const before = this.#ownHead;
@@ -259,10 +255,7 @@ export class CatalogueChecker {
   }
 }
 
-/**
- * Whether an owner's state consists of these services, regardless of the version in which each was
- * changed.
- */
+/** Whether an owner's state has exactly these services. Their versions are ignored. */
 export function sameBodies(state: OwnerState, wanted: ReadonlyMap<string, Uint8Array>): boolean {
   if (state.size !== wanted.size) return false;
   for (const [id, body] of wanted) {

@@ -10,14 +10,13 @@ import type { SimulatedNode } from './simulated-node.ts';
 interface Holder {
   readonly node: SimulatedNode;
   readonly catalogue: CatalogueView;
-  /** Its own services. */
+  /** The services that this node itself offers. */
   readonly state: OwnerState;
 }
 
 /**
- * Describes one case in which a live node knows other services than their owner offers, or an owner
- * offers other services than it was asked to. Services of members that are gone must not be known,
- * except those of failed members.
+ * Describes the first mismatch: a live node's copy differs from what the owner offers, or an owner offers other
+ * services than it was told to. Nodes may keep the services of failed members, but not of members that have left.
  */
 export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string | undefined {
   const holders = new Map<string, Holder>();
@@ -78,7 +77,7 @@ function differenceOfStates(holder: Holder, owners: readonly Holder[]): string |
   return undefined;
 }
 
-/** Describes services of a member that does not offer any. */
+/** Describes services that a node still has for a member that offers none. */
 function leftover(
   { node, catalogue }: Holder,
   there: { readonly holders: ReadonlyMap<string, Holder>; readonly paused: ReadonlySet<string> },

@@ -1,4 +1,4 @@
-/** Records every state that the services of each owner ever had. A replica may show only these. */
+/** Records every state that each owner's services ever had. A replica may show only one of these states. */
 
 import type { CatalogueEntry, OwnerHead } from '../model/catalogue-message.ts';
 import type { Bytes } from '../model/message.ts';
@@ -9,12 +9,12 @@ export type OwnerState = ReadonlyMap<string, CatalogueEntry>;
 
 export const nothing: OwnerState = new Map();
 
-/** Grows during the simulation, as its trace does: by one state for each change. */
+/** Grows by one state for each change, for as long as the simulation runs. */
 export class CatalogueHistory {
   readonly #owners = new Map<string, Map<number, Map<number, OwnerState>>>();
 
   /**
-   * Records the current state of an owner. Returns a problem if it had another state at the same
+   * Records the current state of an owner. Returns a problem if a different state was already recorded for the same
    * version.
    */
   record(head: OwnerHead, state: OwnerState): string | undefined {
@@ -31,7 +31,7 @@ export class CatalogueHistory {
     return undefined;
   }
 
-  /** The state that the owner had at this head; `undefined`: it never had this head. */
+  /** Returns the owner's state at this epoch and version, or `undefined` if the owner never had that version. */
   at({ owner, epoch, version }: OwnerHead): OwnerState | undefined {
     return this.#owners.get(owner)?.get(epoch)?.get(version);
   }
@@ -78,7 +78,7 @@ export function describeHead(head: OwnerHead | undefined): string {
   return head === undefined ? 'nothing' : `${head.owner}@${head.epoch}.${head.version}`;
 }
 
-/** Ids with their versions, at most ten. */
+/** Lists up to ten service ids with their versions. */
 export function describeState(state: OwnerState): string {
   const ids = [...state.values()].map(({ id, version }) => `${id}@${version}`);
   const shown = ids.slice(0, 10).join(' ');

@@ -1,6 +1,6 @@
 /**
- * Simulates how the main thread handles a node's catalogue. It reads changes at times of its own,
- * keeps them for the next instance of the engine, and has every step checked.
+ * Simulates how the main thread handles a node's catalogue. It reads changes at random times, keeps them for the next
+ * engine after a restart, and runs the checker after each step.
  */
 
 import { resumeVersionSkip } from '../catalogue/order.ts';
@@ -15,12 +15,12 @@ import { describeHead, describeState, nothing, sameState, stateOf } from './cata
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
 /**
- * The probability that the main thread reads the changes after a step. It is low, so that a lost
- * engine takes unread changes with it.
+ * The probability that the main thread reads the changes after a step. It is low, so that unread changes are often lost
+ * when an engine dies.
  */
 const readRate = 0.05;
 
-/** `own`: only the node's own services are recorded, so that other nodes can be checked against them. */
+/** With `own`, the node's own services are recorded as a reference for other nodes, and nothing else is checked. */
 export type CatalogueChecks = 'all' | 'own' | 'none';
 
 interface KnownOwner {
@@ -34,7 +34,7 @@ export class CatalogueSide {
   readonly #checks: CatalogueChecks;
   readonly #random: Random;
   readonly #known = new Map<string, KnownOwner>();
-  /** Owners that have changed since the last step, and since the main thread last read the changes. */
+  /** The owners that have changed since the last step. */
   readonly #stepMarks = new Set<string>();
   readonly #unreadMarks = new Set<string>();
   #checker: CatalogueChecker;
@@ -68,16 +68,16 @@ export class CatalogueSide {
   }
 
   /**
-   * The limits that the catalogue was opened with, by this process instance or an earlier one;
-   * `undefined`: it was never opened.
+   * The limits that the catalogue was opened with, by this process or an earlier one. `undefined` if it was never
+   * opened.
    */
   get limits(): CatalogueLimits | undefined {
     return this.#limits;
   }
 
   /**
-   * How a new process opens its catalogue. The epoch is the time of its clock, unless the previous
-   * instance began in the same millisecond.
+   * Returns the settings with which a new process opens its catalogue. The epoch is the current time, but always higher
+   * than the previous epoch.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -86,17 +86,16 @@ export class CatalogueSide {
     return { limits, epoch: this.#lastEpoch };
   }
 
-  /** A new process knows nothing. */
+  /** Drops the main thread's copy, because a new process starts with nothing. */
   forget(): undefined {
     this.#known.clear();
     this.#begin();
   }
 
   /**
-   * How a new engine under the same main thread continues from what the main thread knows.
-   * `services` are to be put afterwards. They are complete, because the last changes may have been
-   * lost with the old engine. `without`: ids that the user has deregistered while there was no
-   * engine.
+   * Returns what a restarted engine needs to resume from the main thread's state. The caller must then put `services`,
+   * which lists all services, because the latest changes may have died with the old engine. `without` has the ids that
+   * the user deregistered while no engine was running.
    */
   resuming(
     without: readonly string[] = [],
@@ -180,7 +179,10 @@ export class CatalogueSide {
     this.#unreadMarks.clear();
   }
 
-  /** Applies the changes of one owner as the engine reports them. They must begin at the known version. */
+  /**
+   * Applies one owner's changes as the engine reports them. The changes must start at the version that is already
+   * known.
+   */
   #take(catalogue: CatalogueView, owner: string): void {
     const before = this.#known.get(owner);
     const delta = catalogue.since(owner, before?.head);
@@ -225,9 +227,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Makes the known owners and their epochs equal to those in the catalogue. Membership and
-   * catalogue are reported in one batch, so that a checkpoint never has one without the other. Only
-   * changes within an epoch may be missing.
+   * Copies the set of owners and their epochs from the catalogue. A real engine reports members and catalogue in one
+   * batch, so the two always match. Only changes within an epoch can lag behind.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

@@ -22,7 +22,7 @@ import { Trace } from './trace.ts';
 import type { TraceMode } from './trace.ts';
 import type { CheckMode, DriverStyle, EngineFactory, World } from './world.ts';
 
-/** Maximum number of packets, streams and timers in progress. A cluster of 10,000 has some 100,000. */
+/** Maximum number of pending packets, streams and timers. A cluster of 10,000 nodes has about 100,000. */
 export const occurrencesMax = 4_000_000;
 
 const never = (): boolean => false;
@@ -60,7 +60,7 @@ export class Cluster implements World<SimulatedNode> {
   readonly sharedWire: SharedWire | undefined;
   readonly network: SimulatedNetwork;
   readonly catalogues = new CatalogueHistory();
-  /** The scenario as a script, which errors include. */
+  /** The scenario as a script, to include in error messages. */
   script: string | undefined;
   readonly #tethers: TetherLinks;
   readonly #streams: SimulatedStreams;
@@ -97,7 +97,7 @@ export class Cluster implements World<SimulatedNode> {
     return this.#now;
   }
 
-  /** Occurrences handled so far. */
+  /** The number of packets, streams and timers handled so far. */
   get steps(): number {
     return this.#steps;
   }
@@ -144,8 +144,8 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   /**
-   * Advances time to `time`, and handles everything that occurs until then. Returns `false` if it
-   * stopped earlier, because `isHeldUp` returned `true` after an occurrence.
+   * Advances to `time` and handles everything that happens until then. Stops early and returns `false` as soon as
+   * `isHeldUp` returns `true`.
    */
   runTo(time: number, isHeldUp: () => boolean = never): boolean {
     const queue = this.#queue;

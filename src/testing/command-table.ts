@@ -23,19 +23,19 @@ export class CommandTable {
   readonly #open = new Map<number, OpenCommand>();
   #last = 0;
 
-  /** Leaves the ids below `first` to others. */
+  /** Reserves the ids below `first` for commands from another source. */
   keepBelow(first: number): void {
     this.#last = Math.max(this.#last, first);
   }
 
-  /** Registers a command. `done` is called when it is answered. `id`: its id, if it has one already. */
+  /** Registers a command, with a new id unless `id` is given. `done` is called when the command is answered. */
   add(command: Command, done: (() => void) | undefined, id = ++this.#last): PendingCommand {
     const pending: OpenCommand = { id, command, result: undefined, done };
     this.#open.set(id, pending);
     return pending;
   }
 
-  /** Sets the result, and returns the command; `undefined`: no command with this id is open. */
+  /** Sets the result of a command and returns the command. Returns `undefined` if no pending command has this id. */
   answer(id: number, result: CommandResult): OpenCommand | undefined {
     const pending = this.#open.get(id);
     this.#open.delete(id);

@@ -7,15 +7,15 @@ import { sameTags } from './node-checker.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
 /**
- * How live nodes must see members that are gone. `not-alive`: as failed or left, or not at all.
- * `agreed`: alike on all nodes that know them (nodes that join later do not learn of them, as in
- * Serf). `same`: alike on all nodes.
+ * The rule for members that have failed or left. With `not-alive`, each live node must list them as failed, as left, or
+ * not at all. With `agreed`, all nodes that list them must give them the same status. With `same`, all nodes must also
+ * list them, which fails for nodes that joined later.
  */
 export interface ConvergenceRules {
   readonly gone: 'not-alive' | 'agreed' | 'same';
 }
 
-/** Whether a node takes part now: it runs, is not paused, and has not begun to leave. */
+/** Whether a node is running, is not paused, and has not started to leave. */
 export function isLive(node: SimulatedNode): boolean {
   return node.isUp && !node.isPaused && node.localState === 'alive';
 }

@@ -1,4 +1,4 @@
-/** The member events that one simulated node has emitted: the last ones, and counts of all. */
+/** The member events that one simulated node has emitted. It keeps the latest events and counts all of them. */
 
 import { Listeners } from './listeners.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
@@ -32,12 +32,12 @@ export class SimulatedEventLog {
     return this.#kept.slice(-this.#keptMax);
   }
 
-  /** How many events of a kind there have been, ever. */
+  /** The total number of events of this kind. */
   count(kind: SimulatedEventKind): number {
     return this.#counts.get(kind) ?? 0;
   }
 
-  /** Calls `listener` with every event from now on. Returns a function that stops this. */
+  /** Calls `listener` with every future event. Returns a function that unsubscribes. */
   listen(listener: SimulatedEventListener): () => void {
     return this.#listeners.listen(listener);
   }

@@ -29,17 +29,14 @@ export interface ClusterConstraints {
 export interface FaultConstraints {
   /** The kinds of faults that may occur. Default: all. */
   readonly kinds?: readonly FaultKind[];
-  /**
-   * The names of actions that servers perform between faults. `play` is given the actions
-   * themselves. Default: none.
-   */
+  /** The names of actions that servers perform between faults. Pass the matching functions to `play`. Default: none. */
   readonly actions?: readonly string[];
 }
 
 export interface ScheduleConstraints extends ClusterConstraints, FaultConstraints {
   /** Maximum number of faults and actions, not counting waits. Default 8. */
   readonly faultsMax?: number;
-  /** Maximum wait between two of them, in virtual seconds. Default 60. */
+  /** Maximum wait between two faults or actions, in virtual seconds. Default 60. */
   readonly waitSecondsMax?: number;
   /** Minimum number of servers that run at any time. Default 1. */
   readonly runningMin?: number;

@@ -1,4 +1,4 @@
-/** The faults of a simulated world: those of the network and the clocks, and paused processes. */
+/** Injects faults into a simulation: network problems, wrong clocks and paused processes. */
 
 import type { Cluster } from './cluster.ts';
 import type { LinkConditions, Protocol } from './link.ts';
@@ -23,7 +23,7 @@ export class Faults {
     this.#node = node;
   }
 
-  /** Changes the network for all nodes. Rules for single links stay. */
+  /** Changes the default network conditions. Rules for single links still apply. */
   network(conditions: Partial<LinkConditions>): void {
     this.#cluster.network.change(conditions);
     this.#trace('network', JSON.stringify(conditions));
@@ -36,7 +36,7 @@ export class Faults {
     if (options.isOneWay !== true) this.#addRule(to, from, protocol, { isBlocked: true });
   }
 
-  /** Cuts nodes off from all others that exist now. */
+  /** Cuts these nodes off from all other nodes that exist now. */
   isolate(ids: readonly string[], options: CutOptions = {}): void {
     const protocol = options.protocol ?? 'all';
     const others = [...this.#cluster.nodes.keys()].filter((id) => !ids.includes(id));
@@ -93,8 +93,8 @@ export class Faults {
   }
 
   /**
-   * Makes a machine's clock run at another rate: at 1.01 it is one percent too fast. Throws
-   * `ERR_OPTION` if ≤ 0.
+   * Makes a machine's clock run fast or slow. At a rate of 1.01 it is one percent too fast. Throws `ERR_OPTION` unless
+   * the rate is positive.
    */
   setClockRate(id: string, rate: number): void {
     if (!(rate > 0)) {

@@ -1,12 +1,9 @@
-/** What waits in the kernel while a process is paused: datagrams, streams, and ends of streams. */
+/** The input that waits in the kernel while a process is paused: datagrams, new streams and stream endings. */
 
 import type { SimulatedStream, Datagram, ExchangeOutcome } from './occurrence.ts';
 import { ReceiveBuffer } from './receive-buffer.ts';
 
-/**
- * Maximum number of streams that a kernel completes for a process that does not accept them (the
- * listen backlog of Node.js).
- */
+/** Maximum number of incoming streams that wait to be accepted. This is the default listen backlog of Node.js. */
 export const backlogMax = 511;
 
 interface EndedExchange {
@@ -22,17 +19,17 @@ interface TetherEnd {
 export class KernelBuffer<Node> {
   readonly #datagrams: ReceiveBuffer<Datagram>;
   #connections: SimulatedStream<Node>[] = [];
-  // Bounded by the exchanges that the engine has open.
+  // This array needs no limit of its own, because the engine limits its open exchanges.
   #outcomes: EndedExchange[] = [];
   #timeouts: number[] = [];
-  // Bounded by the tethers that the engine holds.
+  // This array needs no limit of its own, because the engine limits its tethers.
   #tetherEnds: TetherEnd[] = [];
 
   constructor(receiveBufferBytes: number) {
     this.#datagrams = new ReceiveBuffer(receiveBufferBytes);
   }
 
-  /** The number of datagrams, streams and results of exchanges that wait. */
+  /** The number of waiting datagrams, streams and exchange results. */
   get size(): number {
     return this.#datagrams.size + this.#connections.length + this.#outcomes.length;
   }

@@ -3,7 +3,7 @@
 import type { Random } from '../model/random.ts';
 import { quantise } from './node-clock.ts';
 
-/** The travel time of a packet. */
+/** The latency of a packet. */
 export type Delay =
   | { readonly kind: 'uniform'; readonly minMs: number; readonly maxMs: number }
   /** A busy network: `minMs` plus an exponentially distributed delay of mean `tailMs`, at most `maxMs`. */
@@ -16,11 +16,11 @@ export type Delay =
 
 /** The conditions of one direction of a link. Rates are probabilities, 0 to 1. */
 export interface LinkConditions {
-  /** Datagrams that are lost. In a stream, a lost segment causes the delay of a retransmission. */
+  /** The probability that a datagram is lost. In a stream, a loss causes a retransmission delay instead. */
   readonly lossRate: number;
-  /** Datagrams that are delivered twice. */
+  /** The probability that a datagram is delivered twice. */
   readonly duplicateRate: number;
-  /** Datagrams that are delayed by up to `reorderMs` more, so that later ones overtake them. */
+  /** The probability that a datagram is delayed by up to `reorderMs` extra, so that later datagrams overtake it. */
   readonly reorderRate: number;
   readonly reorderMs: number;
   readonly delay: Delay;
@@ -59,7 +59,7 @@ export interface LinkRule {
   readonly conditions: Partial<LinkConditions>;
 }
 
-/** Draws a random travel time. */
+/** Draws a random latency. */
 export function drawDelay(delay: Delay, random: Random): number {
   switch (delay.kind) {
     case 'uniform':

@@ -3,7 +3,7 @@
 export class Listeners<T> {
   readonly #listeners = new Set<(value: T) => void>();
 
-  /** Calls `listener` with every value from now on. Returns a function that stops this. */
+  /** Calls `listener` with every future value. Returns a function that unsubscribes. */
   listen(listener: (value: T) => void): () => void {
     this.#listeners.add(listener);
     return () => {

@@ -1,4 +1,4 @@
-/** The member events that a simulated node emits: Serf's kinds, and two of SWIM's. */
+/** The member events that a simulated node emits: Serf's five kinds, plus suspicion and refutation. */
 
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';

@@ -8,12 +8,14 @@ import { quantise } from './node-clock.ts';
 /** Maximum number of rules. All of them are checked for each packet. */
 export const linkRulesMax = 256;
 
-/** Delay before a lost stream segment is sent again. It doubles each time (Linux's minimum). */
+/**
+ * The delay before a lost stream segment is retransmitted, which is Linux's minimum. It doubles with each further loss.
+ */
 const retransmissionTimeoutMs = 200;
 /** After this many losses in a row the delay stops growing. By then, the stream's own timeout ends it. */
 const retransmissionsMax = 8;
 
-/** The direction of traffic, as indexes of nodes. */
+/** A direction of traffic, given as the indexes of the sending and the receiving node. */
 export interface Route {
   readonly from: number;
   readonly to: number;
@@ -46,12 +48,12 @@ export class SimulatedNetwork {
     this.#conditions = { ...defaultConditions, ...conditions };
   }
 
-  /** The conditions where no rule says otherwise. */
+  /** The default conditions, for links without a rule. */
   get conditions(): LinkConditions {
     return this.#conditions;
   }
 
-  /** Changes the conditions where no rule says otherwise. */
+  /** Changes the default conditions. */
   change(conditions: Partial<LinkConditions>): void {
     this.#conditions = { ...this.#conditions, ...conditions };
   }
@@ -60,7 +62,7 @@ export class SimulatedNetwork {
     return this.#rules;
   }
 
-  /** Adds a rule, which overrides earlier ones; `undefined` if there are too many already. */
+  /** Adds a rule, which overrides earlier rules. Returns `undefined` if there are too many rules. */
   addRule(rule: Omit<LinkRule, 'id'>): LinkRule | undefined {
     if (this.#rules.length >= linkRulesMax) return undefined;
     this.#lastRule += 1;
@@ -88,7 +90,7 @@ export class SimulatedNetwork {
     return conditions;
   }
 
-  /** Decides what happens to a datagram of `bytes`. */
+  /** Decides what happens to a datagram that has `bytes` bytes. */
   datagram(route: Route, bytes: number, random: Random): Fate {
     const conditions = this.between(route, 'udp');
     if (conditions.isBlocked) return lost.cut;
@@ -100,7 +102,7 @@ export class SimulatedNetwork {
     return { kind: 'delivered', delayMs, copyDelayMs };
   }
 
-  /** The time that data on a stream takes in this direction; `undefined` if nothing passes. */
+  /** The latency of stream data in this direction, or `undefined` if the link is cut. */
   flight(route: Route, random: Random): number | undefined {
     const conditions = this.between(route, 'tcp');
     if (conditions.isBlocked) return undefined;

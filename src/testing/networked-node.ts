@@ -41,10 +41,7 @@ export abstract class NetworkedNode extends ObservedNode {
       world.checks === 'all' || (world.checks === 'sampled' && setup.index % sampleEvery === 0);
   }
 
-  /**
-   * The wire over which this node passes messages without encoding them. Fully checked nodes do not
-   * use it.
-   */
+  /** The shortcut that passes messages without encoding them. It is `undefined` for fully checked nodes. */
   get sharedWire(): SharedWire | undefined {
     const isShared = !this.isFullyChecked && !this.world.compression && isPlain(this.security);
     return isShared ? this.world.sharedWire : undefined;
@@ -60,7 +57,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return packet;
   }
 
-  /** Decodes what arrived on a stream, unless the message that was written there is known. */
+  /** Decodes the bytes from a stream, or reuses the original message if the shared wire still has it. */
   protected readStream(bytes: Uint8Array, isDialer: boolean): ReturnType<typeof readStream> {
     this.tally.streamReceived(bytes.length);
     const { security } = this;
@@ -70,7 +67,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return readStream({ bytes, cutAt, security, isDialer });
   }
 
-  /** Decodes a datagram from its bytes, or from the parts that were passed in their place. */
+  /** Decodes a datagram from its bytes, or from its `parts` if it was not encoded. */
   #openAnew({ bytes, parts, checksum }: Datagram): OpenedPacket {
     const { security } = this;
     if (parts === undefined) return openPacket(bytes, security);

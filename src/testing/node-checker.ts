@@ -1,7 +1,6 @@
 /**
- * Checks what must hold for one node after each step, whatever the network does. Facts are applied
- * to a second view, which must stay equal to the engine's. This way, each record can be compared
- * before and after a fact.
+ * Checks the invariants of one node after each step. The checker applies the node's facts to a second member list,
+ * which must stay equal to the engine's. That also lets it compare each member before and after a fact.
  */
 
 import type { EngineOptions } from '../core/options.ts';
@@ -12,11 +11,11 @@ import type { Member } from '../model/member.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 import type { SimulatedEngine } from './world.ts';
 
-/** After this many steps the whole view is compared, and not only the members that facts were about. */
+/** The whole member list is compared once in this many steps. Other steps compare only the members that changed. */
 const stepsPerFullCheck = 512;
-/** After this many steps the queues are checked. */
+/** The queues are checked once in this many steps. */
 const stepsPerQueueCheck = 64;
-/** A checksum is added to a packet that may be full already, as in memberlist. */
+/** As in memberlist, the checksum is added even to a full packet, so a packet may exceed its limit by this much. */
 const checksumBytes = 5;
 
 export class NodeChecker {
@@ -27,7 +26,7 @@ export class NodeChecker {
   #steps = 0;
   #problem: string | undefined;
 
-  /** `isFull`: also apply the facts, which needs a second view. */
+  /** With `isFull`, the checker also applies the facts to a second member list. */
   constructor(options: EngineOptions, engine: SimulatedEngine, isFull: boolean) {
     this.#options = options;
     this.#engine = engine;

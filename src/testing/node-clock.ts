@@ -26,8 +26,8 @@ export class NodeClock {
   }
 
   /**
-   * The time that a driver reads at virtual time `time`. A driver must never show its engine a
-   * falling time, so after a jump back the reading stands still until the clock has caught up.
+   * The time that a driver reads at virtual time `time`. An engine must never see time go backwards. After a backward
+   * jump, the reading therefore stands still until the clock has caught up.
    */
   read(time: number): number {
     const reading = this.wall(time);
@@ -35,12 +35,12 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /** Resets the reading for a new process, which is not bound by what an earlier one has read. */
+  /** Resets the reading for a new process, which may see an earlier time than the previous process did. */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }
 
-  /** The time that the clock shows to a new reader. After a jump back, it is less than before. */
+  /** The raw time of the clock. Unlike {@link read}, it goes down after a backward jump. */
   wall(time: number): number {
     return this.#base + (time - this.#since) * this.#rate;
   }

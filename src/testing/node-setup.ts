@@ -8,7 +8,7 @@ export interface SimulatedNodeSetup {
   readonly id: string;
   readonly index: number;
   readonly security: Security;
-  /** The initial error of its clock. */
+  /** The initial offset of the machine's clock. */
   readonly clockOffsetMs: number;
   /** Size of the kernel's receive buffer for datagrams. */
   readonly receiveBufferBytes: number;

@@ -1,4 +1,4 @@
-/** A simulated node as users of a simulation see it: they can read everything, and break nothing. */
+/** The read-only view of a simulated node. */
 
 import type { CatalogueView } from '../catalogue/view.ts';
 import type { EngineStats } from '../core/engine-stats.ts';
@@ -10,16 +10,13 @@ import type { UserOutputListener } from './user-output.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
 
 /**
- * Why a node does not run. With `host-down`, streams to it are not even refused. With
- * `thread-lost`, the rest of the process keeps its port.
+ * Why a node is not running. With `host-down`, connections to it time out instead of being refused. With `thread-lost`,
+ * the rest of the process keeps the port open.
  */
 export type DownReason =
   'not-started' | 'crashed' | 'thread-lost' | 'host-down' | 'stopped' | 'name-lost';
 
-/**
- * Returns the encoded results of the checks of a service instance of this node; `null`: there is no
- * such instance.
- */
+/** Returns the encoded check results of one of this node's services, or `null` if there is no such service. */
 export type OutputsListener = (id: string) => Uint8Array | null;
 
 export interface NodeView {
@@ -32,29 +29,26 @@ export interface NodeView {
   /** `undefined` while the node runs. */
   readonly downReason: DownReason | undefined;
   readonly localState: LocalState;
-  /** The members that it knows, or knew when it went down, including those in the state `none`. */
+  /** The members that the node knows, or knew when it went down. This includes members in the state `none`. */
   readonly members: ReadonlyMap<string, Member>;
-  /** The services of all members that it knows; `undefined` until its catalogue is open. */
+  /** The services that the node knows, of all members. `undefined` until its catalogue is open. */
   readonly catalogue: CatalogueView | undefined;
-  /** The status that it has for a member; `undefined` if it knows no member of that name. */
+  /** The status of a member as this node sees it, or `undefined` for an unknown name. */
   statusOf(name: string): MemberStatus | undefined;
   stats(): EngineStats;
   /** The last member events, oldest first. */
   readonly events: readonly SimulatedEvent[];
-  /** How many events of a kind there have been, ever. */
+  /** The total number of events of this kind. */
   eventCount(kind: SimulatedEventKind): number;
-  /** Calls `listener` with each member event from now on. Returns a function that stops this. */
+  /** Calls `listener` with each future member event. Returns a function that unsubscribes. */
   onEvent(listener: SimulatedEventListener): () => void;
   /**
-   * Calls `listener` with each user event, query, answer and change of the catalogue from now on.
-   * Returns a function that stops this.
+   * Calls `listener` with each future user event, query, answer and catalogue change. Returns a function that
+   * unsubscribes.
    */
   onOutput(listener: UserOutputListener): () => void;
   /** @deprecated The earlier name of {@link NodeView.onOutput}. */
   onTold(listener: UserOutputListener): () => void;
-  /**
-   * Sets the function that returns the results of the checks of this node's services. Without one,
-   * there are no results.
-   */
+  /** Sets the function that supplies the check results of this node's services. By default there are no results. */
   answerOutputs(listener: OutputsListener | undefined): void;
 }

@@ -12,18 +12,18 @@ export interface Datagram {
   readonly from: Address;
   /** The size in bytes. */
   readonly size: number;
-  /** The encoded datagram, except for a compound message that is passed as its `parts`. */
+  /** The encoded datagram. It is not used for a compound message that is passed as `parts`. */
   readonly bytes: Uint8Array;
   readonly parts: readonly Uint8Array[] | undefined;
   readonly checksum: boolean;
-  /** The decoded packet. Copies and checks with the same keys need not decode it again. */
+  /** Caches the decoded packet for duplicates and checkers that use the same keys. */
   opened: { readonly with: Security; readonly packet: OpenedPacket } | undefined;
 }
 
 /** A stream that a node has opened, with its request. */
 export interface SimulatedStream<Node = unknown> {
   readonly dialler: Node;
-  /** The process instance of the dialler. A restarted process does not receive the reply. */
+  /** Identifies the dialler's process, so that a restarted process does not receive the reply. */
   readonly diallerEpoch: number;
   readonly listener: Node;
   readonly exchange: number;
@@ -41,7 +41,7 @@ export type ExchangeOutcome =
 
 interface AtNode<Node> extends Scheduled {
   readonly node: Node;
-  /** The process instance that this is for. A later one ignores it. */
+  /** Identifies the process that this event is for. A restarted process ignores the event. */
   readonly epoch: number;
 }
 

@@ -6,14 +6,11 @@ import type { SimulatedEventKind } from './member-event.ts';
 import { describeTags } from './describe.ts';
 import type { RegistryOption } from './simulation-options.ts';
 
-/**
- * A condition that the cluster must meet. `at`: ids of the nodes that must see it; default: all
- * live nodes.
- */
+/** A condition that the cluster must meet. `at` lists the nodes that must see it, and defaults to all live nodes. */
 export type Expectation =
-  /** All live nodes see the same cluster. `gone`: how they must see members that are gone. */
+  /** All live nodes see the same cluster. `gone` sets the rule for failed and left members. */
   | { readonly kind: 'converged'; readonly gone?: ConvergenceRules['gone'] }
-  /** A member has this status; `unknown`: the nodes do not know the member. */
+  /** A member has this status. `unknown` means that the nodes do not know the member. */
   | {
       readonly kind: 'status';
       readonly name: string;
@@ -28,7 +25,7 @@ export type Expectation =
       readonly event: SimulatedEventKind;
       readonly at?: readonly string[];
     }
-  /** All live nodes with a registry know the same services: those that each of them offers. */
+  /** Every live node with a registry knows exactly the services that the others offer. */
   | { readonly kind: 'catalogues' }
   /** The nodes know exactly these services of a member, by id. */
   | {
@@ -208,7 +205,7 @@ function startDetails(operation: Extract<Operation, { kind: 'start' }>): string 
   return `${named}${at(ip)}${via(operation.via)}${tagged}${skewed}${registered}`;
 }
 
-/** The services with their contents, of which long ones are left out: `log-1=v2 log-2=(300 characters)`. */
+/** Formats services for a script. Long contents are replaced by their length: `log-1=v2 log-2=(300 characters)`. */
 function services(bodies: Readonly<Record<string, string>>): string {
   return list(
     Object.entries(bodies).map(([id, body]) => {

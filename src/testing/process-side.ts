@@ -1,10 +1,13 @@
-/** The process around a simulated engine, as far as the engine's machine depends on it. */
+/** The hooks through which a simulated machine calls the process that hosts its engine. */
 
 import type { Output } from '../core/output.ts';
 import type { DownReason } from './node-view.ts';
 
 export interface ProcessSide {
-  /** Called for each output of the engine. `true`: the process handles it, so the simulation must not. */
+  /**
+   * Called for each output of the engine. Returns `true` if the process handles the output, so that the simulation
+   * skips it.
+   */
   heard(output: Output): boolean;
   /** Called after a pause, when everything that arrived in the meantime was read. */
   resumed(): void;

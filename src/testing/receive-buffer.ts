@@ -1,8 +1,8 @@
 /** The receive buffer of a kernel. It keeps datagrams for a process up to a total size, then drops them. */
 
 /**
- * The memory that a datagram takes besides its bytes, because Linux counts its own overhead too.
- * The default buffer of 212,992 B was filled by 92 datagrams of 1,400 B, and by 256 of 60 B.
+ * The extra memory that Linux counts for each datagram. Measured: the default buffer of 212,992 B holds 92 datagrams of
+ * 1,400 B, or 256 of 60 B.
  */
 const datagramOverheadBytes = 768;
 
@@ -25,7 +25,7 @@ export class ReceiveBuffer<T> {
     return this.#dropped;
   }
 
-  /** Keeps a datagram of `bytes`. Returns `false` if it does not fit and was dropped. */
+  /** Stores a datagram that has `bytes` bytes. Returns `false` if it does not fit and was dropped. */
   push(item: T, bytes: number): boolean {
     const cost = bytes + datagramOverheadBytes;
     if (this.#bytes + cost > this.bytesMax) {

@@ -22,7 +22,7 @@ import type { KeyringReply, RecordedStep, Recording } from '../diagnostics/recor
 import { shownFact } from '../streams/json.ts';
 import { codec } from '../wire/codec.ts';
 
-/** One input of a replay, and what it has caused. */
+/** One input of a replay, and its effects. */
 export interface ReplayStep {
   /** The number of the input, where 1 is the first that the recorded engine ever processed. */
   readonly number: number;
@@ -32,29 +32,29 @@ export interface ReplayStep {
   readonly facts: readonly Fact[];
   /** All outputs of the engine, including facts. Empty if only facts are replayed. */
   readonly outputs: readonly Output[];
-  /** Every node known at this point. It is the same map at each step, and changes. */
+  /** Every node known at this point. All steps share this map, so copy it if you keep it. */
   readonly members: ReadonlyMap<string, Member>;
 }
 
 export interface ReplayOptions {
-  /** Called after each input, to examine what it has caused, or to stop in a debugger. */
+  /** Called after each input. Use it to inspect the effects or to set a breakpoint. */
   readonly onStep?: (step: ReplayStep) => void;
 }
 
 export interface ReplayResult {
   /**
-   * `engine`: a fresh engine has processed all inputs from its start. `facts`: the recording no
-   * longer has the start, or this version decides differently, so the recorded facts were applied to
-   * the members known at its first input.
+   * How the result was produced. `engine` means that a fresh engine processed all inputs from the start. `facts` means
+   * that the recorded facts were applied instead, because the recording lacks its start or this version behaves
+   * differently.
    */
   readonly by: 'engine' | 'facts';
   /** All facts, in order. */
   readonly facts: readonly Fact[];
-  /** Every node known at the end, by name, including those that are not members (any more). */
+  /** Every node known at the end, by name, including nodes that Serf does not list as members. */
   readonly members: ReadonlyMap<string, Member>;
   /** The number of inputs in the recording. */
   readonly inputs: number;
-  /** The number of the first input that caused something else than when it was recorded. */
+  /** The number of the first input whose effects differ from the recording. */
   readonly mismatchAt: number | undefined;
   /** What was different at that input. */
   readonly mismatch: 'facts' | 'outputs' | 'error' | undefined;
@@ -63,18 +63,18 @@ export interface ReplayResult {
 }
 
 /**
- * Replays a recording (`node.recording()`). The version of this package that made the recording
- * behaves identically. Another version may not: the result then has the recorded facts, and says
- * where this version differs.
+ * Replays a recording from `node.recording()`. The Folkmoot version that made the recording behaves identically. If
+ * another version behaves differently, the result has the recorded facts and says where the difference starts.
  *
- * @throws FolkmootError `ERR_OPTION` for bytes that are no recording.
+ * @throws FolkmootError `ERR_OPTION` if the bytes are not a recording.
  */
 export function replay(recording: Uint8Array, options: ReplayOptions = {}): ReplayResult {
   const read = readRecording(recording);
   if (read.dropped > 0) return byFacts(read, options);
   const trial = byEngine(read, {});
   const { mismatchAt, mismatch } = trial;
-  // Later inputs answer what the recorded engine has sent, so this engine would derive facts that never were.
+  // Stop the engine here. Later inputs are replies to what the recorded engine sent, so this engine would derive false
+  // facts from them.
   if (mismatch === 'facts' || mismatch === 'outputs')
     return { ...byFacts(read, options), mismatchAt, mismatch };
   return options.onStep === undefined ? trial : byEngine(read, options);

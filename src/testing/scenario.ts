@@ -43,10 +43,7 @@ export function runScenario(scenario: Scenario, options: SimulationOptions = {})
   };
 }
 
-/**
- * Applies operations to a simulation that the caller has created. `mark` and `no-event` work across
- * all of them.
- */
+/** Applies operations one at a time to an existing simulation. It remembers the last `mark` between operations. */
 export class ScenarioRun {
   readonly #simulation: Simulation;
   readonly #waitsMs: number[] = [];
@@ -171,7 +168,7 @@ export class ScenarioRun {
   }
 }
 
-/** The ids of the services that a node knows of a member. */
+/** The ids of a member's services, as this node knows them. */
 function serviceIds({ catalogue }: NodeView, owner: string): readonly string[] {
   return catalogue === undefined ? [] : [...stateOf(catalogue, owner).keys()];
 }

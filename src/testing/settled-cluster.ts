@@ -1,4 +1,7 @@
-/** The state of a cluster in which all have known each other for long. Its nodes share these records. */
+/**
+ * Builds the state of a long-running cluster in which all nodes know each other. The nodes share the member records to
+ * save memory.
+ */
 
 import type { EngineOptions } from '../core/options.ts';
 import { evolve } from '../model/evolve.ts';
@@ -6,7 +9,7 @@ import type { Members } from '../model/evolve.ts';
 import { ownVersions } from '../model/versions.ts';
 import { codec } from '../wire/codec.ts';
 
-/** `at` is the time of the nodes' clocks. */
+/** `at` is the current time on the nodes' clocks. */
 export function settledState(
   nodes: readonly EngineOptions[],
   at: number,

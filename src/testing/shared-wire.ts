@@ -1,9 +1,8 @@
 /**
- * Passes packets and streams between simulated nodes without encoding and decoding the same bytes a
- * thousand times. An alive, suspect or dead message that a thousand nodes pass on is encoded once
- * and decoded once. A compound message is passed as its parts, and only its length is real. A
- * push/pull is encoded, for its length, but not decoded. The result is the same as with real bytes,
- * which a test verifies.
+ * Saves simulated nodes from encoding and decoding the same bytes again and again. A gossiped alive, suspect or dead
+ * message is encoded and decoded only once. A compound message is passed as its parts, and only its length is computed.
+ * A push/pull is encoded to get its length, but is not decoded. A test verifies that the result is the same as with
+ * real bytes.
  */
 
 import type { Codec, Decoded } from '../core/codec.ts';
@@ -16,10 +15,10 @@ import { messageTypes } from '../wire/message-types.ts';
 import type { NodeMeta } from '../wire/meta-cache.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 
-/** Maximum number of messages that are remembered. Beyond it, all are forgotten and encoded again. */
+/** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** Size of an empty buffer. Slices of it stand for compound messages, whose length is all that matters. */
+/** The size of the blank buffer whose slices stand in for compound messages. Only the length of a slice matters. */
 const blankBytes = 65_536;
 
 /** The size of a checksum in a packet. */
@@ -30,11 +29,11 @@ export function plainPacketBytes(message: Uint8Array, checksum: boolean): number
   return message.length + (checksum ? checksumBytes : 0);
 }
 
-/** Type and count, then two bytes for each part. */
+/** A compound message has a type byte and a count byte, and then a two-byte length for each part. */
 const compoundHeaderBytes = 2;
 const compoundLengthBytes = 2;
 
-/** The types of messages whose bytes many nodes pass on. Other messages are decoded each time. */
+/** The types of messages that many nodes pass on unchanged, and that are therefore cached. */
 const nodeMessageTypes: ReadonlySet<number | undefined> = new Set([
   messageTypes.alive,
   messageTypes.suspect,
@@ -53,21 +52,23 @@ interface SharedAlive {
 }
 
 export class SharedWire {
-  /** The codec for engines whose compound messages are resolved by {@link SharedWire.partsOf}. */
+  /**
+   * The codec to give to engines. Its compound messages are placeholders, which {@link SharedWire.partsOf} resolves.
+   */
   readonly codec: Codec;
   readonly #blank = new Uint8Array(blankBytes);
-  /** The compound messages of the current step, by the placeholders for their bytes. */
+  /** Maps each placeholder of the current step to the parts of its compound message. */
   readonly #compounds = new Map<Uint8Array, readonly Uint8Array[]>();
   /** The last alive message of each node. */
   readonly #alive = new Map<string, SharedAlive>();
   readonly #bytesOf = new WeakMap<PacketMessage, Uint8Array>();
-  /** The bytes of user messages, by their payloads. */
+  /** Maps a payload to its encoded user message. */
   readonly #wrapped = new WeakMap<Uint8Array, Uint8Array>();
   readonly #messages = new WeakMap<Uint8Array, PacketMessage>();
   readonly #metas = new WeakMap<Uint8Array, NodeMeta>();
   readonly #users = new Map<number, SharedUser>();
   readonly #serf = new WeakMap<Uint8Array, Decoded<SerfMessage>>();
-  /** The push/pulls on streams, by their bytes. */
+  /** Maps the bytes of a stream to the push/pull that they encode. */
   readonly #pushPulls = new WeakMap<Uint8Array, PushPull>();
 
   constructor() {
@@ -82,8 +83,8 @@ export class SharedWire {
   }
 
   /**
-   * The parts of a compound message of {@link SharedWire.codec}, which can be taken once.
-   * `undefined`: the message has real bytes.
+   * Returns the parts behind a placeholder from {@link SharedWire.codec}, and forgets them. Returns `undefined` for a
+   * message with real bytes.
    */
   partsOf(message: Uint8Array): readonly Uint8Array[] | undefined {
     const parts = this.#compounds.get(message);
@@ -91,17 +92,17 @@ export class SharedWire {
     return parts;
   }
 
-  /** Decodes the parts. Invalid ones never come from an engine, so they throw. */
+  /** Decodes the parts. An invalid part throws, because an engine never produces one. */
   open(parts: readonly Uint8Array[]): OpenedPacket {
     return { messages: parts.map((part) => this.#read(part)), drops: [] };
   }
 
-  /** Remembers the message on a stream if it is a push/pull, the only message that is long. */
+  /** Remembers the message if it is a push/pull. Other stream messages are short enough to decode. */
   written(bytes: Uint8Array, message: StreamMessage): void {
     if (message.kind === 'push-pull') this.#pushPulls.set(bytes, message);
   }
 
-  /** The push/pull in the bytes of a stream; `undefined`: the bytes have to be decoded. */
+  /** Returns the push/pull that these bytes encode, or `undefined` if they have to be decoded. */
   pushPullIn(bytes: Uint8Array): PushPull | undefined {
     return this.#pushPulls.get(bytes);
   }
@@ -122,7 +123,7 @@ export class SharedWire {
   #compound(parts: readonly Uint8Array[]): Uint8Array {
     let length = compoundHeaderBytes + compoundLengthBytes * parts.length;
     for (const part of parts) length += part.length;
-    // Each compound message gets a slice of its own, by which it is found again.
+    // Each compound message gets its own slice object, which serves as its key.
     const message = this.#blank.subarray(0, length);
     this.#compounds.set(message, parts);
     return message;

@@ -36,9 +36,9 @@ import type { SimulatedEngine, World } from './world.ts';
 
 type TetherClosed = Extract<Input, { kind: 'tether-closed' }>;
 
-/** Maximum number of timer steps of one node at one instant. More of them count as a livelock. */
+/** Maximum number of timer steps that a node may take at one virtual instant. Any more count as a livelock. */
 const stepsAtOneInstantMax = 1_000;
-/** The lowest id for commands of the simulation at a node with a process, which numbers its own from 1. */
+/** If a node has a process, the simulation's own command ids start here. The process numbers its commands from 1. */
 const ownCommandsFrom = 2 ** 40;
 
 export class SimulatedNode extends NetworkedNode implements NodeView {
@@ -52,7 +52,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   #timerStepsNow = 0;
   #hasLostName = false;
   readonly #commands = new CommandTable();
-  /** Exchanges whose result the engine waits for. */
+  /** The exchanges that the engine is still waiting for. */
   readonly #exchanges = new Set<number>();
   readonly #streams = new Map<number, SimulatedStream<SimulatedNode>>();
   #lastStream = 0;
@@ -77,7 +77,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return this.#pausedSince !== undefined;
   }
 
-  /** How often its process was started. */
+  /** The number of times that this machine's process has started. */
   get epoch(): number {
     return this.#epoch;
   }
@@ -99,10 +99,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.begin();
   }
 
-  /**
-   * Begins a new process instance. An engine must be created with the result, and passed to {@link
-   * take}.
-   */
+  /** Starts a new process instance. The caller must create an engine from the result and pass it to {@link take}. */
   awaken(options: EngineOptions, keyring: KeyringAccess | undefined): EngineDependencies {
     const world = this.world;
     this.#epoch += 1;
@@ -142,8 +139,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /**
-   * Ends the process without leaving the cluster. Returns the streams that its kernel closes, which
-   * are none if the machine is down too.
+   * Ends the process without leaving the cluster. Returns the streams that the kernel closes. If the machine is down
+   * too, no streams are closed.
    */
   stop(reason: DownReason): readonly SimulatedStream<SimulatedNode>[] {
     this.down = reason;
@@ -187,8 +184,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /**
-   * Gives the engine a command. `done` is called when it is answered. `id`: its id in the process
-   * around the engine.
+   * Sends a command to the engine, and calls `done` when it is answered. `id` is set if the hosting process has already
+   * numbered the command.
    */
   command(command: Command, done?: () => void, id?: number): PendingCommand {
     this.#running();
@@ -199,7 +196,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return pending;
   }
 
-  /** Gives the engine an answer that it has asked the process for. */
+  /** Passes the process's answer to a request from the engine. */
   answer(answer: Extract<Input, { kind: 'verdict' | 'check-outputs' }>): void {
     this.#step(answer);
   }
@@ -264,7 +261,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#step({ kind: 'tether-closed', tether, hasParted });
   }
 
-  /** Registers an exchange that the world carries out from now on. */
+  /** Records that the engine has started an exchange. */
   dialled(exchange: number): void {
     this.tally.streamsDialled += 1;
     this.#exchanges.add(exchange);
@@ -454,7 +451,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.catalogueSide.answered(id, result.ok);
     const outcome = result.ok ? 'done' : result.error.code;
     this.#trace('answered', `${pending.command.kind} ${outcome}`);
-    // Called after this step, because the caller's next action is a step of its own.
+    // The callback runs after this step, because whatever it does next must be a separate step.
     if (pending.done !== undefined) this.world.plan(pending.done);
   }
 

@@ -7,10 +7,10 @@ import type { TraceMode } from './trace.ts';
 import type { CheckMode, DriverStyle, EngineFactory } from './world.ts';
 import type { ProfileName } from '../node/profiles.ts';
 
-/** Serf's limits and ours. Each has a default. */
+/** The protocol limits of Serf and Folkmoot. Each has a default. */
 export type SimulatedLimits = Partial<Omit<ProtocolLimits, 'packetOverheadBytes'>>;
 
-/** No registry, a registry with the default limits, or one with other limits. */
+/** `false` for no registry, `true` for the default limits, or an object with other limits. */
 export type RegistryOption = boolean | Partial<CatalogueLimits>;
 
 export interface SimulationOptions {
@@ -18,7 +18,10 @@ export interface SimulationOptions {
   readonly seed?: number;
   /** How many nodes (`n1`, `n2`, …) are started at once and join `n1`. Default 0. */
   readonly nodes?: number;
-  /** The timing: memberlist's `lan` (default), `wan` or `local`, or `lan` with changes. */
+  /**
+   * The protocol timing: memberlist's `lan` (default), `wan` or `local` profile, or an object that overrides parts of
+   * `lan`.
+   */
   readonly profile?: ProfileName | Partial<ProtocolTiming>;
   readonly limits?: SimulatedLimits;
   /**
@@ -26,9 +29,9 @@ export interface SimulationOptions {
    * Default false.
    */
   readonly registry?: RegistryOption;
-  /** The network where no rule applies. Default: 0.25 to 1 ms, no loss. */
+  /** The default network conditions. Default: 0.25 to 1 ms of latency, no loss. */
   readonly network?: Partial<LinkConditions>;
-  /** The keys of every node, of which the first is the primary one. Default: no encryption. */
+  /** The encryption keys of every node. The first is the primary key. Default: no encryption. */
   readonly keys?: readonly Uint8Array[];
   /** The label of every node. Default: none. */
   readonly label?: string;
@@ -42,12 +45,11 @@ export interface SimulationOptions {
   /** What is checked after each step. Default `all`; `sampled` suits thousands of nodes. */
   readonly checks?: CheckMode;
   /**
-   * Whether every packet is really encoded and decoded. Otherwise, packets with several messages
-   * are passed as these messages, which is faster and has the same result. Default: true with
-   * `checks: 'all'` or `createEngine`.
+   * Whether every packet is really encoded and decoded. If false, a compound packet is passed as its messages, which is
+   * faster and gives the same result. Default: true with `checks: 'all'` or `createEngine`, otherwise false.
    */
   readonly bytes?: boolean;
-  /** Default `hash`: only the last lines are kept as text. */
+  /** How much of the trace is kept. Default `hash`, which keeps the hash and only the last lines. */
   readonly trace?: TraceMode;
   /** Size of each machine's UDP receive buffer. Default 4 MiB, which the real driver requests too. */
   readonly receiveBufferBytes?: number;
@@ -76,18 +78,18 @@ export interface StartOptions {
   readonly registry?: RegistryOption;
   readonly keys?: readonly Uint8Array[];
   readonly label?: string;
-  /** The error of the node's clock, in ms. Default 0. */
+  /** How far the node's clock is ahead, in ms. Default 0. */
   readonly clockOffsetMs?: number;
 }
 
 /** The options for starting a stopped node again. */
 export interface RestartOptions {
   /**
-   * `checkpoint`: the node keeps what it knew when it stopped, as with our supervised worker.
-   * `none` (default): it is a new process of the same name.
+   * With `checkpoint`, the node keeps what it knew when it stopped, like a restarted worker thread. With `none`
+   * (default), it is a new process with the same name.
    */
   readonly memory?: 'checkpoint' | 'none';
-  /** With `checkpoint`: ids of services that the user has deregistered while there was no engine. */
+  /** For `checkpoint` only: the ids of services that the user deregistered while no engine was running. */
   readonly without?: readonly string[];
   /** The node's new IP. Default: its previous one. */
   readonly ip?: string;

@@ -1,20 +1,17 @@
 /**
- * A cluster in one process, with one seed and a virtual clock. It shows what a network can do to a
- * cluster, and every run can be repeated.
+ * Runs a whole cluster in one process, with one seed and a virtual clock, so that every run can be repeated.
  *
- * The driver is simulated, the protocol is not: each node is a real `Engine` with real packets and
- * streams. One queue, ordered by time and sequence, decides everything. Virtual time is a multiple
- * of 1/64 ms, which a double adds to a Unix time exactly. Each node has random generators of its
- * own, derived from the seed by name, so that a small change leaves most of a run as it was, and
- * shrinking works.
+ * Only the driver is simulated. Each node is a real `Engine` with real packets and streams. One queue, ordered by time
+ * and sequence number, decides what happens next. Virtual time is a multiple of 1/64 ms, so adding it to a Unix time is
+ * exact. Each node derives its own random generators from the seed and its name. A small change therefore leaves most
+ * of a run unchanged, which makes shrinking work.
  *
- * Rejected: Worker threads for more cores: order would depend on the machine. A model of CPU time:
- * the pauses that matter are modelled. Mocked timers and sockets under the real driver: a fake for
- * each Node API, and no control over order.
+ * Three alternatives were rejected. Worker threads would make the order depend on the machine. A model of CPU time adds
+ * nothing, because pauses are already modelled. Running the real driver on mocked timers and sockets would need a fake
+ * for each Node.js API, and would give no control over the order.
  *
- * Reconsider how `evolve` stores members if clusters of 10,000 are simulated often: each node knows
- * all others. Engines and codec take 60 to 70 % of the time of 1,000 nodes, the simulator under 7
- * %.
+ * With 1,000 nodes, the engines and the codec take 60 to 70% of the time, and the simulator takes under 7%. If clusters
+ * of 10,000 become common, reconsider how `evolve` stores members, because each node knows all others.
  */
 
 import { catalogueDefaults } from '../catalogue/settings.ts';
@@ -133,7 +130,7 @@ export class Simulation {
     return node;
   }
 
-  /** Starts nodes that know each other already. This spares the time and most of the memory that their joins take. */
+  /** Starts nodes that already know each other. This saves the time and most of the memory that joining takes. */
   startSettled(count: number): void {
     const added = Array.from({ length: count }, () => this.#add({}));
     const engines = added.map(({ engine }) => engine);
@@ -208,7 +205,7 @@ export class Simulation {
     return node.command({ kind: 'leave' }, options.stay === true ? undefined : done);
   }
 
-  /** Makes node `id` declare member `name` as left. `prune`: members also forget it. */
+  /** Makes node `id` declare that member `name` has left. With `prune`, all members also forget it. */
   forceLeave(id: string, name: string, options: { readonly prune?: boolean } = {}): PendingCommand {
     const prune = options.prune ?? false;
     return this.#running(id).command({ kind: 'force-leave', name, prune });
@@ -228,8 +225,8 @@ export class Simulation {
   }
 
   /**
-   * Registers several services of a node at once. Each text is a service's record, which the
-   * cluster does not interpret.
+   * Registers several services of a node at once. `services` maps each id to a string, which the cluster treats as an
+   * opaque record.
    */
   register(id: string, services: Readonly<Record<string, string>>): PendingCommand {
     const encoder = new TextEncoder();
@@ -252,9 +249,8 @@ export class Simulation {
   }
 
   /**
-   * Ends a process without leaving the cluster. `host: true`: the machine ends too, so that streams
-   * to it are not even refused. `thread: true`: only the thread of the engine ends, until {@link
-   * restart}.
+   * Ends a process without leaving the cluster. With `host: true`, the machine dies too, so connections to it time out
+   * instead of being refused. With `thread: true`, only the engine's thread dies, until {@link restart}.
    */
   crash(id: string, options: { readonly host?: boolean; readonly thread?: boolean } = {}): void {
     const node = this.#running(id);
@@ -262,7 +258,7 @@ export class Simulation {
     this.#cluster.stopped(node, options.host === true ? 'host-down' : reason);
   }
 
-  /** Calls `run` after `afterMs` virtual ms, as an occurrence of its own. */
+  /** Calls `run` after `afterMs` virtual ms, between two steps of the simulation. */
   at(afterMs: number, run: () => void): void {
     const time = this.now + Math.max(0, afterMs);
     this.#cluster.schedule({ kind: 'plan', run, time, sequence: 0 });
@@ -303,8 +299,8 @@ export class Simulation {
   }
 
   /**
-   * Lets time pass until all live nodes with a registry know the services that each of them offers,
-   * and none of members that are gone. Returns how many virtual ms that took.
+   * Lets time pass until every live node with a registry knows exactly the services that the others offer. Returns how
+   * many virtual ms that took.
    */
   runUntilCataloguesConverged(options: WaitOptions = {}): number {
     const begin = this.now;
@@ -348,12 +344,12 @@ export class Simulation {
     return this.#cluster.trace.lines();
   }
 
-  /** Fails the test at this point, with seed, time and trace. For checks of your own. */
+  /** Fails the test with an error that includes the seed, the time and the trace. Use it for your own checks. */
   fail(summary: string): never {
     return this.#cluster.fail(summary);
   }
 
-  /** The scenario as a script, which errors include. */
+  /** The scenario as a script, to include in error messages. */
   set script(script: string) {
     this.#cluster.script = script;
   }

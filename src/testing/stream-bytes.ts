@@ -12,7 +12,7 @@ import type { Security } from '../wire/security.ts';
 /** Everything that arrived on a stream until its writer had finished. */
 export interface StreamBytes {
   readonly bytes: Uint8Array;
-  /** The position at which the network split the bytes; 0: they were not split. */
+  /** The position at which the network split the bytes, or 0 if they arrived in one piece. */
   readonly cutAt: number;
   readonly security: Security;
   /** Whether the reader has dialled the stream. */

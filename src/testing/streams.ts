@@ -1,7 +1,4 @@
-/**
- * Streams between simulated machines. After dialling, they are answered, refused, severed, or lost
- * without notice.
- */
+/** Simulates TCP streams between machines. A dialled stream can be answered, refused, reset or silently lost. */
 
 import type { ExchangeFailure } from '../core/input.ts';
 import type { Output } from '../core/output.ts';
@@ -58,7 +55,7 @@ export class SimulatedStreams {
     return this.#bytes;
   }
 
-  /** Carries out an exchange. If nothing else ends it, its timeout does. */
+  /** Starts an exchange and schedules its timeout. */
   dial(node: SimulatedNode, output: DialOutput): void {
     const { exchange, to, timeoutMs } = output;
     this.#dialled += 1;
@@ -176,8 +173,8 @@ export class SimulatedStreams {
 
   #roundTrip(node: SimulatedNode, host: SimulatedNode): number | undefined {
     const there = this.#flight(node, host);
-    // The way back is drawn from the dialler's generator too, so that the host's own traffic does
-    // not change.
+    // The return latency is also drawn from the dialler's generator, so that the listener's own traffic is not
+    // affected.
     const route = { from: host.index, to: node.index };
     const back = this.#network.flight(route, node.networkRandom);
     return there === undefined || back === undefined ? undefined : there + back;

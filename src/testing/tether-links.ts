@@ -1,6 +1,6 @@
 /**
- * The tethers between simulated nodes, as their kernels know them: connections that are kept open
- * only to notice their end.
+ * Simulates tethers at the kernel level. A tether is an idle connection that is kept open only to notice when the other
+ * process dies.
  */
 
 import type { SimulatedNetwork } from './network.ts';
@@ -37,7 +37,7 @@ export class TetherLinks {
     const one = { node: dialler, epoch: diallerEpoch, tether: dialled };
     const other = { node: listener, epoch: listener.epoch, tether };
     const link: Link = { ends: [one, other] };
-    // If the dialler is gone by now, nobody has the other end, and the listener's is closed.
+    // If the dialler has died in the meantime, close the listener's end.
     if (!dialler.isUp || dialler.epoch !== diallerEpoch) return this.#close(other, dialler, false);
     for (const { node } of link.ends) this.#of(node).add(link);
   }

@@ -1,9 +1,8 @@
 /**
- * The trace of a simulation: a line for each event, for people, and a hash of them, for
- * comparisons.
+ * The trace of a simulation. It has a readable line for each event, and a hash of all lines for comparing runs.
  *
- * Columns: virtual time in ms, the node, what happened, details. `->` is to, `<-` is from. Notes of
- * the engine are shown but not hashed, because a reworded log line does not change behaviour.
+ * The columns are the virtual time in ms, the node, the action and details. `->` means "to" and `<-` means "from". The
+ * engine's log entries are shown but not hashed, because rewording one does not change behaviour.
  */
 
 import { Fnv1a64 } from './fnv1a.ts';

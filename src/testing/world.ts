@@ -28,9 +28,9 @@ export type EngineFactory = (
 ) => SimulatedEngine;
 
 /**
- * How the driver around each engine behaves after its process was paused. `draining` is ours: it
- * reads everything that has arrived before it judges a deadline, and reports how long it was
- * paused. `naive` runs its timers first, as Node.js does by itself.
+ * How the driver around each engine behaves after its process was paused. `draining` works like Folkmoot's real driver:
+ * it reads all waiting input before it checks any deadline, and reports the length of the pause. `naive` runs its
+ * timers first, which is the normal order in Node.js.
  */
 export type DriverStyle = 'draining' | 'naive';
 
@@ -47,11 +47,11 @@ export interface World<Node = unknown> {
   readonly checks: CheckMode;
   readonly compression: boolean;
   readonly createEngine: EngineFactory;
-  /** Passes packets without encoding them; `undefined`: all packets are encoded. */
+  /** The shortcut that passes packets without encoding them. If it is `undefined`, all packets are encoded. */
   readonly sharedWire: SharedWire | undefined;
   /** The history of every owner's services, against which replicas are checked. */
   readonly catalogues: CatalogueHistory;
-  /** Calls `run` at the current virtual time, after the current occurrence. */
+  /** Calls `run` at the current virtual time, after the current step. */
   plan(run: () => void): void;
   /** Called when a node stops by itself. */
   stopped(node: Node, reason: DownReason): void;

@@ -31,7 +31,7 @@ export function headBytes({ owner, epoch, version }: OwnerHead): number {
   return 1 + nameBytes(owner) + countBytes(epoch) + countBytes(version);
 }
 
-/** The size of a message with `items` deltas or heads, without these themselves. */
+/** The size of a message with `items` deltas or heads, not counting the items themselves. */
 export function catalogueFrameBytes(
   kind: 'catalogue-deltas' | 'catalogue-notice' | 'catalogue-pull',
   items: number,

@@ -1,13 +1,13 @@
 /**
- * Splits the entries of a delta into those that every release reads and the wide ones, which are
- * appended to it, and joins them again (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
+ * Splits a delta's entries into two lists, and joins them again. All versions read the first list. The second has the
+ * wide entries, which need 0.3.0 (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import { reservedIdPrefix } from '../model/service.ts';
 
-/** No release can read this entry, so those before 0.3.0 count it as a record that they lack. */
+/** A deliberately unreadable entry. It makes versions before 0.3.0 report that they are missing a record. */
 const notice: CatalogueEntry = {
   id: `${reservedIdPrefix}wide`,
   version: wideVersion,
@@ -15,7 +15,7 @@ const notice: CatalogueEntry = {
   body: Uint8Array.of(0xc0),
 };
 
-/** The lists of entries as they are written: one, or two if the owner has had wide entries. */
+/** Returns the lists of entries to write. There is a second list only if the owner has had wide entries. */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;
   if (to < wideVersion || isNarrowed) return [entries];
@@ -23,7 +23,7 @@ export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry
   const wide: CatalogueEntry[] = [];
   for (const entry of entries) {
     (entry.isWide === true ? wide : narrow).push(entry);
-    // An older release may have the service from the time before it became wide.
+    // An older version may still have the service from before it became wide, so it gets a deletion.
     if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
   }
   return [narrow.sort(byVersion), wide];

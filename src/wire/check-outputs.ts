@@ -99,8 +99,8 @@ function cutText(text: string, bytesMax: number): string {
 }
 
 /**
- * Rounds a time or duration to an integer of at least 0: clocks may return fractions, and a clock set back
- * may cause a negative duration.
+ * Rounds a time or duration to a non-negative integer. Clocks may return fractions, and a clock that was set back may
+ * give a negative duration.
  */
 function wholeCount(value: number): number {
   const whole = Math.round(value);

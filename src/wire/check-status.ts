@@ -17,8 +17,7 @@ export const checkName: Shape<string> = {
 };
 
 /**
- * An unknown status, from a later version, counts as critical, so that no traffic goes to a service of
- * unknown health.
+ * An unknown status from a later version counts as critical, so that no traffic goes to a service of unknown health.
  */
 export const checkStatus: Shape<CheckStatus> = {
   read: (reader) => statuses[reader.safeUint()] ?? 'critical',

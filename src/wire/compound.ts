@@ -40,9 +40,9 @@ export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Calls `part` for each complete part of the compound message `bytes[start, end)`, which includes the type
- * byte, and returns the number of parts that are missing because the packet is truncated. Throws a
- * `WireError` if the list of lengths is truncated.
+ * Calls `part` for each complete part of the compound message in `bytes[start, end)`, which includes the type byte.
+ * Returns the number of parts that a truncated packet has lost. Throws a `WireError` if the list of lengths is
+ * truncated.
  */
 export function readCompound(
   bytes: Uint8Array,

@@ -27,7 +27,7 @@ const scratch = new MsgpackWriter();
 export function compress(message: Uint8Array): Uint8Array {
   // An empty compress message crashes Go processes.
   assertSendable(message.length > 0, 'an empty message to compress');
-  // LZW takes 9 to 12 bits per byte, so never more than this.
+  // LZW takes at most 12 bits per byte, so the result always fits into this size.
   const packed = pack(message, 2 * message.length + 16);
   assertSendable(packed !== undefined, 'LZW took more room than it can');
   return packed;

@@ -2,7 +2,7 @@
 
 import { compilingSteps } from './compiling-steps.ts';
 
-/** An expression that takes longer to compile counts as too large: some 25 ms. */
+/** The work limit for compiling, which equals about 25 ms. An expression that needs more counts as too large. */
 const compilingStepsMax = 500_000;
 
 const counted = /\{(\d+)(?:,(\d*))?\}/y;

@@ -2,7 +2,7 @@
 
 import { ipFromBytes, ipToBytes } from '../model/address.ts';
 
-/** Entries kept in each direction; when there are more, the cache is cleared. */
+/** Maximum number of cached addresses in each direction. When the cache is full, it is cleared. */
 const textsMax = 65_536;
 
 /** Every alive message contains an address, so the same addresses have to be converted again and again. */
@@ -10,7 +10,7 @@ export class IpCache {
   readonly #byNumber = new Map<number, string>();
   readonly #bytes = new Map<string, Uint8Array>();
 
-  /** The text of 4 or 16 bytes, or `undefined` for any other length. */
+  /** Formats an IP address of 4 or 16 bytes. Returns `undefined` for any other length. */
   text(bytes: Uint8Array): string | undefined {
     if (bytes.length !== 4) return ipFromBytes(bytes);
     let number = 0;

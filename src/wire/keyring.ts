@@ -10,7 +10,9 @@ import { FolkmootError } from '../model/error.ts';
 /** AES-128, -192, -256. */
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 export const nonceBytes = 12;
-/** Nonces generated at once, because a call for random bytes costs as much as generating 100 of them. */
+/**
+ * The number of nonces that are generated in one batch. A call for random bytes has the overhead of about 100 nonces.
+ */
 const noncesDrawn = 256;
 
 /** The result of a change. `changed` is false if the keyring was already in the requested state. */

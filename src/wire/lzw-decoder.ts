@@ -7,10 +7,7 @@ import { WireError, wireErrors } from './wire-error.ts';
 const badCode = new WireError('compression', 'the compressed data has a code out of turn');
 const noEnd = new WireError('compression', 'the compressed data has no end');
 const initialBytes = 1024;
-/**
- * Strings up to this length are copied in a loop, longer ones by `copyWithin`, which costs as much as this
- * many iterations.
- */
+/** Strings up to this length are copied in a loop. For longer strings, `copyWithin` is faster. */
 const copyByHandMax = 64;
 // All decoders share one table, because they never run concurrently, and a decoder reads only entries that it
 // has written since the last clear code.
@@ -18,9 +15,9 @@ const startsScratch = new Uint32Array(lzw.codesMax);
 const lengthsScratch = new Uint16Array(lzw.codesMax);
 
 /**
- * Decompresses `packed[start, end)` to at most `bytesMax` bytes. Throws a `WireError` for data that Go would
- * refuse: an invalid code, or no end code. Bytes after the end code are ignored. The caller may return the
- * memory of the result with `leaveSpace`.
+ * Decompresses `packed[start, end)` to at most `bytesMax` bytes. Throws a `WireError` for an invalid code or a missing
+ * end code, as Go does. Bytes after the end code are ignored. The caller may recycle the result's memory with
+ * `leaveSpace`.
  */
 export function decodeLzw(
   packed: Uint8Array,
@@ -56,8 +53,8 @@ function unpack(
 }
 
 /**
- * The table of strings. Each entry is the string of the previous code plus one byte. These are adjacent in
- * the output, so an entry only stores its position there, and no chain of prefixes has to be followed.
+ * The table of strings. Each entry is the previous code's string plus the next byte. These bytes are adjacent in the
+ * output, so an entry stores only their position, and the decoder follows no chain of prefixes.
  */
 class LzwDecoder {
   /** Width of the next code in bits. */
@@ -99,8 +96,8 @@ class LzwDecoder {
   #append(code: number): void {
     const start = this.#used;
     const lastLength = this.#lastLength;
-    // Add the entry that this code completes before looking up the code's own string, because the code may
-    // refer to that very entry, whose last byte then equals its first.
+    // Add the new table entry before looking up the code, because the code may refer to that very entry. In that case
+    // the entry's last byte equals its first byte.
     if (lastLength > 0) {
       this.#starts[this.#high] = this.#lastStart;
       this.#lengths[this.#high] = lastLength + 1;

@@ -25,10 +25,7 @@ class LzwEncoder {
   readonly #bytes: Uint8Array;
   readonly #packedBytesMax: number;
   readonly #slots: Uint32Array;
-  /**
-   * The number of slots in use, less one. That number is a power of two, so this is the mask that maps a key
-   * to a slot.
-   */
+  /** The mask that maps a key to a slot. It is the number of slots in use, which is a power of two, minus one. */
   readonly #slotMask: number;
   #packed: Uint8Array;
   #used = 0;

@@ -31,9 +31,9 @@ export const serfTypes = {
   keyRequest: 7,
   keyResponse: 8,
   relay: 9,
-  /** An extension of this package, which is never sent to Serf agents. */
+  /** A Folkmoot extension, which is never sent to Serf agents. */
   catalogue: 200,
-  /** Another extension of this package. */
+  /** A Folkmoot extension. */
   refusalReport: 201,
 } as const;
 

@@ -4,7 +4,7 @@ import type { Tags } from '../model/member.ts';
 import { metaBytesMax } from '../model/message-bounds.ts';
 import { decodeTags } from './tags.ts';
 
-/** Entries kept; when there are more, the cache is cleared. */
+/** Maximum number of cached entries. When the cache is full, it is cleared. */
 const metasMax = 4096;
 
 /** Node meta and the tags that it encodes. */
@@ -13,7 +13,7 @@ export interface NodeMeta {
   readonly tags: Tags;
 }
 
-/** Effective because the servers of a cluster usually have only a few different sets of tags. */
+/** The cache works well because the servers of a cluster usually have only a few different sets of tags. */
 export class MetaCache {
   readonly #kept = new Map<string, NodeMeta>();
 

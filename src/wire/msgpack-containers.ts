@@ -1,9 +1,9 @@
-/** Reads lists and maps whose items all have the same type. */
+/** Small readers for lists, maps and their items, to be passed as callbacks. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 
-/** Reads a list. Allocates by the items that are present, never by the announced length. */
+/** Reads a list. Memory grows with the items that are really present, never with the announced length. */
 export function readList<T>(reader: MsgpackReader, read: (reader: MsgpackReader) => T): T[] | null {
   const length = reader.list();
   if (length < 0) return null;
@@ -12,7 +12,7 @@ export function readList<T>(reader: MsgpackReader, read: (reader: MsgpackReader)
   return items;
 }
 
-/** Reads a map with string keys. Of duplicate keys the last one wins. */
+/** Reads a map with string keys. If a key repeats, the last value wins. */
 export function readMap<T>(
   reader: MsgpackReader,
   read: (reader: MsgpackReader) => T,

@@ -1,6 +1,6 @@
 /**
- * Reads msgpack by the expected field type, without loss and as leniently as Go's newer codec: both raw and
- * bin are accepted as bytes or text, integers of any encoding as integers, and nil as the zero value.
+ * Reads msgpack values by their expected type, without loss. It is as lenient as Go's newer codec: it accepts raw and
+ * bin for both bytes and strings, integers in any encoding, and nil as the zero value.
  */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
@@ -65,8 +65,8 @@ export class MsgpackReader {
   }
 
   /**
-   * Reads the name of the next field of a struct; `undefined` for an unknown one, whose value the caller has
-   * to {@link skip}. `shape` is the result of {@link struct}, `index` the number of fields read before.
+   * Reads the name of a struct's next field. Returns `undefined` for an unknown field, whose value the caller must
+   * {@link skip}. `shape` is the result of {@link struct}, and `index` is the number of fields read so far.
    */
   field<Name extends string>(
     fields: StructFields<Name>,

@@ -7,8 +7,8 @@ import { textBytes, writeText } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 /**
- * Serf up to 0.10.1 encodes signed fields of 128 and more as unsigned integers (`old`), later versions as
- * signed ones (`new`). All versions read both.
+ * How signed fields with values of 128 or more are encoded. Serf up to 0.10.1 writes them as unsigned integers (`old`),
+ * and later versions as signed integers (`new`). All versions read both.
  */
 export type Dialect = 'old' | 'new';
 
@@ -44,7 +44,7 @@ export class MsgpackWriter {
     this.#position = 0;
   }
 
-  /** The bytes written since the last call. */
+  /** Returns a copy of the written bytes and resets the writer. */
   finish(): Bytes {
     const bytes = copyBytes(this.#bytes, 0, this.#position);
     this.#position = 0;
@@ -53,8 +53,8 @@ export class MsgpackWriter {
   }
 
   /**
-   * As {@link finish}, for messages that are sent soon or wait in a bounded queue. They share a block of
-   * memory, since allocating more than 64 bytes takes V8 as long as writing a message.
+   * Like {@link finish}, for messages that are sent soon or wait in a bounded queue. These messages share a block of
+   * memory, because allocating more than 64 bytes takes V8 as long as writing a message.
    */
   finishMessage(): Bytes {
     const length = this.#position;
@@ -105,7 +105,7 @@ export class MsgpackWriter {
     this.#position = start + length;
   }
 
-  /** Writes a byte string: as bin for `rpc`, otherwise as raw like text; `null` becomes nil. */
+  /** Writes a byte string as bin in the `rpc` dialect, and as raw otherwise. `null` becomes nil. */
   bytes(value: Uint8Array | null): void {
     if (value === null) {
       this.byte(0xc0);

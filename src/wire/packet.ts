@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes UDP packets. From the outside in, they have a label, encryption and a checksum, and
- * then compression and compound messages in any order.
+ * Encodes and decodes UDP packets. The layers, from the outside in, are the label, encryption and the checksum. Inside
+ * them, compressed and compound messages can nest in any order.
  */
 
 import { crc32 } from 'node:zlib';
@@ -59,8 +59,8 @@ export function sealPacket(message: Uint8Array, options: SealPacketOptions): Uin
 }
 
 /**
- * Decodes a received packet. Never throws: an unreadable packet is dropped with a reason, and of a compound
- * message only the unreadable part.
+ * Decodes a received packet. Never throws. An unreadable packet is dropped with a reason. In a compound message, only
+ * the unreadable parts are dropped.
  */
 export function openPacket(bytes: Uint8Array, security: Security): OpenedPacket {
   const unfolding = new Unfolding();
@@ -103,8 +103,7 @@ function readEnvelope(bytes: Uint8Array, security: Security): Text {
   const start = readLabel(bytes, bytes.length, label);
   if (security.keyring === undefined) return { bytes, start };
   try {
-    // An envelope starts with the version 0 or 1. Of the plain messages, only pings and indirect pings do so,
-    // too.
+    // An encrypted packet starts with its version, 0 or 1. A higher first byte means that the packet is not encrypted.
     if ((bytes[start] ?? 0) > 1) throw wireErrors.notEncrypted;
     const range = { start, end: bytes.length };
     return { bytes: open(security.keyring, bytes, range, encodeText(label)), start: 0 };

@@ -28,8 +28,8 @@ export interface PushPullHeader {
 }
 
 /**
- * Reads the header of a push/pull. Throws a `WireError` for counts that are negative, which crash Go
- * processes, or above the limits.
+ * Reads the header of a push/pull. Throws a `WireError` if a count is above its limit or negative. A negative count
+ * would crash a Go process.
  */
 export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
   const header = readHeaderFields(reader);

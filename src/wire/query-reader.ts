@@ -63,7 +63,7 @@ const readKeyResponseFields = goStruct<Omit<KeyResponse, 'kind'>>({
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** Throws a `WireError` also for queries that crash a Go process, so that they are not forwarded. */
+/** Also throws a `WireError` for queries that would crash a Go process, so that they are not forwarded. */
 export function readQuery(reader: MsgpackReader): Query {
   const query: Mutable<Query> = {
     kind: 'query',

@@ -1,6 +1,5 @@
 /**
- * Reads and writes refusal reports, an extension of this package to Serf's messages: a type byte, then one
- * struct.
+ * Reads and writes refusal reports, a Folkmoot extension to Serf's messages. A report is a type byte and one struct.
  */
 
 import type { RefusalReport } from '../model/refusal-report.ts';

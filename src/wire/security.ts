@@ -5,15 +5,15 @@ import type { Keyring } from './keyring.ts';
 import { labelBytes, labelledBytes } from './label.ts';
 
 /**
- * How far a key or a label has been turned on in a running cluster. In both stages, messages with and without it
- * are accepted. `accepted`: none is sent with it yet. `sent`: all are.
+ * The stages of turning on a key or a label in a running cluster. In both stages, the node accepts messages with and
+ * without it. In stage `accepted` the node still sends without it, and in stage `sent` it sends with it.
  */
 export type Stage = 'accepted' | 'sent';
 
 export interface Security {
   /** Without a keyring, messages are not encrypted, and encrypted ones are rejected. */
   readonly keyring: Keyring | undefined;
-  /** The cluster's label of at most 255 bytes of UTF-8; empty: none. */
+  /** The cluster's label, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
   /** Without a stage, the key is required. */
   readonly keyStage?: Stage | undefined;
@@ -21,7 +21,7 @@ export interface Security {
   readonly labelStage?: Stage | undefined;
 }
 
-/** What messages are sent with. */
+/** The key and label that outgoing messages use in the current stage. */
 export function outgoing(security: Security): Security {
   const { keyring, label, keyStage, labelStage } = security;
   if (keyStage !== 'accepted' && labelStage !== 'accepted') return security;
@@ -31,7 +31,7 @@ export function outgoing(security: Security): Security {
   };
 }
 
-/** The label that a received message must have, given whether it has one at all. */
+/** The label to expect in a received message. During a stage, that depends on whether the message has a label. */
 export function expectedLabel({ label, labelStage }: Security, isLabelled: boolean): string {
   return isLabelled || labelStage === undefined ? label : '';
 }

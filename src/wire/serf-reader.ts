@@ -166,8 +166,8 @@ function readRelay(reader: MsgpackReader, bytes: Uint8Array, nesting: number): R
 }
 
 /**
- * Throws a `WireError` for a relayed message that could crash the Go process that it is for. Only queries and
- * relays can, so only these are read.
+ * Throws a `WireError` for a relayed message that could crash the Go process that receives it. Only queries and relays
+ * can do that, so other messages are not read.
  */
 function refuseDangerousCargo(message: Bytes, nesting: number): void {
   if (message.length === 0) throw wireErrors.empty;

@@ -17,7 +17,7 @@ import { flag, list, optional, readOrNothing, struct, uintUpTo } from './struct.
 import type { Shape } from './struct.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** Nothing in a record has a bound of its own: whatever fits into it is valid. */
+/** The fields of a record have no limits of their own. Only the size of the whole record is limited. */
 const { catalogueBodyBytesMax: bodyBytesMax } = limits;
 
 const text: Shape<string> = {
@@ -60,7 +60,10 @@ function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
   };
 }
 
-/** Releases before 0.3.0 would connect to port 0. They refuse this number, and so leave the record out. */
+/**
+ * The encoding for "no port". Versions before 0.3.0 would connect to port 0, but they reject this number and skip the
+ * record.
+ */
 const noPort = portMax + 1;
 
 const port: Shape<number> = {
@@ -94,23 +97,25 @@ const check = struct<CheckSummary>({
 });
 
 /**
- * The fields of a record, with what docs/internals/REGISTRY-PROTOCOL.md says of them. Add new ones at the end, by
- * `optional(…)`.
+ * The fields of a record. Their comments become the table in docs/internals/REGISTRY-PROTOCOL.md. Add new fields at the
+ * end, with `optional(…)`.
  */
 const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
-  /** `text`: 1 to 255 characters, none of them a control character; empty: the record of the node. */
+  /** `text`: 1 to 255 characters, without control characters. Empty in the record of the node itself. */
   service: textThat((name) => name === nodeRecordService || isServiceName(name), 'a service name'),
-  /** `text`: an IP address or host name of `A-Za-z0-9_.:%-`, at most 253; empty: as the member. */
+  /**
+   * `text`: an IP address or host name of up to 253 characters from `A-Za-z0-9_.:%-`. Empty means the member's address.
+   */
   address: textThat(isServiceAddress, 'an address'),
-  /** `count` from 1 to 65,535; 65,536: it has no port. */
+  /** `count` from 1 to 65,535. The value 65,536 means no port. */
   port,
   /** `[text]`. */
   tags: list(text, bodyBytesMax, 'tags'),
-  /** A msgpack **map** of `text` to `text`; of equal keys the last counts. */
+  /** A msgpack **map** of `text` to `text`. If a key repeats, the last value wins. */
   meta: mapOf(text),
   /** `count` up to 65,535. */
   weight: uintUpTo(weightMax),
-  /** `text`; empty: not said. */
+  /** `text`. Empty means no zone. */
   zone: text,
   /** `count`: 0 serving, 1 draining, 2 maintenance; any other counts as maintenance. */
   mode,
@@ -135,8 +140,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a record. A service that fitted into `bytesMax` when it was registered still fits after any change
- * of its state: if there is no room to say why it is out, only its mode says that it is.
+ * Encodes a record. A service that fitted into `bytesMax` at registration still fits after any change of state. If the
+ * reason for being out of service does not fit, the reason is dropped and only the mode shows the state.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */
@@ -152,7 +157,7 @@ export function encodeServiceRecord(
   return bytes;
 }
 
-/** The encoded size of a record, also of one that is too large to be sent. */
+/** The encoded size of a record, even if it is too large to send. */
 export function serviceRecordBytes(service: ServiceRecord): number {
   return written(service).length;
 }

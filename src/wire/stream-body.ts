@@ -27,8 +27,8 @@ export class StreamBody {
   #nodesSeen = 0;
 
   /**
-   * `nodesMax` limits the nodes of a push/pull; the caller lowers it for a message that was compressed to few
-   * bytes.
+   * `nodesMax` limits the nodes of a push/pull. The caller lowers it for a highly compressed message, to stop
+   * decompression bombs.
    */
   constructor(start: number, nodesMax: number = limits.streamNodesMax) {
     this.#start = start;
@@ -84,8 +84,8 @@ export class StreamBody {
   }
 
   /**
-   * Decodes the nodes once all have arrived: a decoded node can be a hundred times as large as its bytes, and
-   * the memory limit for unfinished streams counts bytes.
+   * Decodes the nodes only after all of them have arrived. A decoded node can take a hundred times more memory than its
+   * bytes, and the limit for unfinished streams counts only bytes.
    */
   #nodes(bytes: Uint8Array, count: number): NodeEntry[] {
     const nodes: NodeEntry[] = [];

@@ -17,7 +17,7 @@ import { WireError, wireErrors } from './wire-error.ts';
 
 interface StreamReaderOptions {
   readonly security: Security;
-  /** Whether this side opened the connection: then it reads a reply, which has no label header. */
+  /** Whether this side opened the connection. If so, it reads a reply, which has no label header. */
   readonly isDialer: boolean;
 }
 
@@ -76,7 +76,7 @@ export class StreamReader {
     this.#stage = { kind: options.isDialer ? 'type' : 'label' };
   }
 
-  /** What the reply to this request is sealed with. */
+  /** The key and label to use for the reply to this request. */
   get replySecurity(): Security {
     const security = this.#security;
     if (security.labelStage === undefined) return security;
@@ -98,7 +98,10 @@ export class StreamReader {
     });
   }
 
-  /** Handles the end of the peer's side. Returns the message if it was complete, or else an error. Never throws. */
+  /**
+   * Call this when the peer has closed its side. Returns the message if it was complete, and an error otherwise. Never
+   * throws.
+   */
   end(): StreamRead {
     return this.#attempt(() => {
       throw this.#used === 0 ? wireErrors.empty : wireErrors.truncated;
@@ -106,9 +109,8 @@ export class StreamReader {
   }
 
   /**
-   * Releases the message, of which no part may be used any more, so that the next one can be decompressed
-   * into the same memory. Otherwise the memory waits for garbage collection, which is too late if an attacker
-   * sends many messages.
+   * Releases the message's memory for the next decompression. No part of the message may be used afterwards. Garbage
+   * collection alone would be too slow if an attacker sent many messages.
    */
   release(): void {
     if (this.#result.kind === 'message') this.#result = released;

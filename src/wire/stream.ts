@@ -20,11 +20,11 @@ export type { StreamRead } from './stream-reader.ts';
 
 export interface SealStreamOptions {
   readonly security: Security;
-  /** Whether to compress the message, unlike in packets even if that makes it longer. */
+  /** Whether to compress the message. Unlike a packet, a stream message is compressed even if that makes it longer. */
   readonly compression: boolean;
   /**
-   * Whether this side opened the connection. Only then does it write the label header, but the reply
-   * authenticates the label, too.
+   * Whether this side opened the connection. Only that side writes the label header, but encryption authenticates the
+   * label in both directions.
    */
   readonly isDialer: boolean;
   /** A fixed nonce of 12 bytes, for tests; random by default. */
@@ -38,7 +38,7 @@ export function sealStream(message: StreamMessage, options: SealStreamOptions): 
   return sealStreamBytes(encodeStreamMessage(message), options);
 }
 
-/** As {@link sealStream}, for a message that is already encoded, type byte first. */
+/** Like {@link sealStream}, for a message that is already encoded, type byte first. */
 export function sealStreamBytes(message: Uint8Array, options: SealStreamOptions): Uint8Array {
   const { compression, isDialer } = options;
   const security = outgoing(options.security);

@@ -1,7 +1,7 @@
 /**
- * Encodes the structs of this package's own messages: msgpack arrays with one item per field, in a fixed
- * order. Later versions append fields, and never remove, reorder or retype one. So an older reader skips
- * fields that it does not know, and a newer one does without a field that an older writer did not send.
+ * Encodes the structs of Folkmoot's own messages as msgpack arrays, with one item per field in a fixed order. Later
+ * versions may append fields, but never remove, reorder or retype them. An older reader therefore skips unknown fields,
+ * and a newer reader treats missing fields as absent.
  */
 
 import { limits } from './limits.ts';
@@ -36,8 +36,8 @@ export interface Shape<T> {
 }
 
 /**
- * Marks a field that may be absent, as all are that were added after the first release. It is written as nil
- * then, or left out if no other field follows.
+ * Marks a field that may be absent. Every field added after the first release must be optional. An absent field is
+ * written as nil, or is left out if no other field follows.
  */
 export function optional<T>(shape: Shape<T>): Shape<T | undefined> & { readonly isOptional: true } {
   return {

@@ -24,8 +24,8 @@ export function encodeTags(tags: Tags): Uint8Array {
 }
 
 /**
- * Decodes meta. Without the magic byte, all of it is the value of the tag `role`. If the map is truncated,
- * the tags read before count, as in Go.
+ * Decodes meta into tags. Without the magic byte, the whole meta is the value of the tag `role`. A truncated map gives
+ * the tags before the cut, as in Go.
  */
 export function decodeTags(meta: Uint8Array | null): Tags {
   const tags = new Map<string, string>();

@@ -1,7 +1,7 @@
 /**
- * Converts text as Go has it: usually UTF-8, but possibly any bytes. Invalid UTF-8 bytes become lone
- * surrogates U+DC80…U+DCFF (Python's "surrogateescape", PEP 383) and are restored when written, so a name
- * from the network keeps its bytes.
+ * Converts Go strings, which are usually UTF-8 but may hold any bytes. Invalid bytes become the lone surrogates
+ * U+DC80…U+DCFF (Python's "surrogateescape", PEP 383) and are restored on writing. A name from the network thus keeps
+ * its exact bytes.
  */
 
 const escapeFirst = 0xdc80;
@@ -13,8 +13,8 @@ interface Slices {
   readonly latin1Slice: (this: Uint8Array, start: number, end: number) => string;
   readonly utf8Slice: (this: Uint8Array, start: number, end: number) => string;
 }
-// Node.js's internal functions (missing from its type declarations) take 55 ns for a name, a TextDecoder
-// twice that.
+// These internal functions of Node.js decode a name in 55 ns, twice as fast as a TextDecoder. They have no type
+// declarations.
 const { latin1Slice, utf8Slice } = Buffer.prototype as unknown as Slices;
 
 /** Decodes `bytes[start, end)`. Never fails; {@link encodeText} restores the same bytes. */

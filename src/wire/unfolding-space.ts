@@ -6,17 +6,14 @@
 /** A weak reference, so that memory that is not reused soon is garbage-collected. */
 let spare: WeakRef<Uint8Array> | undefined;
 
-/**
- * Takes the memory that was returned last, if it still exists. It has any size and contains old bytes; nobody
- * else uses it.
- */
+/** Takes the most recently recycled buffer, if it still exists. The buffer may have any size and contains old bytes. */
 export function takeSpace(): Uint8Array | undefined {
   const space = spare?.deref();
   spare = undefined;
   return space;
 }
 
-/** Returns the memory of `message`, which must not be used from now on. */
+/** Recycles the memory of `message`, which must not be used afterwards. */
 export function leaveSpace(message: Uint8Array): void {
   const space = new Uint8Array(message.buffer);
   if (space.length > (spare?.deref()?.length ?? 0)) spare = new WeakRef(space);

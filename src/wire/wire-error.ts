@@ -32,16 +32,13 @@ export const wireErrors = {
   tooNested: new WireError('too-nested', 'the message is nested too deeply'),
 } as const;
 
-/** The reason of a codec error. Rethrows any other error, which is a bug of this package. */
+/** Returns the drop reason of a codec error. Rethrows any other error, because that is a bug in Folkmoot. */
 export function dropReasonOf(error: unknown): DropReason {
   if (error instanceof WireError) return error.reason;
   throw error;
 }
 
-/**
- * Throws a `RangeError` for a value that must not be sent, which is a bug of this package and not invalid
- * input.
- */
+/** Throws a `RangeError` for a value that must not be sent. Such a value is a bug in Folkmoot, not invalid input. */
 export function assertSendable(condition: boolean, text: string): asserts condition {
   if (!condition) throw new RangeError(`not sendable: ${text}`);
 }

@@ -1,16 +1,16 @@
-/** Converts the wishes of a generator into a sequence of faults that are possible. */
+/** Turns the random choices of a generator (wishes) into a sequence of faults that are possible in that order. */
 
 import type { Fault, FaultState } from './fault.ts';
 
 /** The kinds of faults: cuts of the network, loss and delay, crashes, and paused processes. */
 export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
 
-/** What a generator draws, without knowing the state of the cluster. Smaller numbers are simpler. */
+/** The random choices for one fault, made without knowing the cluster's state. Smaller numbers give simpler faults. */
 export interface Wish {
   readonly kind: FaultKind | 'do';
-  /** Whether to end such a fault, if possible, instead of beginning another one. */
+  /** Whether to end an active fault of this kind, if there is one, instead of starting a new fault. */
   readonly isEnd: boolean;
-  /** Selects a server, or several by its bits. */
+  /** Selects one server. For a cut, it is a bit mask that selects several servers. */
   readonly who: number;
   readonly way: 'to' | 'from' | undefined;
   readonly lossRate: number;
@@ -18,7 +18,7 @@ export interface Wish {
   readonly what: string;
 }
 
-/** The state of a cluster after the faults so far, as far as further faults depend on it. */
+/** Tracks the effects of the faults so far, to decide which faults are possible next. */
 export class FaultModel implements FaultState {
   readonly #nodes: readonly string[];
   readonly #runningMin: number;
@@ -41,7 +41,7 @@ export class FaultModel implements FaultState {
     return this.#paused.has(node);
   }
 
-  /** Converts a wish into a fault that is possible now; `undefined`: there is none. */
+  /** Turns a wish into a fault that is possible now. Returns `undefined` if there is no such fault. */
   grant(wish: Wish): Fault | undefined {
     const end = this.#end(wish);
     if (wish.isEnd && end !== undefined) return end;
@@ -138,7 +138,7 @@ function pick(nodes: readonly string[], who: number): string | undefined {
 /** The number of bits that select servers. */
 const bits = 30;
 
-/** The smaller side of a cut. It is never empty: for 0 it is the first server. */
+/** Returns the smaller side of a cut. The side is never empty: a mask of 0 selects the first server. */
 function side(nodes: readonly string[], who: number): readonly string[] {
   const isChosen = (_: string, index: number): boolean => ((who >> (index % bits)) & 1) === 1;
   const chosen = nodes.filter(isChosen);

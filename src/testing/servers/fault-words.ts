@@ -32,7 +32,7 @@ export function describeFault(fault: Fault): string {
   }
 }
 
-/** The names as a text, such as `web-1, web-2 and db-1`. */
+/** Joins names for a sentence, such as `web-1, web-2 and db-1`. */
 export function joinNames(names: readonly string[]): string {
   const last = names.at(-1) ?? '';
   return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`;
@@ -42,7 +42,7 @@ export function splitNames(text: string): readonly string[] {
   return text.split(/, | and /);
 }
 
-/** Parses the text of {@link describeFault}; `undefined` if it is none. */
+/** Parses the output of {@link describeFault}. Returns `undefined` for any other string. */
 export function parseFault(text: string): Fault | undefined {
   for (const [pattern, read] of clauses) {
     const found = pattern.exec(text);

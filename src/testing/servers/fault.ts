@@ -3,8 +3,8 @@
 /** One thing that happens to a cluster. Servers are given by name, times in virtual milliseconds. */
 export type Fault =
   /**
-   * Nothing passes between these servers and the others. `way`: blocks only the traffic to them, or
-   * from them.
+   * Nothing passes between these servers and the others. If `way` is set, only the traffic to them or from them is
+   * blocked.
    */
   | { readonly kind: 'cut'; readonly nodes: readonly string[]; readonly way?: 'to' | 'from' }
   /** Ends all cuts. */

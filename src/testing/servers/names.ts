@@ -5,7 +5,7 @@ import { optionError } from '../../node/option-values.ts';
 /** Maximum number of servers. Without it, a mistyped number could use up all memory. */
 const serversMax = 1_000;
 
-/** Returns the names that were given, or as many generated ones: `n1`, `n2`, … Throws `ERR_OPTION`. */
+/** Returns the given names. For a number, generates that many names: `n1`, `n2`, … Throws `ERR_OPTION`. */
 export function namesOf(nodes: number | readonly string[]): readonly string[] {
   const count = typeof nodes === 'number' ? nodes : nodes.length;
   if (Number.isInteger(count) && count > 0 && count <= serversMax) {

@@ -1,10 +1,10 @@
-/** Advances virtual time while somebody waits for it, but never while code of a server can still run. */
+/** Advances virtual time while a test waits for it. Time never advances while a server still has code to run. */
 
 import type { Cluster } from '../cluster.ts';
 import { holdGlobals, microtasksDone, releaseGlobals } from './virtual-globals.ts';
 
 interface Waiter {
-  /** The virtual time at which the wait ends in any case. */
+  /** The virtual time at which the wait ends at the latest. */
   readonly end: number;
   readonly isDone: () => boolean;
   readonly resolve: () => void;
@@ -24,12 +24,11 @@ export class Pump {
     this.#check = check;
   }
 
-  /** Called when code of a server is about to run. Time stops until that code can do no more. */
+  /** Called when a server is about to run code. Time stops until that code has finished or is waiting. */
   running(): void {
     this.#hasRun = true;
     if (this.#isPumping) return;
-    // The test has called this code itself. What follows asynchronously needs the virtual globals
-    // too.
+    // The test has called this code directly. Its asynchronous continuations also need the virtual globals.
     holdGlobals();
     void microtasksDone().then(releaseGlobals); // Never rejects.
   }

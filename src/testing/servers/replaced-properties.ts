@@ -31,8 +31,7 @@ export class ReplacedProperties {
     const replaced = this.#replaced.toReversed();
     this.#replaced = [];
     for (const { target, key, before, now } of replaced) {
-      // Others may have replaced the property since then, such as a test runner with its fake
-      // timers.
+      // Do not restore a property that was replaced again since then, for example by a test runner's fake timers.
       if (!isStill(Object.getOwnPropertyDescriptor(target, key), now)) continue;
       if (before === undefined) Reflect.deleteProperty(target, key);
       else Object.defineProperty(target, key, before);

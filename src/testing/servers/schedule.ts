@@ -1,4 +1,4 @@
-/** A cluster with its faults: everything besides the code that determines a run of a test. */
+/** A cluster and its faults. Together with the code under test, a schedule fully determines a run. */
 
 import { optionError } from '../../node/option-values.ts';
 import type { Fault } from './fault.ts';

@@ -1,4 +1,4 @@
-/** The options of a simulated node, and those that it refuses. */
+/** Resolves the options of a simulated node, and refuses options that cannot be simulated. */
 
 import { optionError } from '../../node/option-values.ts';
 import { resolveOptions } from '../../node/options.ts';
@@ -49,6 +49,6 @@ export function resolveServerOptions(
     runtime: 'inline',
     compression: false,
   });
-  // The system's look-up is the one that the simulator replaces.
+  // Seeds must use the system's DNS lookup, because that is the function which the simulator replaces.
   return { ...resolved, host: { openResolver: () => systemResolver, interfaces: () => ({}) } };
 }

@@ -25,7 +25,7 @@ export interface ServerStart {
   readonly restarts: number;
 }
 
-/** The code of a server. Tests can read its result as the server's `app`. */
+/** The code that a server runs. Its return value becomes the server's `app`. */
 export type ServerCode<App> = (node: FolkmootNode, start: ServerStart) => App | Promise<App>;
 
 /** An action that a schedule makes a server perform. */
@@ -41,8 +41,8 @@ export interface ServerParts<App> {
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
   /**
-   * Returns the name of the server to join at each attempt, if there is one; `undefined`: the code
-   * has to join.
+   * Returns the name of the server to join at each attempt. If the function is `undefined`, the user's code has to
+   * join.
    */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;
@@ -127,8 +127,8 @@ export class Server<App> {
   }
 
   /**
-   * Starts an action in the server's process, unless its code has not returned yet. Errors count as
-   * errors of the code.
+   * Starts an action in the server's process. It is skipped if the server's code has not returned yet. An error in the
+   * action fails the run.
    */
   do(action: ServerAction<App>): void {
     const { process, node, app } = this.#running();

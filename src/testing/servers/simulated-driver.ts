@@ -20,7 +20,7 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import type { World } from '../world.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 
-/** Outputs that the simulated network handles, without the process. */
+/** The outputs that the simulated network handles itself, without involving the process. */
 type Carried = Extract<
   Output,
   { readonly kind: 'send' | 'exchange' | 'stream-reply' | 'release-tether' }
@@ -112,7 +112,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   farewell(): void {
-    // Only the thread of an engine needs this, and there is none here.
+    // Only an engine in a worker thread needs this, and simulated engines have no thread.
   }
 
   /** The process closes its sockets. */

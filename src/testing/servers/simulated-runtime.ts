@@ -1,4 +1,4 @@
-/** The runtime of a node on a simulated machine: the inline one, with the simulator in place of sockets. */
+/** The runtime of a node on a simulated machine. It is the inline runtime, with the simulator instead of sockets. */
 
 import { Engine } from '../../core/engine.ts';
 import type { StartRuntime } from '../../node/start-runtime.ts';
@@ -38,10 +38,7 @@ export function simulatedRuntime({
     });
 }
 
-/**
- * An unused transport: the simulated driver sends over the machine's network, which also keeps its
- * port.
- */
+/** A placeholder. The simulated driver uses the machine's network directly, so the transport is never called. */
 const nothing: Transport = {
   counters: transportCounters(),
   receiveBufferBytes: 0,

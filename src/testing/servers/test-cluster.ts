@@ -29,14 +29,11 @@ const quietMsDefault = 10_000;
 const compareEveryMs = 500;
 
 export interface TestClusterOptions {
-  /** The names of the servers, or their number. In that case they are named `n1`, `n2`, … */
+  /** The names of the servers, or their number. With a number, they are named `n1`, `n2`, … */
   readonly nodes: number | readonly string[];
   /** Determines all randomness: the same seed and code give the same run. Default 1. */
   readonly seed?: number;
-  /**
-   * Options of the nodes, as for `createNode`: the same for all, or a function of the name.
-   * Default: none.
-   */
+  /** Options for `createNode`, or a function that returns them for a server's name. Default: none. */
   readonly node?: ServerNodeOptions | ((name: string) => ServerNodeOptions);
   /** Whether each server joins the others by itself when it starts. Default true. */
   readonly join?: boolean;
@@ -49,14 +46,17 @@ export interface TestClusterOptions {
 export interface UntilOptions {
   /** Virtual ms after which the wait fails. Default 60,000. */
   readonly withinMs?: number;
-  /** What is waited for, for the error message. */
+  /** Describes the awaited condition in the error message. */
   readonly what?: string;
 }
 
 export interface SettleOptions {
   /** Virtual ms after which the wait fails. Default 600,000. */
   readonly withinMs?: number;
-  /** Virtual ms that the servers' code gets once the servers agree on the members. Default 10,000. */
+  /**
+   * How many virtual ms to keep running after the servers agree on the members, so that their code can react. Default
+   * 10,000.
+   */
   readonly quietMs?: number;
 }
 
@@ -74,10 +74,7 @@ export async function startCluster<App>(
 }
 
 export class TestCluster<App> {
-  /**
-   * Cuts, loss, delays, pauses, wrong clocks. They last until they are changed again, or until
-   * {@link settle}.
-   */
+  /** Injects cuts, loss, delays, pauses and wrong clocks. {@link settle} ends the network faults and the pauses. */
   readonly faults: Faults;
   readonly #cluster: Cluster;
   readonly #network: LinkConditions;
@@ -158,8 +155,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * Ends the process of a server as `kill -9` does. `thread: true`: ends only the worker thread of
-   * its node, which the node then restarts. Throws `ERR_STATE` if the server does not run.
+   * Ends the process of a server, like `kill -9`. With `thread: true`, only the node's worker thread ends, and the node
+   * restarts it. Throws `ERR_STATE` if the server is not running.
    */
   crash(name: string, options: { readonly thread?: boolean } = {}): void {
     this.#server(name).crash(options.thread === true);
@@ -236,8 +233,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * Applies these faults one after another, and skips those that are impossible at that moment.
-   * `actions`: what servers can do, by name; their results are not awaited.
+   * Applies the faults in order, and skips any fault that is impossible at that moment. `actions` maps the action names
+   * in the schedule to functions, whose results are not awaited.
    */
   async play(
     { steps }: Pick<Schedule, 'steps'>,
@@ -276,7 +273,7 @@ export class TestCluster<App> {
     } while (difference() !== undefined);
   }
 
-  /** Fails the test at this point, with seed, time and trace. For checks of your own. */
+  /** Fails the test with an error that includes the seed, the time and the trace. Use it for your own checks. */
   fail(summary: string): never {
     return this.#cluster.fail(summary);
   }
@@ -286,7 +283,7 @@ export class TestCluster<App> {
     return this.#cluster.trace.hash();
   }
 
-  /** What the protocol did, oldest first: all of it with `trace: 'full'`, else the last lines. */
+  /** The trace of the protocol, oldest line first. Only `trace: 'full'` keeps all lines. */
   traceLines(): readonly string[] {
     return this.#cluster.trace.lines();
   }
@@ -394,7 +391,7 @@ export class TestCluster<App> {
     this.#servers.set(name, server);
   }
 
-  /** The name of another running server, which is a different one at each attempt. */
+  /** Picks another running server to join. Successive attempts pick different servers. */
   #seedOf(name: string, tried: number): string | undefined {
     const others = this.names.filter((other) => other !== name && this.isRunning(other));
     return others[tried % others.length];

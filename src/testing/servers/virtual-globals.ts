@@ -1,6 +1,6 @@
 /**
- * Replaces the timers, clocks and random numbers of Node.js while simulated processes run. Code in
- * a simulated process gets those of its process, all other code the original ones.
+ * Replaces the timers, clocks and random numbers of Node.js while simulated processes run. Code inside a simulated
+ * process gets the virtual versions. All other code gets the originals.
  */
 
 import { createRequire, syncBuiltinESMExports } from 'node:module';
@@ -36,21 +36,21 @@ const {
  */
 const lingerMs = 20;
 
-/** Loads the module objects themselves. Changes to them also apply to what was imported from them. */
+/** `require` returns the mutable module objects. Changes to them can be made visible to ES imports too. */
 const require = createRequire(import.meta.url);
 
 const globals = new ReplacedProperties();
 let users = 0;
 let lingering: NodeJS.Timeout | undefined;
 
-/** Resolves when all code has run that waits for neither time nor input. */
+/** Resolves when all pending microtasks and `nextTick` callbacks have run. */
 export function microtasksDone(): Promise<void> {
   return new Promise((resolve) => {
     realImmediate(resolve);
   });
 }
 
-/** Keeps the virtual globals in place until {@link releaseGlobals} was called as often as this function. */
+/** Keeps the virtual globals in place. Each call must be matched by a call of {@link releaseGlobals}. */
 export function holdGlobals(): void {
   users += 1;
   realClear(lingering);

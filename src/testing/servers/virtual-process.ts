@@ -1,7 +1,6 @@
 /**
- * A process that runs in virtual time. Code that is called in it finds the timers, clocks and
- * random numbers of its simulated machine under their usual names, and is paused or ended with the
- * process.
+ * A process that runs in virtual time. Code inside it uses the usual globals, but gets the timers, clocks and random
+ * numbers of its simulated machine. The code pauses and ends with the process.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -10,8 +9,7 @@ import type { Random } from '../../model/random.ts';
 import { VirtualTimer } from './virtual-timer.ts';
 
 /**
- * Maximum number of event loop ticks of one process at one instant. More of them count as an
- * endless loop.
+ * Maximum number of event loop ticks that a process may take at one virtual instant. Any more count as an endless loop.
  */
 const ticksAtOneInstantMax = 100_000;
 
@@ -21,15 +19,15 @@ export interface ProcessWorld {
   now(): number;
   /** The time on the machine's clock, in milliseconds since the Unix epoch. */
   wallClock(): number;
-  /** The time on the same clock, but it never falls. */
+  /** Like `wallClock`, but monotonic. */
   steadyClock(): number;
   /** Whether the process is paused, as with SIGSTOP. */
   isPaused(): boolean;
   /** The address of another machine, by its name. */
   lookUp(host: string): string | undefined;
-  /** Calls `run` after `afterMs` virtual ms, as an occurrence of its own. */
+  /** Calls `run` after `afterMs` virtual ms, as a separate step of the simulation. */
   plan(afterMs: number, run: () => void): void;
-  /** Called when code of the process is about to run. Time must not pass until that code can do no more. */
+  /** Called when the process is about to run code. Time must not pass until that code has finished or is waiting. */
   running(): void;
   /** Called for an error that the code did not catch. */
   crashed(error: unknown): void;
@@ -37,7 +35,7 @@ export interface ProcessWorld {
 
 const processes = new AsyncLocalStorage<VirtualProcess>();
 
-/** The simulated process in which the caller runs; `undefined`: none. */
+/** Returns the simulated process that the caller runs in, or `undefined` outside of one. */
 export function currentProcess(): VirtualProcess | undefined {
   return processes.getStore();
 }
@@ -69,7 +67,7 @@ export class VirtualProcess {
     return this.enter(work);
   }
 
-  /** Like {@link run}, for work that only schedules something: time need not stop for it. */
+  /** Like {@link run}, but does not stop time. Use it for work that only schedules something. */
   enter<T>(work: () => T): T {
     return processes.run(this, work);
   }
@@ -85,7 +83,7 @@ export class VirtualProcess {
     return timer;
   }
 
-  /** Like `setImmediate`: calls `call` after the current occurrence, without time passing. */
+  /** Like `setImmediate`: calls `call` after the current step, at the same virtual time. */
   setImmediate(call: () => void): VirtualTimer {
     const arm = (armed: VirtualTimer, afterMs: number): void => this.#arm(armed, afterMs);
     const timer = new VirtualTimer(call, { ms: 0, isRepeated: false, arm });

@@ -7,22 +7,19 @@ interface TimerSetup {
   readonly arm: (timer: VirtualTimer, afterMs: number) => void;
 }
 
-/** Node.js numbers its own timers from 1, so the two kinds are never confused. */
+/** Ids start high, so that they never collide with those of real timers, which start at 1. */
 let lastId = 2 ** 40;
 
-/** Timers that a program has converted to numbers, by which it may clear them. */
+/** The timers that were converted to numeric ids, so that `clearTimeout(id)` can find them. */
 const byNumber = new Map<number, VirtualTimer>();
 
-/** The simulated timer that `value` refers to; `undefined`: none. */
+/** Returns the simulated timer that `value` refers to, or `undefined`. */
 export function virtualTimer(value: unknown): VirtualTimer | undefined {
   if (value instanceof VirtualTimer) return value;
   return typeof value === 'number' ? byNumber.get(value) : undefined;
 }
 
-/**
- * Has the methods of Node.js's `Timeout` that programs use. References do not keep a simulated
- * process alive.
- */
+/** Has the commonly used methods of Node.js's `Timeout`. `ref` and `unref` have no effect on a simulated process. */
 export class VirtualTimer implements Disposable {
   readonly #call: () => void;
   readonly #setup: TimerSetup;
