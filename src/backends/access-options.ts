@@ -16,12 +16,12 @@ export function parseUrls(input: unknown, example: string): readonly URL[] {
     throw optionError('url', text, `Give URLs such as '${example}'.`);
   });
   if (urls.length > 0) return urls;
-  throw optionError('url', input, 'Give one URL at least.');
+  throw optionError('url', input, 'Give at least one URL.');
 }
 
 export function parseOptionalText(option: string, value: unknown): string | undefined {
   if (value === undefined || (typeof value === 'string' && value !== '')) return value;
-  throw optionError(option, value, 'Give a text that is not empty.');
+  throw optionError(option, value, 'Give a non-empty string.');
 }
 
 export function parseLogin(user: unknown, password: unknown): Login | undefined {

@@ -104,7 +104,7 @@ export class ServerLink {
       if (!isOpen && FolkmootError.is(this.#reason)) return refused(this.#reason);
       const reason = reasonOf(this.#reason);
       if (isOpen && !view.guard.freeze.isFrozen) {
-        const text = `The connection to ${backend.product} is lost: ${reason}. What was last read is kept until it is back.`;
+        const text = `The connection to ${backend.product} is lost: ${reason}. The last known services are kept until the connection is back.`;
         view.lost(text);
       }
       // Every attempt is logged, because the reason can change, for example from a timeout to a wrong password.

@@ -120,7 +120,7 @@ function parseServices(services: unknown): readonly string[] {
   if (isList && services.every((name) => typeof name === 'string' && name !== '')) {
     return [...new Set(services as readonly string[])];
   }
-  throw optionError('services', services, "Give a list of names, such as ['log'].");
+  throw optionError('services', services, "Give an array of names, such as ['log'].");
 }
 
 /**

@@ -31,7 +31,7 @@ export function serverSource({ product, view, ask, self }: ServerSourceOptions):
     },
     stats: () => Promise.resolve({ ...noGossip, ...view.sizes }),
     ended: (service) => {
-      const message = `There will be no more changes of ${service}: the registry on ${product} is closed.`;
+      const message = `${service} will not change any more: the registry on ${product} is closed.`;
       return new FolkmootError('ERR_STATE', message, { state: 'closed' });
     },
   };

@@ -1,4 +1,4 @@
-/** Two registries as one, for a move from one to the other: both have the services, and one of them answers. */
+/** Combines two registries for a migration. Services are registered in both, and lookups are answered by one. */
 
 import type { Server } from 'node:net';
 
@@ -32,27 +32,30 @@ import type { Difference } from './comparison.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 
 export interface DualRegistryOptions {
-  /** Answers all questions. If it refuses a registration, so does the dual registry. */
+  /** The registry that answers all lookups. If it refuses a registration, the dual registry refuses it too. */
   readonly read: Registry;
-  /** Has the same services registered, and is only asked to compare. Its errors are reported, not thrown. */
+  /**
+   * The registry that gets the same registrations, but is read only for comparison. Its errors are reported on
+   * `disagreement$`, not thrown.
+   */
   readonly shadow: Registry;
 }
 
-/** An answer on which the two registries disagree, or something that the shadow refused. */
+/** A lookup that the two registries answered differently, or a call that failed in the shadow registry. */
 export interface Disagreement {
   readonly service: string;
   /** The method that was called, such as `resolve` or `register`. */
   readonly call: string;
-  /** What `read` (`from`) and `shadow` (`to`) have answered differently. */
+  /** The differences between the results of `read` (`from`) and `shadow` (`to`). */
   readonly differences: readonly Difference[];
-  /** The error of the shadow; `undefined`: it has answered. */
+  /** The shadow registry's error, or `undefined` if it answered. */
   readonly error: unknown;
 }
 
 export interface DualRegistry extends Registry {
   /**
-   * Emits every answer on which they disagree. Nothing is compared while nobody subscribes. A change does not reach
-   * both at the same moment, so short disagreements are normal.
+   * Emits each disagreement between the two registries. Results are compared only while there is a subscriber. Short
+   * disagreements are normal, because a change reaches the registries at different times.
    */
   readonly disagreement$: Observable<Disagreement>;
 }
@@ -127,7 +130,7 @@ class TwoRegistries implements DualRegistry {
     target: string | ServiceInput | ServiceDefinition<ServiceMeta, unknown>,
     options?: ServiceOptions,
   ): Promise<Registration> {
-    // The overloads of both are the same.
+    // The casts are safe, because this method has the same overloads as `Registry.register`.
     const registerIn = (registry: Registry): Promise<Registration> =>
       options === undefined
         ? registry.register(target as ServiceInput)
@@ -151,7 +154,7 @@ class TwoRegistries implements DualRegistry {
     return serve(this, target, server, options);
   }
 
-  /** Stops both. */
+  /** Stops both registries. */
   async stop(options?: StopOptions): Promise<void> {
     await Promise.all([
       this.#read.stop(options),
@@ -204,7 +207,7 @@ class TwoRegistries implements DualRegistry {
     return this.#read.stats();
   }
 
-  /** Closes both. */
+  /** Closes both registries. */
   async close(): Promise<void> {
     try {
       await Promise.all([
@@ -308,7 +311,7 @@ class TwoRegistrations implements Registration {
     return this.deregister();
   }
 
-  /** At the same time, so that a drain does not take twice as long. */
+  /** Calls both registrations concurrently, so that a drain does not take twice as long. */
   async #both(call: string, work: (registration: Registration) => Promise<void>): Promise<void> {
     const second = this.#second;
     await Promise.all([

@@ -1,4 +1,4 @@
-/** Implements the public interface with the parts of the registry. */
+/** Implements the public `Registry` interface on top of the registry's parts. */
 
 import type { Server } from 'node:net';
 
@@ -52,7 +52,7 @@ import { waitUntil } from './wait-for.ts';
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 
 export class ServiceRegistry implements Registry {
-  /** The services and checks of this node, for servers that register them by another protocol. */
+  /** This node's services and checks, for ports that accept registrations, such as the Consul HTTP port. */
   readonly own: OwnRegistrations;
   readonly #parts: RegistryParts;
   readonly #reader: Reader;
@@ -99,17 +99,22 @@ export class ServiceRegistry implements Registry {
     return this.#summaries.services$;
   }
 
-  /** Emits the services that have changed, by their names in lower case, for servers that publish them by another protocol. */
+  /** Emits the lower-case names of services that have changed. The DNS and Consul HTTP ports use it. */
   get changed$(): Observable<ServiceChanges> {
     return this.#parts.view.changed$;
   }
 
-  /** All instances of a service in any state, ordered by node and id. The same array until one changes. */
+  /**
+   * All instances of a service in any state, ordered by node and id. Returns the same array until an instance changes.
+   */
   listed(service: string): readonly ServiceInstance[] {
     return this.#parts.view.index.instancesOf(service);
   }
 
-  /** All tags of a service's instances. The same array until a tag comes or goes; `undefined` without an instance. */
+  /**
+   * All tags of a service's instances, or `undefined` if it has no instances. Returns the same array until the set of
+   * tags changes.
+   */
   tagsOf(service: string): readonly string[] | undefined {
     return this.#parts.view.index.summaryOf(service)?.tags;
   }
@@ -119,15 +124,15 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.index.offeredBy(node);
   }
 
-  /** The checks and the maintenance of a node itself; `undefined` if it has neither. */
+  /** The record with a node's own checks and maintenance state, or `undefined` if the node has neither. */
   nodeRecord(node: string): ServiceInstance | undefined {
     const records = this.listed(nodeRecordService);
-    // The id has a suffix if several processes share the node.
+    // Search by node only, because the id has a suffix if several processes share the node.
     const found = records[positionOf({ node, id: '' }, records)];
     return found?.node === node ? found : undefined;
   }
 
-  /** The coordinates of the members, at most 10 s old while they are used. */
+  /** The network coordinates of the members. While they are in use, they are refreshed every 10 s. */
   get coordinates(): CoordinateView {
     return this.#parts.tools.coordinates();
   }
@@ -175,7 +180,7 @@ export class ServiceRegistry implements Registry {
   ): Following<ServiceInstance<Meta>> {
     const service = {
       lifetime: this[lifetimes][0],
-      // With a name, `Meta` is `ServiceMeta`.
+      // The cast is safe: if `target` is a name, `Meta` is `ServiceMeta`.
       watch: (selection: WatchOptions) => this.watch(target as Definition<Meta>, selection),
       isOwn: ({ node, id }: ServiceInstance<Meta>) =>
         node === this.#parts.tools.node && this.registrations.has(id),
@@ -188,9 +193,9 @@ export class ServiceRegistry implements Registry {
   }
 
   /**
-   * Checks a service as `register` does, without registering it.
+   * Validates a service like `register`, without registering it.
    *
-   * @throws FolkmootError if it is not valid.
+   * @throws FolkmootError if the service is invalid.
    */
   judge(input: ServiceInput): void {
     this.#parts.resolveService(input);

@@ -140,7 +140,7 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   schedule(occurrence: Occurrence<SimulatedNode>): void {
-    if (!this.#queue.push(occurrence)) this.fail(`more than ${occurrencesMax} things under way`);
+    if (!this.#queue.push(occurrence)) this.fail(`more than ${occurrencesMax} pending packets, streams and timers`);
   }
 
   /**

@@ -96,7 +96,7 @@ export function schedules(constraints: ScheduleConstraints = {}): Arbitrary<Sche
 function wishes({ kinds = allKinds, actions = [] }: FaultConstraints): Arbitrary<Wish> {
   const unknown = kinds.find((kind) => !allKinds.includes(kind));
   if (unknown !== undefined || kinds.length + actions.length === 0) {
-    throw optionError('kinds', unknown ?? kinds, `Give some of ${allKinds.join(', ')}.`);
+    throw optionError('kinds', unknown ?? kinds, `Give one or more of ${allKinds.join(', ')}.`);
   }
   return fc.record({
     // Each action is as likely as each kind of fault.

@@ -406,7 +406,7 @@ export class Simulation {
 
   #node(id: string): SimulatedNode {
     const node = this.#cluster.nodes.get(id);
-    if (node === undefined) throw optionError('id', id, 'is no node of this simulation');
+    if (node === undefined) throw optionError('id', id, 'is not a node of this simulation');
     return node;
   }
 

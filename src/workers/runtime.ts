@@ -1,4 +1,6 @@
-/** The interface of a running engine for the main thread, the same in a worker thread and inline. */
+/**
+ * The main thread's interface to a running engine. It is the same whether the engine runs in a worker thread or inline.
+ */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type {
@@ -30,8 +32,8 @@ export interface RuntimeOptions {
   /** The address to listen on, for both UDP and TCP. With port 0 the kernel chooses a port. */
   readonly bind: Address;
   /**
-   * The address that other members use to reach this node; `undefined`: the bound address. Port 0 stands for
-   * the bound port.
+   * The address that other members use to reach this node. `undefined` means the bound address, and port 0 means the
+   * bound port.
    */
   readonly advertise: Address | undefined;
   /** The engine's options, except those that depend on the bound address and the keys. */
@@ -40,14 +42,14 @@ export interface RuntimeOptions {
   readonly keys: readonly Uint8Array[];
   /** The file to which changes of the keys are written. Without it they are lost when the runtime ends. */
   readonly keyringFile?: string;
-  /** The snapshot file, from which the node rejoins its cluster after a restart. Without it there is none. */
+  /** The snapshot file, from which the node rejoins its cluster after a restart. */
   readonly snapshot?: SnapshotSettings;
-  /** The label that separates clusters on one network; empty: none. At most 255 bytes of UTF-8. */
+  /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** Present while the key, or the label, is being turned on in a running cluster. */
+  /** Set while encryption or the label is being turned on in a running cluster. */
   readonly keyStage?: Stage;
   readonly labelStage?: Stage;
-  /** Messages of at least this many bytes are compressed; `Infinity`: none. */
+  /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
   readonly compressedBytesMin: number;
   /** The requested size of the UDP receive buffer. Some kernels grant less, which is reported. */
   readonly receiveBufferBytes: number;
@@ -61,7 +63,7 @@ export interface RuntimeOptions {
 export interface Sharing {
   /** The socket of the process that runs the engine. */
   readonly path: string;
-  /** A random name of this process. */
+  /** A random id for this process. */
   readonly process: string;
   /** The processes that were last connected to that socket, in the order in which they take over. */
   readonly successors: readonly string[];
@@ -93,25 +95,26 @@ export interface RuntimeStats extends EngineStats {
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-/**
- * The statistics that a driver has. It does not know about earlier engine instances, hence not the number of
- * restarts.
- */
+/** The statistics that a driver has. They lack the number of restarts, because a driver knows only its own engine. */
 export type DriverStats = Omit<RuntimeStats, 'restarts'>;
 
 /**
- * Receives the events of a runtime, in the order in which they happened. Called on the main thread, for the
- * first time before the start resolves. An error thrown by a listener surfaces as an uncaught exception, and
- * the runtime continues.
+ * Receives the events of a runtime on the main thread, in the order in which they happened. The first call comes before
+ * the start resolves. If a listener throws, the error surfaces as an uncaught exception, and the runtime continues.
  */
 export interface RuntimeListener {
   /** New facts, in order, without a gap since the last call or checkpoint. */
   facts(facts: readonly Fact[]): void;
-  /** Replaces all known state. Sent first, and after a gap (a main thread blocked for long, a restart). */
+  /**
+   * Replaces all known state. It is sent first, after a restart, and after a long-blocked main thread has missed facts.
+   */
   checkpoint(checkpoint: Checkpoint): void;
-  /** A user event was received. In order with the facts; lost only if the main thread was blocked for long. */
+  /**
+   * A user event was received. Events are ordered with the facts, and are lost only if the main thread was blocked for
+   * long.
+   */
   userEvent?(event: ReceivedEvent): void;
-  /** A query was received, to be answered with a `respond` command. Otherwise as {@link userEvent}. */
+  /** A query was received, which a `respond` command can answer. Order and loss are as for {@link userEvent}. */
   query?(query: ReceivedQuery): void;
   /**
    * Asks a delegate for a verdict, if the engine's `consults` option includes this kind. If the promise
@@ -119,16 +122,15 @@ export interface RuntimeListener {
    */
   askDelegate?(request: DelegateRequest): Promise<Verdict>;
   /**
-   * Changes of the catalogue, at most one delta per owner, delivered after the facts that precede them. No
-   * change is ever lost: if owners change while the main thread is blocked, it receives their latest state
-   * once.
+   * Delivers changes of the catalogue after the facts that precede them, with at most one delta per owner. No change is
+   * lost: a main thread that was blocked receives the latest state of each changed owner.
    */
   catalogue?(deltas: readonly OwnerDelta[]): void;
   /** Runs a function check that is due. The result may come late or never: the registrar watches the timeout. */
   runCheck?(run: CheckRun): Promise<CheckRunResult>;
   /** A service instance was deregistered because one of its checks had been critical for too long. */
   expired?(expiry: Expiry): void;
-  /** The process was paused for `forMs`. In order with the facts. */
+  /** The process was paused for `forMs`. This call is ordered with the facts. */
   paused?(pause: { readonly forMs: number; readonly at: number }): void;
   note(note: Note): void;
   /** Another member with the same name won the vote on the name conflict; the runtime is closing. */
@@ -144,7 +146,7 @@ export interface RuntimeListener {
   }): void;
 }
 
-/** An ack (`payload` undefined) or a response to a query. */
+/** An ack or a response to a query. An ack has no `payload`. */
 export interface QueryProgress {
   readonly from: string;
   readonly payload: Uint8Array | undefined;
@@ -174,9 +176,9 @@ export interface Runtime {
   /** The known network coordinates of these members, or of all. Members without a known coordinate are left out. */
   coordinates(names?: readonly string[]): Promise<CoordinateView>;
   /**
-   * Opens the node's catalogue, and reopens it after each restart of the engine with the state known to the
-   * main thread. While the engine is restarting, this waits for the next one. Rejects with `ERR_STATE` if the
-   * catalogue is open already, and with the engine's error if it refuses; after that it may be tried again.
+   * Opens the node's catalogue, and reopens it from the main thread's state after each restart of the engine. During a
+   * restart, the call waits for the next engine. Rejects with `ERR_STATE` if the catalogue is already open. If the
+   * engine refuses, the call rejects with the engine's error and may be retried.
    */
   openCatalogue(start: CatalogueStart): Promise<void>;
   /**
@@ -192,7 +194,7 @@ export interface Runtime {
   recording(of: 'present' | 'lost'): Promise<Uint8Array | undefined>;
   /** Closes the sockets and ends the thread, without a graceful leave. Idempotent. */
   close(): Promise<void>;
-  /** Whether the runtime keeps the process alive (it does at first). */
+  /** Lets the runtime keep the process alive, which is the default. */
   ref(): void;
   unref(): void;
 }

@@ -1,4 +1,4 @@
-/** Nodes and agents of ours as clients in the pool of a real Consul server. */
+/** Folkmoot nodes and agents as clients in the gossip pool of a real Consul server. */
 
 import { createNode } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
@@ -26,7 +26,7 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
     wanPort = await freePort('127.0.0.1');
     consul = await ConsulServer.start({ gossipKey: encryptKey, wanPort });
     lan = `127.0.0.1:${consul.lanPort}`;
-    // All that the documentation of `token` asks for.
+    // Only the permissions that the documentation of `token` asks for.
     const Rules = 'service_prefix "" { policy = "write" } node_prefix "" { policy = "read" }';
     const Policies = [{ Name: 'services' }];
     await consul.put('acl/policy', { Name: 'services', Rules });
@@ -119,7 +119,8 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
     await api.maintenance(false);
     expect(await instances('?passing')).toMatchObject([{ Service: { Port: 1 } }]);
 
-    // As from a snapshot: an older port, a service that was deregistered since, and one of an earlier process.
+    // Simulate a snapshot restore: an old port, a service that was deregistered since, and a service of an earlier
+    // process.
     const [{ Service }] = (await instances()) as [{ readonly Service: { Meta: object } }];
     const earlier = { ID: 'api-1/earlier', Meta: { ...Service.Meta, 'folkmoot-epoch': '1000' } };
     for (const older of [{ Port: 9 }, { ID: 'api-1/gone' }, earlier]) {

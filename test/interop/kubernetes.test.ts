@@ -164,7 +164,7 @@ describe.skipIf(lacking !== '')(`the manifests, on Kubernetes${lacking}`, () => 
       subjects: [{ kind: 'ServiceAccount', name: 'folkmoot', namespace }],
     });
     await waitFor(() => plane.ask('GET', `${core}/many/serviceaccounts/default`));
-    // One more than fit on a page. Only the first and the last have an address.
+    // One pod more than fits on a page of results. Only the first and the last have an address.
     const spec = { containers: [{ name: 'web', image: 'web' }] };
     const names = Array.from({ length: 251 }, (_, index) => `web-${100 + index}`);
     const create = (name: string) =>

@@ -1,4 +1,4 @@
-/** The examples of docs/SIMULATOR.md, as tests; and that they are the same. */
+/** Runs the examples of docs/SIMULATOR.md, and checks that the page shows the same code. */
 
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
@@ -11,7 +11,7 @@ import { seedOr } from '../support/seed.ts';
 
 fc.configureGlobal({ seed: seedOr(7), numRuns: 25 });
 
-/** Of the servers that are there, the first by name leads. Who is only suspected is there. */
+/** The present server with the lowest name is the leader. A suspected server still counts as present. */
 class Election {
   leader: string | undefined;
 

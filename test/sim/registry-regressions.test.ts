@@ -252,7 +252,7 @@ describe('a restart', () => {
       const before = new Set(shown());
       sim.restart('n2', { memory: 'checkpoint', via: ['n1'] });
       for (let count = 0; count < 50; count += 1) {
-        // Either what was known before the crash, or what is wanted since: never nothing.
+        // A node shows either the services from before the crash or the new services, but never none.
         for (const ids of shown()) expect([...before, 'a']).toContain(ids);
         sim.run(100);
       }

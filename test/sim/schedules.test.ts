@@ -1,4 +1,4 @@
-/** Generated faults: they make sense one after the other, shrink to a short script, and can be done again. */
+/** Generated faults are possible in their order, shrink to a short script, and can be repeated. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ import { seedOr } from '../support/seed.ts';
 const seed = seedOr(7);
 const names = ['web-1', 'web-2', 'db-1'];
 
-/** Who runs and who stands still after some faults; throws on one that makes no sense. */
+/** Tracks which servers run and which are paused. Throws on an impossible fault. */
 function follow({ nodes, steps }: Schedule): { runningMin: number } {
   const running = new Set(nodes);
   const paused = new Set<string>();
@@ -79,7 +79,7 @@ describe('generated schedules', () => {
   });
 
   it('shrink to what it takes, in words', async () => {
-    /** Never takes back that a member has failed. */
+    /** Deliberately faulty code: it keeps a member as failed even after the member returns. */
     const code = (node: FolkmootNode): readonly string[] => {
       const gone: string[] = [];
       node.member$.subscribe(({ kind, members }) => {
@@ -99,7 +99,7 @@ describe('generated schedules', () => {
     expect(String(found)).toMatch(
       /^web-1, web-2 and db-1; web-1 (is cut off from the others|stands still); \d s pass \(seed \d+\)$/,
     );
-    // By fast-check's own means, and by the line that it printed.
+    // Repeat the failure from fast-check's path, and from the printed schedule.
     const again = await fc.check(property, { seed, path: path ?? '', endOnFailure: true });
     expect(again.counterexample).toEqual(counterexample);
     expect(again.numRuns).toBe(1);

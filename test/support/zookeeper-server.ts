@@ -52,7 +52,7 @@ export class ZooKeeperServer implements AsyncDisposable {
     return join(this.folder, 'data');
   }
 
-  /** Starts it with nothing in it, unless `keepData`, and resolves when it serves. */
+  /** Starts the server, empty unless `keepData` is set, and resolves when it accepts connections. */
   async start({ keepData = false } = {}): Promise<void> {
     const data = this.dataFolder;
     if (!keepData) await rm(data, { recursive: true, force: true });

@@ -125,7 +125,7 @@ export class CatalogBackend implements Backend {
       if (!isAlive()) throw new Error(`the node ${name} has left`);
       if (checks.some(({ CheckID }) => CheckID === 'serfHealth')) return checks;
       if (performance.now() >= endsAt) {
-        throw new Error(`the node ${name} is not in the catalog: let it join an agent of Consul`);
+        throw new Error(`the node ${name} is not in the catalog: join it to a Consul agent`);
       }
       const query = { index: `${index}`, wait: '1s' };
       ({ text, index } = await this.#client.ask({ path, query, waitMs: 1_000 }, signal));

@@ -108,7 +108,7 @@ export class CatalogQueries {
     for (const instance of instances as readonly ConsulInstance[]) {
       try {
         const entry = fromConsul(instance);
-        if (!isPort(entry.record.port)) throw new Error('its port is not from 0 to 65535');
+        if (!isPort(entry.record.port)) throw new Error('its port is outside 0 to 65535');
         entries.set(keyOf(instance), entry);
         nodes.add(instance.Node.Node);
       } catch (error) {

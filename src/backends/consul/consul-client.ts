@@ -133,7 +133,7 @@ export function refusal(
 function remedyOf(status: number): string {
   if (status === 401 || status === 403) return 'Check the token and its policies.';
   if (status < 400) return "Check the URL, and that no name has '//' or a slash at its start.";
-  return 'Check the service, and that this is the HTTP API of Consul.';
+  return 'Check the service definition, and that the URL points to the Consul HTTP API.';
 }
 
 /**
@@ -141,7 +141,7 @@ function remedyOf(status: number): string {
  */
 export function demandRoutable(service: string): void {
   if (isRoutable(service)) return;
-  const reason = `Consul cannot be asked for a service named ${JSON.stringify(service)}`;
+  const reason = `Consul cannot look up a service named ${JSON.stringify(service)}`;
   const remedy = "Give a name without '//', a slash at its start, and '.' or '..' as a segment.";
   const details = { server: 'Consul', request: 'register', reason };
   throw new FolkmootError('ERR_BACKEND', `${reason}. ${remedy}`, details);

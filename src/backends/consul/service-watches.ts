@@ -65,7 +65,7 @@ export class ServiceWatches {
     const skipped = new Set(all.filter((name) => !isRoutable(name)));
     for (const name of skipped) {
       if (this.#skipped.has(name)) continue;
-      this.#options.sink.unreadable(name, 'Consul does not answer for a service with such a name');
+      this.#options.sink.unreadable(name, 'Consul cannot look up a service with this name');
     }
     this.#skipped = skipped;
     return new Set(all.filter((name) => !skipped.has(name)));

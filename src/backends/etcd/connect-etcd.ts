@@ -55,7 +55,7 @@ export async function connectEtcd(options: EtcdOptions = {}): Promise<Registry> 
     grpc: parsePrefix('grpcPrefix', grpcPrefix),
   };
   if (prefixes.services.startsWith(prefixes.grpc) || prefixes.grpc.startsWith(prefixes.services)) {
-    throw optionError('grpcPrefix', grpcPrefix, 'Neither prefix may be part of the other.');
+    throw optionError('grpcPrefix', grpcPrefix, 'Neither prefix may start with the other.');
   }
   const client = new EtcdClient({
     urls: parseUrls(url, etcdDefaults.url),
@@ -71,5 +71,5 @@ function parsePrefix(option: string, value: unknown): string {
   if (typeof value === 'string' && /[^/]/.test(value)) {
     return value.endsWith('/') ? value : `${value}/`;
   }
-  throw optionError(option, value, "Give the start of keys, such as 'folkmoot/'.");
+  throw optionError(option, value, "Give a key prefix, such as 'folkmoot/'.");
 }

@@ -75,7 +75,7 @@ export class EtcdBackend implements Backend {
 
   async put(entry: Entry, signal: AbortSignal): Promise<void> {
     const isPut = (await this.#put(entry, signal)) || (await this.#put(entry, signal));
-    if (!isPut) throw new Error('a new lease has run out at once');
+    if (!isPut) throw new Error('a new lease expired immediately');
   }
 
   /** Returns false if the lease has expired. The next attempt then gets a new lease. */

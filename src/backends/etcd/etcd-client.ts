@@ -239,7 +239,7 @@ export function refusal(method: string, answer: Answer): FolkmootError {
   const reason = reasonIn(answer);
   const remedy = /auth|permission|user|password/.test(reason)
     ? 'Check the user, the password, and the permissions of its roles.'
-    : 'Check the service, and that this is etcd 3.4 or later.';
+    : 'Check the service definition, and that the server is etcd 3.4 or later.';
   const details = { server: 'etcd', request, reason };
   return new FolkmootError('ERR_BACKEND', `etcd refused ${request}: ${reason}. ${remedy}`, details);
 }

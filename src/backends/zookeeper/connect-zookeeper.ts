@@ -66,7 +66,7 @@ export async function connectZooKeeper(options: ZooKeeperOptions = {}): Promise<
   };
   const [one, other] = [`${paths.services}/`, `${paths.curator}/`];
   if (one.startsWith(other) || other.startsWith(one)) {
-    throw optionError('curatorPath', curatorPath, 'Neither path may be part of the other.');
+    throw optionError('curatorPath', curatorPath, 'Neither path may be inside the other.');
   }
   const client = new ZkClient({
     servers,

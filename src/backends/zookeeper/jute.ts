@@ -68,7 +68,7 @@ export class JuteReader {
   bytes(): Buffer {
     const length = Math.max(0, this.int());
     const end = this.#at + length;
-    if (end > this.#buffer.length) throw new RangeError('a message that is cut off');
+    if (end > this.#buffer.length) throw new RangeError('a truncated message');
     const value = this.#buffer.subarray(this.#at, end);
     this.#at = end;
     return value;

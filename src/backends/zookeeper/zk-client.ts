@@ -71,7 +71,7 @@ export class ZkClient {
       const connection =
         (await ZkConnection.open({ ...settings, session: this.#session }, signal)) ??
         (await ZkConnection.open({ ...settings, session: undefined }, signal));
-      if (connection === undefined) throw new Error('the server opens no session');
+      if (connection === undefined) throw new Error('the server refused a new session');
       this.#session = connection.session;
       this.#connection = connection;
       // A server that has lost its quorum closes its connections, so try the next server.

@@ -253,7 +253,7 @@ export class ZkConnection {
       return this.changed(reader.text());
     }
     const [request] = this.#pending;
-    if (request?.xid !== xid) throw new Error('an answer to another request');
+    if (request?.xid !== xid) throw new Error('a reply arrived out of order');
     this.#pending.shift();
     this.#expect();
     if (code === 0) request.resolve(reader);

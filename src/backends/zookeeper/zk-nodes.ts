@@ -19,7 +19,7 @@ const checkAccess = 'Check the user, the password, and the access control lists 
 
 /** The permanent errors, each with advice for the user. */
 const remedies: ReadonlyMap<number, string> = new Map([
-  [errors.unimplemented, 'It has to be ZooKeeper 3.6 or later.'],
+  [errors.unimplemented, 'The server must be ZooKeeper 3.6 or later.'],
   [errors.badArguments, "Check the paths and the service's name, which cannot be '.' or '..'."],
   [errors.noAuth, checkAccess],
   [errors.invalidAcl, checkAccess],

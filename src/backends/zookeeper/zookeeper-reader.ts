@@ -67,7 +67,7 @@ export async function followServices(
 function skipping(path: string, sink: Sink): (error: unknown) => undefined {
   return (error) => {
     if (!isError(error, errors.noAuth)) throw error;
-    sink.unreadable(path, 'its access control list does not allow it');
+    sink.unreadable(path, 'its access control list denies reading');
   };
 }
 

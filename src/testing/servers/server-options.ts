@@ -9,7 +9,7 @@ import { formatAddress } from '../../model/address.ts';
 
 /** Options of `createNode` that a simulated node refuses, with the reasons. */
 const refusals = {
-  name: 'The cluster names its servers: say it in nodes.',
+  name: 'Set the names of the servers with the option nodes.',
   bind: 'Each simulated machine has an address of its own.',
   advertise: 'Each simulated machine has an address of its own.',
   runtime: 'A simulated node runs in virtual time, without a thread.',

@@ -242,7 +242,7 @@ export class TestCluster<App> {
   ): Promise<void> {
     for (const step of steps) {
       if (step.kind !== 'do' || actions[step.what] !== undefined) continue;
-      throw optionError('actions', Object.keys(actions), `Give what "${step.what}" is.`);
+      throw optionError('actions', Object.keys(actions), `Give a function for the action "${step.what}".`);
     }
     this.#cluster.script = steps.map((step) => `  ${describeFault(step)}`).join('\n');
     for (const step of steps) {

@@ -1,6 +1,6 @@
 /**
- * Lets one engine work for all processes that share its node. It runs in the primary's thread, and keeps an outbox
- * and a registrar for each process, so that a blocked main thread delays no other, not even the primary's.
+ * Lets one engine serve all processes that share its node. The hub runs in the primary's worker thread. It keeps a
+ * separate outbox and registrar for each process, so that a blocked main thread delays no other process.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -41,9 +41,12 @@ interface Leave {
 interface Sharer {
   readonly process: string;
   readonly client: EngineClient;
-  /** How far its clock is ahead of the engine's. */
+  /** How far the process's clock is ahead of the engine's clock. */
   readonly aheadMs: number;
-  /** A process without a registry would lose the deltas on which later ones build. */
+  /**
+   * Catalogue changes are sent only if this is true. A process without a registry would drop them, and later deltas
+   * build on them.
+   */
   hasRegistry: boolean;
 }
 
@@ -66,7 +69,7 @@ export class Hub implements EngineAudience {
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
   #limits: CatalogueLimits | undefined;
-  /** The primary's leave, while that waits for the expected processes. */
+  /** The primary's leave command, while it waits for the expected processes to connect. */
   #waitingLeave: Leave | undefined;
   #isEnding = false;
 
@@ -254,7 +257,7 @@ export class Hub implements EngineAudience {
   #receive({ client }: Sharer, message: ClientRequest): void {
     if (message.kind !== 'registrar' || message.request.kind !== 'outputs')
       return client.receive(message);
-    // The service may be that of another process.
+    // The service may belong to another process.
     const bytes = this.outputsOf(message.request.id);
     const outputs = bytes === null ? undefined : decodeCheckOutputs(bytes);
     if (outputs === undefined) return client.receive(message);
@@ -266,7 +269,8 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // Otherwise the secondary asks the next primary, so that the last process is never lost without a leave.
+    // While this primary is ending, a secondary's leave gets no answer. The secondary then asks the next primary, so
+    // that the last process always leaves the cluster properly.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);
@@ -317,7 +321,7 @@ export class Hub implements EngineAudience {
   }
 }
 
-/** Converts the deadline of a query to the clock of the process that is to answer it. */
+/** Converts the deadline of a query to the clock of the process that will answer it. */
 function onClock(message: EngineMessage, aheadMs: number): EngineMessage {
   if (message.kind !== 'query') return message;
   return {

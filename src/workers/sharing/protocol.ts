@@ -1,6 +1,6 @@
 /**
- * The messages between processes that share one node. The _primary_ runs the engine. The others, the _secondaries_,
- * reach its thread by a Unix socket, and use it as a main thread uses its own.
+ * The messages between processes that share one node. The _primary_ runs the engine. The _secondaries_ reach the
+ * engine's thread over a Unix socket, with the same messages that a main thread sends to its own worker.
  */
 
 import type { CatalogueStart } from '../../catalogue/settings.ts';
@@ -13,10 +13,13 @@ import type { RuntimeOptions } from '../runtime.ts';
 import type { VersionedKeys } from './shared-keys.ts';
 import type { TagsChange } from './shared-tags.ts';
 
-/** Raise it with every change of these messages, or of `port-protocol.ts`, that an older process would misread. */
+/**
+ * Increase this whenever these messages, or those in `port-protocol.ts`, change in a way that an older process would
+ * misread.
+ */
 const sharingVersion = 1;
 
-/** What all processes must agree on, by the names that errors give them. */
+/** The settings that all processes must agree on. The keys appear in error messages. */
 export type NodeIdentity = Readonly<Record<string, string | number | boolean>>;
 
 /** The first message of a secondary. */
@@ -24,13 +27,13 @@ export interface Hello {
   readonly kind: 'hello';
   readonly process: string;
   readonly identity: NodeIdentity;
-  /** Its clock, which differs from the primary's if the system's time was set between their starts. */
+  /** The secondary's current time. It differs from the primary's if the system clock was set between their starts. */
   readonly now: number;
-  /** Its option `tags`; `undefined` if it has shared the node before. */
+  /** The secondary's `tags` option. It is `undefined` if the secondary is reconnecting after a takeover. */
   readonly tags: Tags | undefined;
-  /** What its registry knew from the last primary. */
+  /** The catalogue that the secondary had under the previous primary. */
   readonly catalogue: CatalogueStart | undefined;
-  /** The keys that it had from the last primary; missing if they never changed, and before 0.3.0. */
+  /** The keys that the secondary got from the previous primary. Missing if the keys never changed, and before 0.3.0. */
   readonly keys?: VersionedKeys;
   /** The latest `setTags` that the process knows of. Missing before 0.3.0. */
   readonly tagsChange?: TagsChange | undefined;
@@ -39,7 +42,7 @@ export interface Hello {
 export type ToPrimary =
   | Hello
   | ClientRequest
-  // These two replace the shared memory of `Receipts` and `MainBeat`.
+  // `receipt` and `beat` replace the shared memory of `Receipts` and `MainBeat`, which cannot cross a socket.
   | { readonly kind: 'receipt'; readonly batch: number }
   | { readonly kind: 'beat'; readonly intervalMs: number };
 
@@ -60,12 +63,12 @@ export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeI
   };
 }
 
-/** What a process appends to the ids of its services, since processes of one program choose the same ones. */
+/** The suffix that a process appends to its service ids, because all processes of one program use the same ids. */
 export function idSuffix(process: string): string {
   return `@${process}`;
 }
 
-/** The process that offers a service. */
+/** Returns the id of the process that offers the service with this id. */
 export function processOf(id: string): string {
   return id.slice(id.lastIndexOf('@') + 1);
 }

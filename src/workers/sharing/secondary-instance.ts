@@ -1,4 +1,4 @@
-/** The engine of another process, as the main thread of a secondary sees it. */
+/** A secondary's connection to the engine that runs in the primary. */
 
 import type { Socket } from 'node:net';
 
@@ -11,7 +11,7 @@ import { MessageSocket } from './message-socket.ts';
 import type { Hello, ToPrimary, ToSecondary } from './protocol.ts';
 
 export interface SecondaryListener extends InstanceListener {
-  /** Receives what this process has to know if it takes over. */
+  /** Receives the state that this process needs if it takes over. */
   remember(known: Partial<Sharing>): void;
 }
 
@@ -65,8 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // A process that was blocked has to read first: a write to a primary that has ended meanwhile destroys the
-    // socket, with all that the primary had sent.
+    // A process that was blocked must read before it writes. If the primary has ended in the meantime, a write destroys
+    // the socket and discards all unread messages.
     this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

@@ -23,15 +23,17 @@ import { identityOf } from './protocol.ts';
 import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
 
-/** Each successor leaves the one before it this long to take over, so that they do not all start a thread. */
+/**
+ * Each successor waits this long for the one before it to take over, so that they do not all start a thread at once.
+ */
 const precedenceMs = 500;
 
 const connectEveryMs = 20;
 
-/** Attempts to bind the port. If no primary appears meanwhile, another program has it. */
+/** Maximum number of attempts to bind the port. If no primary appears in that time, another program holds the port. */
 const bindsMax = 4;
 
-/** How long a new process waits for one that is present to take over, before its start fails. */
+/** How long a new process waits for an existing process to take over. After that, its start fails. */
 const takeoverMsMax = 20_000;
 
 const presenceEveryMs = 200;
@@ -88,14 +90,14 @@ export class SharedInstance implements EngineInstance {
     this.#inner?.unref();
   }
 
-  /** Resolves when the engine is lost, or none can be had. */
+  /** Resolves when the engine is lost, or when no engine can be reached or started. */
   async #run(): Promise<Loss | undefined> {
     const { sharing, runtime } = this.#options;
     const { path } = sharing;
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
-    // If the folder was only just removed, the processes that have the node are about to show themselves again.
+    // If the folder was just removed, existing processes need a moment to create their sockets again.
     if (isNew && !existsSync(dirname(path))) bindAt += 2 * lookEveryMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
@@ -171,14 +173,15 @@ function noTakeover(present: readonly string[]): FolkmootError {
   return new FolkmootError('ERR_TIMEOUT', message, { timeoutMs: takeoverMsMax });
 }
 
-/** How many processes were to take over before this one. */
+/** The number of processes that are ahead of this one in the takeover order. */
 function predecessorsOf({ process, successors }: Sharing): number {
   return Math.max(0, successors.indexOf(process));
 }
 
 /**
- * Raises the version of the node's services above those of the predecessors. Each may have been the primary
- * without this process hearing of it, and has skipped versions twice: on its main thread and in its engine.
+ * Raises the version of the node's services above any version that a predecessor can have used. Each predecessor may
+ * have been the primary without this process noticing. It would have skipped versions twice: once on its main thread
+ * and once in its engine.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -1,6 +1,7 @@
 /**
- * The keys of a shared node, with a count of their changes. The process that takes over may have missed some: it was
- * blocked, or still starting its thread, during the term of another. It then adopts those of a process that has not.
+ * The keys of a shared node, with a version that counts their changes. A process that takes over may have missed
+ * changes, because it was blocked or still starting its thread. It then adopts the keys of any process with a higher
+ * version.
  */
 
 import type { KeyringAccess } from '../../core/keyring.ts';
@@ -17,7 +18,7 @@ export class SharedKeys {
   #present: VersionedKeys;
   #isAdopting = false;
 
-  /** `keyring` reports each of its changes to {@link changed}; `undefined`: the keys cannot change. */
+  /** `keyring` must report each change to {@link changed}. Without a keyring, the keys cannot change. */
   constructor(
     first: VersionedKeys,
     keyring: KeyringAccess | undefined,
@@ -36,14 +37,14 @@ export class SharedKeys {
     if (!this.#isAdopting) this.#set({ keys, version: this.#present.version + 1 });
   }
 
-  /** Replaces the keys by these, if they are newer. */
+  /** Replaces the keys with `theirs`, if that version is newer. */
   adopt(theirs: VersionedKeys): void {
     const keyring = this.#keyring;
     const [primary] = theirs.keys;
     if (theirs.version <= this.#present.version || !keyring || !primary) return;
     const isKept = (key: Uint8Array): boolean =>
       theirs.keys.some((other) => Buffer.compare(key, other) === 0);
-    // No process is to keep a state in between.
+    // Do not announce the intermediate states to other processes.
     this.#isAdopting = true;
     for (const key of theirs.keys) keyring.install(key);
     keyring.use(primary);

@@ -1,4 +1,7 @@
-/** The runtime of a node that several processes share. It treats the loss of the primary as that of a thread. */
+/**
+ * The runtime of a node that several processes share. It handles the loss of the primary like the loss of a worker
+ * thread.
+ */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -20,7 +23,7 @@ import type { KeptSocket } from './kept-socket.ts';
 import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
-/** A rolling restart ends one primary after another, so losses are common, and nobody waits after one. */
+/** A rolling restart ends one primary after another. So many restarts are allowed, and there is no back-off. */
 const supervision: Partial<SupervisionOptions> = {
   restartsMax: 120,
   backoffMsMin: 0,
@@ -44,7 +47,7 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // Now is when a new process looks for it.
+      // New processes look for this socket during a takeover, so make sure that it exists.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
@@ -74,7 +77,7 @@ class SharedRuntime extends SupervisedRuntime {
     return command.kind === 'leave' ? this.#leave(command) : super.command(command, listener);
   }
 
-  /** Asks one primary after another, because all processes often leave at once. */
+  /** Retries with each new primary, because all processes often leave at the same time. */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {
       await this.running();

@@ -1,4 +1,4 @@
-/** Several processes as one member: each has the whole interface, and others do not notice when one ends. */
+/** Several processes as one member. Each has the full API, and other members do not notice when a process ends. */
 
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -22,7 +22,9 @@ import { listening } from './snapshot-place.ts';
 
 const program = fileURLToPath(new URL('sharing-program.mjs', import.meta.url));
 
-/** For tests that keep the node without a primary: on a busy machine that must not count as a failure. */
+/**
+ * For tests that leave the node without a primary for a while. On a busy machine, that gap must not count as a failure.
+ */
 const patient = { profile: { ...profiles.lan, suspicionMult: 30 } };
 
 describe.concurrent('processes that share a node', () => {
@@ -80,7 +82,8 @@ describe.concurrent('processes that share a node', () => {
     next.signal('SIGSTOP');
     await primary.shutdown();
     const starting = host.share();
-    // As long as it would take to bind the port, had it not seen that another is to take over.
+    // Starting another node takes as long as the new process would need to bind the port, if it did not wait for the
+    // takeover.
     await (await embed('unrelated')).shutdown();
     next.signal('SIGCONT');
     const node = await starting;
@@ -303,7 +306,7 @@ describe.concurrent('processes that share a node', () => {
   });
 });
 
-/** What the processes of one machine share, and a member outside it. */
+/** Creates the shared settings of one machine's processes, and a second member that watches them. */
 async function startHost(given: NodeOptions = {}) {
   const crew = new Crew();
   const folder = await mkdtemp(join(tmpdir(), 'folkmoot-shared-'));
@@ -333,7 +336,7 @@ async function startHost(given: NodeOptions = {}) {
       const args = [program, JSON.stringify({ options, seed: at(outside), workers })];
       return crew.add(new Child({ command: process.execPath, args, ipc: true }));
     },
-    /** Waits until the member outside resolves so many processes, and returns their ids. */
+    /** Waits until the outside member sees `count` instances, and returns their process ids. */
     offering: (count: number) =>
       waitFor(() => {
         expect(registry.resolve('web')).toHaveLength(count);

@@ -89,13 +89,13 @@ describe('a recording', () => {
   });
 });
 
-/** With their causes as people ask for them, as far as these facts tell. */
+/** Returns the facts with the causes that `why` would report for them. */
 function explained(facts: readonly Fact[]): readonly Fact[] {
   const causes = new Causes();
   return facts.map((fact) => causes.complete(fact));
 }
 
-/** Does what of the script is possible at its point. */
+/** Applies the operations of the script, and skips any that are impossible at that point. */
 function play({ simulation }: RecordedCluster, script: readonly Operation[]): void {
   const run = new ScenarioRun(simulation);
   simulation.run(2_000);

@@ -1,6 +1,6 @@
 /**
- * Whatever owners and members do, in whatever order: what is seen is what one would compute from
- * scratch, and the change-sets of a watch lead to it.
+ * For any order of changes by owners and members, the registry equals a model that is computed from scratch. The change
+ * sets of a watch add up to the same result.
  */
 
 import fc from 'fast-check';
@@ -42,7 +42,7 @@ type Step =
       readonly owner: string;
       readonly status: MemberStatus | undefined;
       readonly ip: string;
-      /** The life that it says to be in; 0: it has no registry. */
+      /** The epoch that the member announces. 0 means that it has no registry. */
       readonly life: number;
     }
   | { readonly kind: 'pause' }
@@ -103,7 +103,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/** What each owner last said, kept as simply as can be. */
+/** The simplest possible record of what each owner last published. */
 type Model = Map<
   string,
   {
@@ -191,7 +191,7 @@ function change(
   });
 }
 
-/** What should be seen of a service, but for what only the freeze can say. */
+/** The expected instances of a service, without the fields that depend on the freeze. */
 function expected(node: FakeNode, model: Model, service: string): readonly object[] {
   const seen: { node: string; id: string }[] = [];
   for (const [name, { epoch, ports }] of model) {
@@ -233,7 +233,7 @@ describe('what the registry sees', () => {
         const folded = new Map<string, ServiceInstance>();
         let revision = -1;
         const sets: ChangeSet[] = [];
-        // RxJS would keep an error in the subscriber from the property.
+        // The sets are checked outside the subscriber, because RxJS would hide a failed assertion from fast-check.
         registry.watch('log').subscribe((set) => sets.push(set));
         const fold = (set: ChangeSet): void => {
           expect(set.revision).toBeGreaterThan(revision);

@@ -9,7 +9,7 @@ import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/serv
 import { catalogueMessage, checkOutput, serviceRecord } from './catalogue-arbitraries.ts';
 import { cpuTimeMs } from '../../support/cpu-time.ts';
 
-/** Longer than this for one input would be a hang; the machine may be busy. */
+/** An input that takes longer counts as a hang. The limit is generous, because the machine may be busy. */
 const inputMsMax = 500;
 const mutations = 100_000;
 
@@ -49,7 +49,7 @@ function mutated(seed: Uint8Array, random: () => number): Uint8Array {
   return bytes;
 }
 
-/** Feeds mutations of `seeds` to `read`; returns how many were read as something all the same. */
+/** Feeds mutations of `seeds` to `read`, and returns how many were still accepted. */
 function readMutations(seeds: readonly Uint8Array[], read: (bytes: Uint8Array) => boolean): number {
   const random = seededRandom(20_260_401);
   let wereRead = 0;

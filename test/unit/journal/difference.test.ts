@@ -19,7 +19,10 @@ const back = [
   fact({ kind: 'member-joined', at: 8, memberState: 'alive', statusTime: 0 }),
 ];
 
-/** The story told if the facts of `missed` were, dated 99 where the records do not say when. */
+/**
+ * The facts that are reconstructed from a checkpoint after `missed` was lost. Facts without a known time get the time
+ * 99.
+ */
 function story(seen: readonly Fact[], missed: readonly Fact[]): readonly Fact[] {
   const now = fold(...seen, ...missed).values();
   return factsBetween(fold(...seen), [...now], 99);

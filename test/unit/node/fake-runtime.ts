@@ -36,7 +36,7 @@ export class FakeRuntime implements Runtime {
   isClosed = false;
   /** How commands are answered; tests replace it. */
   answer: (command: Command, listener?: CommandListener) => Promise<CommandValue> = answerWell;
-  /** What is known of where members are. */
+  /** The known network coordinates of the members. */
   places: CoordinateView = new Map();
 
   /** How the catalogue was opened. */
@@ -160,7 +160,7 @@ async function answerWell(command: Command): Promise<CommandValue> {
   throw new Error(`${command.kind} has no answer here`);
 }
 
-/** The error that a promise is rejected with; fails if it is none of ours. */
+/** Returns the error that a promise rejects with. Fails if it is not a `FolkmootError`. */
 export async function rejection(promise: Promise<unknown>): Promise<FolkmootError> {
   const error = await promise.then(
     () => new Error('it was not rejected'),

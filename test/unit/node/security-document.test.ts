@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const document = readFileSync(join(root, 'SECURITY.md'), 'utf8');
 
-/** The rows of the table whose head has this cell, cells without blanks and marks. */
+/** The rows of the table whose first column has this heading. Cells are trimmed and have no backticks. */
 function tableOf(head: string): readonly (readonly string[])[] {
   const lines = document.split('\n');
   const start = lines.findIndex((line) => line.startsWith(`| ${head}`));
@@ -38,7 +38,7 @@ function wordsIn(texts: readonly string[], pattern: RegExp): ReadonlySet<string>
 
 it('SECURITY.md has counters by their names', () => {
   const counters = wordsIn(
-    sourcesOf('core', 'catalogue', 'workers', 'rpc', 'agent', 'seeds'),
+    sourcesOf('core', 'catalogue', 'workers', 'ports/rpc', 'agent', 'seeds'),
     /readonly (\w+): number;/g,
   );
   for (const [counter = ''] of tableOf('counter')) expect(counters).toContain(counter);

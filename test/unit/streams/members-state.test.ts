@@ -13,7 +13,7 @@ function failure(name: string): ReturnType<typeof fact>[] {
   ];
 }
 
-/** A view of `a` and `b`, and every state that it tells from now on, the present one first. */
+/** A view with the members `a` and `b`, and every state that it emits, starting with the current one. */
 function follow(): { readonly view: MemberView; readonly states: (readonly Member[])[] } {
   const view = new MemberView();
   view.apply([...arrival('a'), ...arrival('b')]);

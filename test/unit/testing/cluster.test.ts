@@ -9,7 +9,7 @@ function quiet(nodes: number, options: SimulationOptions = {}) {
   const engines = fakeEngines();
   const sim = createSimulation({ ...options, createEngine: engines.createEngine });
   for (let index = 0; index < nodes; index += 1) sim.start();
-  /** Has a node's engine do something now: by way of a command that nobody answers. */
+  /** Makes a node's engine emit these outputs now, by sending it a command that is never answered. */
   const act = (name: string, ...outputs: ReturnType<typeof pingTo>[]): void => {
     const engine = engines.of(name);
     engine.react = () => outputs;
@@ -304,7 +304,7 @@ describe('virtual time', () => {
 it('refuses what cannot be', () => {
   const { sim } = quiet(1);
   expect(() => sim.start({ id: 'n1' })).toThrow(/id n1 is taken/);
-  expect(() => sim.node('n9')).toThrow(/id n9 is no node/);
+  expect(() => sim.node('n9')).toThrow(/id n9 is not a node/);
   expect(() => sim.restart('n1')).toThrow(/n1 runs/);
   sim.crash('n1');
   expect(() => sim.leave('n1')).toThrow(/n1 does not run/);

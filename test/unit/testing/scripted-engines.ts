@@ -55,7 +55,7 @@ export function dialTo(index: number, exchange = 1, expectsReply = true): Output
   };
 }
 
-/** A fact about `name`, as a node came up. */
+/** The fact that the node `name` has joined. */
 export function joined(name: string, incarnation: number): Output {
   const fact: Fact = {
     kind: 'node-joined',

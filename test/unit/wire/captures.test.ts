@@ -59,13 +59,13 @@ function securityOf(keys: readonly string[] | undefined) {
   return { keyring, label: '' };
 }
 
-/** The plain messages of what Go's own reader made of a packet. */
+/** The messages that Go's reader found in a packet, without the compound and compress wrappers. */
 function flatten(decoded: Decoded): Decoded[] {
   if (decoded.inner !== undefined) return flatten(decoded.inner);
   return decoded.parts?.flatMap(flatten) ?? [decoded];
 }
 
-/** A message as the record of Go's reader can say it: Serf's inside, where there is one. */
+/** A message in the form of the recorded Go output. For a user message, this is the Serf message inside. */
 function observed(message: PacketMessage | StreamMessage): unknown {
   if (message.kind === 'user') return { ...message, payload: observedSerf(message.payload) };
   if (message.kind !== 'push-pull') return message;
@@ -81,12 +81,12 @@ function observedSerf(payload: Uint8Array): unknown {
   return { ...read.value, message: observedSerf(read.value.message) };
 }
 
-/** Written again, what an agent of either codec sent is the same bytes in its dialect. */
+/** Encodes a message again in both dialects. One of the results must equal the bytes that the agent sent. */
 function writtenAgain(message: SerfMessage): string[] {
   return (['old', 'new'] as const).map((dialect) => toHex(encodeSerfMessage(message, dialect)));
 }
 
-/** The same of what Go's own reader made of it. */
+/** Converts the recorded Go output to the same form as `observed`. */
 function expected(decoded: Decoded): unknown {
   const { type, value = {}, user, join, nodes, userStateLength } = decoded;
   const serf = user === undefined ? undefined : expectedSerf(user);

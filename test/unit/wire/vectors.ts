@@ -75,7 +75,7 @@ export function textMapOf(value: unknown): Map<string, string> | null {
   return new Map(Object.entries(value as Record<string, string>));
 }
 
-/** What a read gives, or `refused` if the bytes are none. */
+/** Returns the result of `read`, or `refused` if the bytes are invalid. */
 export function outcome<T>(read: () => T): T | 'refused' {
   try {
     return read();

@@ -244,7 +244,7 @@ describe('the driver', () => {
 
   it('answers a stream that it cannot open with an error, and the dialler reports that', async () => {
     const [a, b] = [await node(), await node({ security: secret(1) })];
-    // Encrypted by the listener's settings, so only a dialler with the key can read why.
+    // The listener encrypts its error, so only a dialler with the key can read the reason.
     const bytes = sealStream(ping(1), { security: plain, compression: false, isDialer: true });
     const got: Uint8Array[] = [];
     const quiet: ConnectionListener = {

@@ -21,7 +21,10 @@ import { FakeRegistrar } from './fake-registrar.ts';
 
 const start: CatalogueStart = { limits: catalogueDefaults, epoch: 1 };
 
-/** Takes part in a catalogue that tests write by commands: each tag `owner/id` is put. */
+/**
+ * An engine with a catalogue that tests fill through `set-tags`: each tag adds a service, with the key as owner and the
+ * value as id.
+ */
 class CatalogueEngine extends FakeEngine {
   readonly options: EngineOptions;
   readonly services: FakeCatalogue;
