@@ -140,7 +140,8 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   schedule(occurrence: Occurrence<SimulatedNode>): void {
-    if (!this.#queue.push(occurrence)) this.fail(`more than ${occurrencesMax} pending packets, streams and timers`);
+    if (!this.#queue.push(occurrence))
+      this.fail(`more than ${occurrencesMax} pending packets, streams and timers`);
   }
 
   /**

@@ -13,6 +13,7 @@ export interface CutOptions {
   readonly isOneWay?: boolean;
 }
 
+/** Injects network faults, pauses and clock errors. It is the `faults` property of a simulation or a test cluster. */
 export class Faults {
   readonly #cluster: Cluster;
   readonly #node: (id: string) => SimulatedNode;

@@ -62,6 +62,7 @@ export function createSimulation(options: SimulationOptions = {}): Simulation {
   return simulation;
 }
 
+/** A simulated cluster that runs only the protocol, synchronously. Create it with {@link createSimulation}. */
 export class Simulation {
   readonly #options: SimulationOptions;
   readonly #cluster: Cluster;

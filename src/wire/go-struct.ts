@@ -12,7 +12,9 @@ type Read<T> = (reader: MsgpackReader) => T;
 type Field<T> = readonly [name: string, read: Read<T>, zero: T];
 
 /** List the fields in Go's order of declaration, because Go may send a struct as an array. */
-export function goStruct<T extends object>(table: { readonly [Key in keyof T]: Field<T[Key]> }): Read<T> {
+export function goStruct<T extends object>(table: {
+  readonly [Key in keyof T]: Field<T[Key]>;
+}): Read<T> {
   const rows = Object.entries<Field<unknown>>(table);
   const fields = new StructFields(...rows.map(([, [name]]) => name));
   const byName = new Map<unknown, { readonly key: string; readonly read: Read<unknown> }>(

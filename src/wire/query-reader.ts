@@ -12,7 +12,14 @@ import type {
 import { StructFields } from './fields.ts';
 import { goStruct } from './go-struct.ts';
 import { isKeyQuery } from './message-types.ts';
-import { readBytes, readBytesOrNull, readInt, readList, readMap, readText } from './msgpack-containers.ts';
+import {
+  readBytes,
+  readBytesOrNull,
+  readInt,
+  readList,
+  readMap,
+  readText,
+} from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';

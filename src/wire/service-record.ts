@@ -107,7 +107,7 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
    * `text`: an IP address or host name of up to 253 characters from `A-Za-z0-9_.:%-`. Empty means the member's address.
    */
   address: textThat(isServiceAddress, 'an address'),
-  /** `count` from 1 to 65,535. The value 65,536 means no port. */
+  /** `count` from 1 to 65,535. The value 65,536 means that the service has no port. */
   port,
   /** `[text]`. */
   tags: list(text, bodyBytesMax, 'tags'),
@@ -115,9 +115,9 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
   meta: mapOf(text),
   /** `count` up to 65,535. */
   weight: uintUpTo(weightMax),
-  /** `text`. Empty means no zone. */
+  /** `text`. Empty if the service has no zone. */
   zone: text,
-  /** `count`: 0 serving, 1 draining, 2 maintenance; any other counts as maintenance. */
+  /** `count`: 0 is serving, 1 is draining and 2 is maintenance. Any other value counts as maintenance. */
   mode,
   /** `[[name: text, status, kind?: text, id?: text, title?: text, notes?: text]]`. */
   checks: list(check, bodyBytesMax, 'checks'),

@@ -48,6 +48,7 @@ const consulOptions = [
   'connectionsMax',
 ] as const satisfies readonly (keyof ConsulOptions)[];
 
+/** The default values of the options that only {@link connectConsul} has. */
 export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', connectionsMax: 8 });
 
 /**

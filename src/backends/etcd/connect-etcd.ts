@@ -1,7 +1,11 @@
 /** Validates the options and opens a registry on etcd. */
 
 import { openServerRegistry } from '../server-registry.ts';
-import { requestTimeoutMsOf, resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
+import {
+  requestTimeoutMsOf,
+  resolveServerOptions,
+  serverRegistryOptions,
+} from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseLogin, parseUrls } from '../access-options.ts';
 import { optionError, refuseUnknown } from '../../node/option-values.ts';
@@ -33,6 +37,7 @@ const etcdOptions = [
   'grpcPrefix',
 ] as const satisfies readonly (keyof EtcdOptions)[];
 
+/** The default values of the options that only {@link connectEtcd} has. */
 export const etcdDefaults = Object.freeze({
   url: 'http://127.0.0.1:2379',
   prefix: 'folkmoot/services/',

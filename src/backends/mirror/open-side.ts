@@ -64,7 +64,10 @@ function locationOf(
       settings: new Map(settings),
     };
   }
-  throw urlError(text, 'is not valid: give scheme://host:port, or several hosts separated by commas.');
+  throw urlError(
+    text,
+    'is not valid: give scheme://host:port, or several hosts separated by commas.',
+  );
 }
 
 function urlError(text: string, reason: string): FolkmootError {

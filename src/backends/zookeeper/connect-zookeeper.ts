@@ -40,6 +40,7 @@ const zooKeeperOptions = [
   'curatorPath',
 ] as const satisfies readonly (keyof ZooKeeperOptions)[];
 
+/** The default values of the options that only {@link connectZooKeeper} has. */
 export const zooKeeperDefaults = Object.freeze({
   servers: '127.0.0.1:2181',
   path: '/folkmoot/services',

@@ -12,5 +12,9 @@ export function namesOf(nodes: number | readonly string[]): readonly string[] {
     if (typeof nodes === 'number') return Array.from({ length: count }, (_, at) => `n${at + 1}`);
     if (new Set(nodes).size === count) return nodes;
   }
-  throw optionError('nodes', nodes, `Give 1 to ${serversMax} unique names, or a number of servers.`);
+  throw optionError(
+    'nodes',
+    nodes,
+    `Give 1 to ${serversMax} unique names, or a number of servers.`,
+  );
 }

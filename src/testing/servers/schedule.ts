@@ -42,7 +42,11 @@ export class Schedule implements ScheduleInput {
     const steps = clauses.map((clause) => {
       const fault = parseFault(clause);
       if (fault !== undefined) return fault;
-      throw optionError('schedule', clause, 'Give the schedule exactly as a failed test prints it.');
+      throw optionError(
+        'schedule',
+        clause,
+        'Give the schedule exactly as a failed test prints it.',
+      );
     });
     const nodes = count === undefined ? splitNames(servers) : Number(count);
     return new Schedule({ nodes, seed: Number(seed), steps });

@@ -73,6 +73,7 @@ export async function startCluster<App>(
   return TestCluster.start(options, code);
 }
 
+/** A simulated cluster whose servers run your own code. Create it with {@link startCluster}. */
 export class TestCluster<App> {
   /** Injects cuts, loss, delays, pauses and wrong clocks. {@link settle} ends the network faults and the pauses. */
   readonly faults: Faults;
@@ -242,7 +243,11 @@ export class TestCluster<App> {
   ): Promise<void> {
     for (const step of steps) {
       if (step.kind !== 'do' || actions[step.what] !== undefined) continue;
-      throw optionError('actions', Object.keys(actions), `Give a function for the action "${step.what}".`);
+      throw optionError(
+        'actions',
+        Object.keys(actions),
+        `Give a function for the action "${step.what}".`,
+      );
     }
     this.#cluster.script = steps.map((step) => `  ${describeFault(step)}`).join('\n');
     for (const step of steps) {
