@@ -274,6 +274,9 @@ describe.concurrent('processes that share a node', () => {
     await createRegistry(node);
     expect((await stat(host.sharedSocket)).mode & 0o777).toBe(0o600);
     await once(connect(host.sharedSocket).end('GET / HTTP/1.1\r\n\r\n').resume(), 'close');
+    // The length, and the MessagePack of a hello without any other field.
+    const hello = Buffer.from('\0\0\0\x0C\x81\xA4kind\xA5hello', 'latin1');
+    await once(connect(host.sharedSocket).end(hello).resume(), 'close');
     await expect(host.share({ name: 'other' })).rejects.toThrow(
       "has name 'host', and this process 'other'",
     );
