@@ -29,12 +29,12 @@ export interface WatchRecord {
   readonly instances: readonly ServiceInstance[];
 }
 
-/** All instances of several services in any state, for who compares or copies them. */
+/** All instances of several services, in any state. `compare` and `mirror` use it. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
-  /** Why some of them may be out of date; empty if the registry is not frozen. */
+  /** Why the instances may be outdated. Empty unless the registry is frozen. */
   readonly outdated: string;
-  /** When the process of the agent started, in milliseconds since the Unix epoch: a new one has to learn all. */
+  /** When the agent started, in milliseconds since the Unix epoch. A new agent may not know all instances yet. */
   readonly startedAt: number;
 }
 
@@ -48,9 +48,8 @@ export interface RegisteredAnswer {
 }
 
 /**
- * The kinds of checks that a client may register. Scripts are excluded: everyone who can connect to
- * the RPC port, which on loopback is every user of the machine, could run commands as the agent's
- * user.
+ * The kinds of checks that a client may register. Scripts are excluded, because every user of the machine can reach the
+ * RPC port and could then run commands as the agent's user.
  */
 const allowedKeys: readonly string[] = Object.values(checkKinds)
   .filter(({ source }) => source === 'network' || source === 'report')
@@ -108,14 +107,14 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const { freeze } = registry;
   const listed = names.flatMap((name) => registry.listed(String(name)));
   return {
-    // Mirrors before 0.3.0 take the health of a copy from the checks alone.
+    // Mirrors before 0.3.0 ignore `nodeHealth`, so it is also sent as a check.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),
   };
 }
 
-/** Emits a number at first and after changes. The client then asks for the instances that it needs. */
+/** Emits a counter at the start and after each batch of changes. The client then fetches the instances it needs. */
 function changes(registry: ServiceRegistry): Observable<number> {
   const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));
