@@ -1,8 +1,7 @@
 /**
- * The protocol, without I/O. A driver passes in inputs and the time (`step`), carries out the
- * outputs that it gets, and calls again at `deadline` at the latest. The engine reads no clock,
- * draws no randomness of its own and arms no timer, so the same code runs on sockets and in a
- * simulator.
+ * The protocol, without I/O. A driver calls `step` with an input and the time, and carries out the returned outputs. It
+ * must call `step` again by `deadline`. The engine has no clock, timer or random source of its own, so the same code
+ * runs on sockets and in a simulator.
  */
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
@@ -111,7 +110,10 @@ export class Engine {
     });
   }
 
-  /** Takes an input at time `now` (milliseconds, never falling) and returns what to do, in order. */
+  /**
+   * Handles an input at the time `now`, in milliseconds that never decrease. Returns the actions to carry out, in
+   * order.
+   */
   step(input: Input, now: number): readonly Output[] {
     const ctx = this.#ctx;
     ctx.now = Math.max(ctx.now, now);
@@ -134,7 +136,7 @@ export class Engine {
       this.#firstGossip.consider(ctx);
     }
     if (ctx.roster.size > 1 && hasBroadcasts(ctx)) this.#gossipRounds.arm(ctx);
-    // Nearly every probe is answered, and its timers need not wake the process then.
+    // Drops the timers of an answered probe, so that they do not wake the process.
     while (this.#prober.isStale(ctx.deadlines.first)) ctx.deadlines.takeDue(Infinity);
     return ctx.outputs;
   }
@@ -144,10 +146,7 @@ export class Engine {
     return this.#ctx.deadlines.next;
   }
 
-  /**
-   * Every known node, the local one included. Those with the `memberState` `none` are not members,
-   * yet or any more.
-   */
+  /** Every known node, including the local one. A node whose `memberState` is `none` is not a member at present. */
   get members(): ReadonlyMap<string, Member> {
     return this.#ctx.members;
   }
@@ -371,6 +370,7 @@ export class Engine {
       case 'ping':
         return this.#pingReplied(purpose.sequence, message);
       case 'join':
+        this.#tethers.joining(ctx);
         return this.#joins.replied(ctx, purpose, message);
       case 'identify':
         if (message.kind === 'ack') return startPushPull(ctx, purpose.to, purpose.next);
@@ -379,7 +379,7 @@ export class Engine {
       case 'push-pull':
       case 'reconnect': {
         if (message.kind !== 'push-pull') return ctx.drop('unknown-type');
-        // Every node lists itself, so this one has taken over the member's address.
+        // Every node lists itself. If the member is missing, another node has taken over its address.
         if (!message.nodes.some(({ name }) => name === purpose.name)) return ctx.drop('bad-name');
         const member = ctx.members.get(purpose.name);
         const from = { ip: member?.ip ?? '', port: member?.port ?? 0 };
@@ -431,8 +431,8 @@ export class Engine {
   }
 
   /**
-   * Handles a suspension of this process: missing answers prove nothing about other nodes, but the
-   * local health gets worse.
+   * Handles a pause of this process. Answers that were missed meanwhile prove nothing about other nodes, but the local
+   * health gets worse.
    */
   #paused(forMs: number): void {
     const ctx = this.#ctx;

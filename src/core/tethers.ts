@@ -1,26 +1,22 @@
 /**
- * Tethers: idle TCP connections between Folkmoot nodes, which reveal the death of a process. When a
- * process dies, its kernel closes them, and the nodes at the other ends check what happened ({@link
+ * Tethers are idle TCP connections between Folkmoot nodes that reveal the death of a process (docs/internals/adr/0011).
+ * When a process dies, its kernel closes its tethers, and the nodes at the other ends check what happened ({@link
  * ./death-checks.ts}).
  *
- * Each node dials the next Folkmoot nodes on the ring; both ends watch the connection. The dialler
- * asks for a tether by an ordinary ping on a stream, with an extra field. A Go agent ignores that
- * field and answers as usual, and is not asked again.
- *
- * Rejected: A tag that says who is ours, or a field in every ack: Go members would see it. A
- * listener on the main thread: another port for each firewall. Believing one witness: a fault of
- * its own network would be enough.
- *
- * Reconsider a third witness if networks that refuse on behalf of others cause false verdicts;
- * `why(name)` names the witnesses.
+ * Each node dials the next Folkmoot nodes on the ring, and both ends watch the connection. The dialler asks for a
+ * tether with an ordinary stream ping that has an extra field. A Go agent ignores that field and answers as usual, and
+ * is not asked again.
  */
 
+import { backOffMs } from '../model/back-off.ts';
 import { holdsTether } from '../model/message.ts';
 import type { Ack, Ping, StreamMessage } from '../model/message.ts';
 import type { Member } from '../model/member.ts';
 import { indexAfter } from './ring.ts';
 import type { Context } from './context.ts';
 import { isLive } from './context.ts';
+import { sendMessages } from './gossip.ts';
+import { aliveOf } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 
 /** The version of the tether protocol. */
@@ -29,21 +25,20 @@ const tethersVersion = 1;
 /** How many other nodes a node dials. */
 export const tethersDialled = 2;
 
-/**
- * Tethers accepted from other nodes: usually about as many as a node dials itself, more while the
- * ring changes.
- */
+/** The most tethers that a node accepts. Usually it has about as many as it dials, but more while the ring changes. */
 export const tethersAcceptedMax = 16;
 
 /**
- * How soon a node with fewer than {@link tethersDialled} tethers dials after nodes came or went.
- * Short, so that the early death of a new node is noticed too; the dialled nodes have heard of this
- * one by then.
+ * A node dials as soon as it has joined, because processes often die while they start. In a burst of
+ * joins it waits this long, so that the dials do not delay the other joins.
  */
+const burstDelayMs = 25;
+
+/** How soon a node with fewer than {@link tethersDialled} tethers dials after nodes came or went. */
 const firstDelayMs = 200;
 
 /**
- * The same delay for a node with enough tethers: a growing cluster dials once instead of
+ * The same delay for a node that has enough tethers. It is longer, so that a growing cluster does not dial
  * continuously.
  */
 const reviewDelayMs = 1_000;
@@ -54,22 +49,18 @@ const settledMs = 500;
 /** Delay from the end of one dial, successful or not, to the next. */
 const nextDelayMs = 50;
 
-/**
- * First delay before a node that was unreachable or had no room is dialled again; doubles each
- * time, up to the maximum below.
- */
-const retryMsMin = 10_000;
-const retryMsMax = 60 * 60 * 1_000;
+/** The delay before a node that was unreachable or had no room is dialled again. */
+const retry = { firstMs: 10_000, maxMs: 60 * 60 * 1_000 } as const;
 
 interface Tether {
   readonly name: string;
   readonly isDialled: boolean;
 }
 
-/** A node that is not dialled until a given time; never again if it is not a Folkmoot node. */
+/** A node that is not dialled until a given time. For a node that does not support tethers, that time is `Infinity`. */
 interface PassedOver {
   readonly incarnation: number;
-  readonly delayMs: number;
+  readonly failures: number;
   readonly until: number;
 }
 
@@ -82,9 +73,16 @@ export class Tethers {
   #changesSeen = 0;
   #changedAt = -Infinity;
   #reviewAt = Infinity;
+  /** True from the reply to this node's first join until its first dials. */
+  #isNewcomer = false;
 
   get size(): number {
     return this.#held.size;
+  }
+
+  /** Called before the reply to a join is merged. */
+  joining(ctx: Context): void {
+    if (!ctx.hasPeers) this.#isNewcomer = true;
   }
 
   /**
@@ -119,6 +117,7 @@ export class Tethers {
     const missing = wanted.filter(({ name }) => !this.#holds(name));
     const dialled = hasSettled ? missing : missing.slice(0, this.#lacking);
     for (const member of dialled) this.#dial(ctx, member);
+    this.#isNewcomer = false;
     if (!hasSettled) return this.#reviewIn(ctx, reviewDelayMs);
     if (missing.length > 0) return;
     const names = new Set(wanted.map(({ name }) => name));
@@ -151,8 +150,8 @@ export class Tethers {
   }
 
   /**
-   * The ack for a ping on a stream, and the number of the new tether if the ping asked for one and
-   * there is room.
+   * Answers a ping on a stream. If the ping asks for a tether and there is room, also returns the number of the new
+   * tether.
    */
   answer(ctx: Context, ping: Ping): { readonly ack: Ack; readonly tether: number | undefined } {
     const ack: Ack = { kind: 'ack', sequence: ping.sequence, payload: null };
@@ -163,7 +162,7 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // The dialler has lost its end of any earlier tether, else it would not dial again.
+    // The dialler has lost its end of any earlier tether; otherwise it would not dial again.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
@@ -188,8 +187,8 @@ export class Tethers {
   }
 
   /**
-   * How many more tethers this node needs, so that others notice its death. Tethers that others dialled
-   * count too.
+   * How many more tethers this node needs so that its death is noticed. Tethers that other nodes have dialled count
+   * too.
    */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
@@ -228,6 +227,8 @@ export class Tethers {
     const { name } = member;
     if (this.#dialling.has(name)) return;
     this.#dialling.add(name);
+    // A node accepts tethers only from nodes that it knows, and gossip may not have reached it yet.
+    if (this.#isNewcomer) sendMessages(ctx, member, [ctx.codec.encode(aliveOf(ctx, ctx.self))]);
     this.#last += 1;
     const tether = this.#last;
     ctx.outputs.push({
@@ -242,15 +243,16 @@ export class Tethers {
   }
 
   #retryLater(ctx: Context, name: string): void {
-    const before = this.#passedOver.get(name)?.delayMs ?? retryMsMin / 2;
-    this.#passOver(ctx, name, Math.min(before * 2, retryMsMax));
+    this.#passOver(ctx, name, (this.#passedOver.get(name)?.failures ?? 0) + 1);
   }
 
-  #passOver(ctx: Context, name: string, delayMs: number): void {
+  /** `failures` is `Infinity` for a node that does not support tethers. */
+  #passOver(ctx: Context, name: string, failures: number): void {
     const member = ctx.members.get(name);
     if (member === undefined) return;
     const { incarnation } = member;
-    this.#passedOver.set(name, { incarnation, delayMs, until: ctx.now + delayMs });
+    const until = failures === Infinity ? Infinity : ctx.now + backOffMs(failures, retry);
+    this.#passedOver.set(name, { incarnation, failures, until });
   }
 
   #release(ctx: Context, tether: number): void {
@@ -259,6 +261,7 @@ export class Tethers {
   }
 
   #reviewSoon(ctx: Context): void {
+    if (this.#isNewcomer) return this.#reviewIn(ctx, ctx.now < ctx.burstEndsAt ? burstDelayMs : 0);
     this.#reviewIn(ctx, this.#lacking > 0 ? firstDelayMs : reviewDelayMs);
   }
 

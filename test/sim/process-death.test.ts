@@ -25,6 +25,32 @@ describe('the death of a process', () => {
     expect(delays.at(-1)).toBeLessThan(1_000);
   });
 
+  it.each([
+    { nodes: 1, joiners: 1 },
+    { nodes: 5, joiners: 1 },
+    { nodes: 40, joiners: 1 },
+    { nodes: 1, joiners: 20 },
+  ])(
+    'is known within 0.5 s if it comes 50 ms after $joiners joined $nodes',
+    ({ nodes, joiners }) => {
+      const simulation = createSimulation({ seed: nodes, checks: 'sampled' });
+      simulation.startSettled(nodes);
+      simulation.run(2_000);
+      const joins = Array.from({ length: joiners }, () =>
+        simulation.join(simulation.start().id, ['n1']),
+      );
+      simulation.runUntil(() => joins.at(-1)?.result !== undefined, { everyMs: 1 });
+      simulation.run(50);
+      const last = `n${nodes + joiners}`;
+      simulation.crash(last);
+      simulation.run(500);
+      const unaware = simulation.liveNodes.filter(
+        ({ members }) => members.get(last)?.status !== 'failed',
+      );
+      expect(unaware.map(({ id }) => id)).toEqual([]);
+    },
+  );
+
   it('is known sooner than by suspicion where 30 of 100 packets are lost', () => {
     const simulation = settled({ nodes: 30, seed: 4 });
     simulation.faults.network({ lossRate: 0.3 });

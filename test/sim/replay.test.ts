@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 853289c8d400a620",
-        "seed 20260801: a55e21372ee56d7e",
-        "seed 4294967295: d93c7a1b64e900bf",
+        "seed 1: a3323c587eb85eaa",
+        "seed 20260801: d34847b9b7ee0666",
+        "seed 4294967295: 5e61e4e0e16307ba",
       ]
     `);
   });
