@@ -15,7 +15,6 @@ import { sendMessages } from './gossip.ts';
 import { applySuspect } from './nodes.ts';
 import { accuse, newProbe, pingFor, probeIndirectly, reportOf, takeNack } from './prober.ts';
 import type { Probe } from './prober.ts';
-import { quietMs } from './scaling.ts';
 
 /** Rate limit for probes on demand. Beyond it, a member does not count as silent, and SWIM decides. */
 export const demandProbes = { perSecond: 100, burst: 100 } as const;
@@ -30,11 +29,11 @@ interface DemandProbe extends Probe {
   /** The ids of the commands that wait for the result. */
   readonly commands: number[];
   pings: number;
-  ackedAt: number | undefined;
+  isAcked: boolean;
 }
 
 export class DemandProbes {
-  /** At most one probe per member. An answered probe stays for a moment, and answers further commands. */
+  /** At most one probe per member. An answered probe stays until its next timer, and answers further commands. */
   readonly #byName = new Map<string, DemandProbe>();
   readonly #bySequence = new Map<number, DemandProbe>();
   #budget: TokenBucket | undefined;
@@ -42,7 +41,7 @@ export class DemandProbes {
   /** Answers the command as soon as it is known whether the member is silent. */
   ask(ctx: Context, command: number, name: string): void {
     const probe = this.#byName.get(name) ?? this.#start(ctx, name);
-    if (probe === undefined || probe.ackedAt !== undefined) answer(ctx, [command], false);
+    if (probe === undefined || probe.isAcked) answer(ctx, [command], false);
     else probe.commands.push(command);
   }
 
@@ -50,7 +49,7 @@ export class DemandProbes {
   acknowledged(ctx: Context, sequence: number): void {
     const probe = this.#bySequence.get(sequence);
     if (probe === undefined) return;
-    probe.ackedAt ??= ctx.now;
+    probe.isAcked = true;
     answer(ctx, probe.commands.splice(0), false);
   }
 
@@ -63,14 +62,15 @@ export class DemandProbes {
   due(ctx: Context, sequence: number): void {
     const probe = this.#bySequence.get(sequence);
     if (probe === undefined) return;
-    const { ackedAt } = probe;
-    if (ackedAt === undefined && probe.pings < pingsMax) return ping(ctx, probe);
+    if (probe.isAcked) return this.#end(ctx, probe);
+    if (probe.pings < pingsMax) return ping(ctx, probe);
     // A member that has left meanwhile answers no pings, but its server may still finish requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
-    const endsAt = ackedAt === undefined ? probe.deadlineAt : ackedAt + quietMs(ctx.options);
-    if (ctx.now < endsAt) return ctx.deadlines.arm(endsAt, { kind: 'demand-probe', sequence });
+    const { deadlineAt } = probe;
+    if (ctx.now < deadlineAt)
+      return ctx.deadlines.arm(deadlineAt, { kind: 'demand-probe', sequence });
     this.#end(ctx, probe);
-    if (ackedAt === undefined) suspect(ctx, probe);
+    suspect(ctx, probe);
   }
 
   /** Ends all probes without a result, because this process was suspended and may have missed acks. */
@@ -87,7 +87,7 @@ export class DemandProbes {
     this.#budget ??= new TokenBucket(demandProbes, ctx.now);
     if (this.#budget.available(ctx.now) < 1) return undefined;
     this.#budget.spend(1, ctx.now);
-    const probe = { ...newProbe(ctx, target), commands: [], pings: 0, ackedAt: undefined };
+    const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
     this.#byName.set(name, probe);
     this.#bySequence.set(probe.sequence, probe);
     // A suspect that is back refutes at once, so that the other callers use it again too.

@@ -1,6 +1,6 @@
 /** How the protocol's times and counts grow with the cluster: memberlist's and Serf's formulas. */
 
-/** How often a broadcast is sent: `mult × ceil(log10(n + 1))`, `n` nodes known. */
+/** How often a broadcast is sent: `mult × ceil(log10(n + 1))`, where `n` is the number of known nodes. */
 export function retransmitLimit(mult: number, nodes: number): number {
   return mult * Math.ceil(Math.log10(nodes + 1));
 }
@@ -12,8 +12,8 @@ export function suspicionTimeoutMs(mult: number, nodes: number, intervalMs: numb
 }
 
 /**
- * How long a suspicion lasts with `confirmations` of `wanted` (Lifeguard): from `maxMs` down to `minMs`
- * along a logarithm, so that the first confirmations count most.
+ * How long a suspicion lasts when it has `confirmations` out of `wanted` (Lifeguard). The time falls logarithmically
+ * from `maxMs` to `minMs`, so the first confirmations count most.
  */
 export function suspicionLengthMs(
   confirmations: number,
@@ -24,11 +24,6 @@ export function suspicionLengthMs(
   const share = Math.log(confirmations + 1) / Math.log(wanted + 1);
   const length = Math.floor(range.maxMs - share * (range.maxMs - range.minMs));
   return Math.max(length, range.minMs);
-}
-
-/** How long requests must go unanswered before a probe on demand is worth its packets. */
-export function quietMs({ probeTimeoutMs }: { readonly probeTimeoutMs: number }): number {
-  return Math.ceil(0.3 * probeTimeoutMs);
 }
 
 /** Above this many nodes push/pulls become rarer. */

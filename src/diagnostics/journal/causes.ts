@@ -76,7 +76,8 @@ export class Causes {
   #accuse(name: string, before: readonly string[], by: string): Grounds | undefined {
     // The accuser is unknown, because the fact was missed.
     if (by === '') return undefined;
-    const accusers = [...before, by];
+    // A node that has probed on demand can also confirm its own suspicion.
+    const accusers = before.includes(by) ? before : [...before, by];
     this.#accusers.set(name, accusers);
     return { accusers, by };
   }
