@@ -16,7 +16,16 @@ export interface BenchArguments {
   readonly isFromCache: boolean;
 }
 
-const allKinds: readonly Kind[] = ['go', 'ours', 'mixed', 'embedded', 'plain', 'hedged', 'bare'];
+const allKinds: readonly Kind[] = [
+  'go',
+  'released',
+  'ours',
+  'mixed',
+  'embedded',
+  'plain',
+  'hedged',
+  'bare',
+];
 
 export const usage = `npm run bench -- [scenario …] [options]
 

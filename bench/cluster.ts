@@ -1,5 +1,6 @@
 /** A cluster of real agents of one kind, or of both, and who watches each of them. */
 
+import { builds } from './builds.ts';
 import type { AgentKind, Agent, Profile } from './agent.ts';
 import { launch } from './agent.ts';
 import { pause, until } from './pause.ts';
@@ -83,6 +84,7 @@ export async function withCluster<T>(
   use: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
   const { kind, nodes, flagsAt = () => [] } = options;
+  const version = kind === 'released' && { script: `${builds.released}/dist/agent/main.js` };
   const watchers: Watcher[] = [];
   try {
     for (let begun = 0; begun < nodes; begun += startsMax) {
@@ -93,7 +95,7 @@ export async function withCluster<T>(
       for (const place of places) {
         const flags = flagsAt(place);
         agents.push(
-          await launch({ ...options, kind: kindAt(kind, place), name: `n${place}`, flags }),
+          await launch({ ...options, ...version, kind: kindAt(kind, place), name: `n${place}`, flags }),
         );
       }
       watchers.push(...(await Promise.all(agents.map(observe))));
@@ -110,6 +112,8 @@ function kindAt(kind: Kind, place: number): AgentKind {
     case 'go':
     case 'ours':
       return kind;
+    case 'released':
+      return 'ours';
     case 'mixed':
       return place % 2 === 0 ? 'go' : 'ours';
     case 'embedded':

@@ -5,9 +5,10 @@ import type { Profile } from './agent.ts';
 
 /**
  * Whose agents: Go's, ours, half of each; or processes that embed a node of ours. Whose client: a library's own
- * (`plain`), ours, or ours with hedging. `bare`: a Node.js process that does no work.
+ * (`plain`), ours, or ours with hedging. `bare`: a Node.js process that does no work. `released`: the
+ * build of version 0.2.0.
  */
-export type Kind = 'go' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
+export type Kind = 'go' | 'released' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
 
 export interface Figure {
   readonly unit: string;

@@ -19,6 +19,7 @@ import { rpc } from './scenarios/rpc.ts';
 import { scale } from './scenarios/scale.ts';
 import { simulator } from './scenarios/simulator.ts';
 import { start } from './scenarios/start.ts';
+import { vanish } from './scenarios/vanish.ts';
 
 export const scenarios: readonly Scenario[] = [
   start,
@@ -38,6 +39,7 @@ export const scenarios: readonly Scenario[] = [
   rpc,
   consulPorts,
   clients,
+  vanish,
   pushPull,
   codec,
   simulator,

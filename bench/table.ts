@@ -7,7 +7,8 @@ import { median, spreadOf } from './statistics.ts';
 
 export const kindNames: Readonly<Record<Kind, string>> = {
   go: 'Go agents',
-  ours: 'ours',
+  released: '0.2.0',
+  ours: 'Folkmoot',
   mixed: 'mixed',
   embedded: 'embedded',
   plain: 'plain',

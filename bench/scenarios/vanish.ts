@@ -1,0 +1,90 @@
+/** A machine vanishes while it gets requests; then a process dies just after its join. */
+
+import { askAll, clients, now, withFleet } from '../calling/fleet.ts';
+import type { Call, Failure, Fleet, FleetProcess } from '../calling/fleet.ts';
+import { pause, until } from '../pause.ts';
+import type { Figure, Samples, Scenario } from '../scenario.ts';
+
+const youngMs = 50;
+const deadlineMs = 40_000;
+
+const time = { unit: 'ms', better: 'lower' } as const;
+const figures: Record<string, Figure> = {};
+for (const client of clients) {
+  figures[`${client}: still gets requests for`] = time;
+  figures[`${client}: longest GET`] = time;
+  figures[`${client}: GETs lost`] = { unit: '', better: 'lower' };
+}
+figures['machine known as failed'] = time;
+figures['young process known as failed'] = time;
+
+const only = { label: '5 instances, lan', nodes: 5, profile: 'lan' } as const;
+
+export const vanish: Scenario = {
+  name: 'vanish',
+  title: 'Clients: a machine vanishes',
+  about: [
+    'Three callers, one for each client, each send 200 GETs a second to five instances. The gRPC method has a `retryPolicy`.',
+    'One instance is then stopped and disconnected, so that no reset and no answer comes from it.',
+    'It "still gets requests" until the caller last writes a request to it, or opens an HTTP connection to it.',
+    `Afterwards a new process joins and is killed ${youngMs} ms later.`,
+    'A member is "known as failed" when all three callers have reported it.',
+  ].join(' '),
+  kinds: ['released', 'ours'],
+  figures,
+  cases: [only],
+  quickCases: [only],
+  run: ({ kind }) =>
+    withFleet(kind === 'released' ? kind : 'ours', async (fleet) => ({
+      ...(await vanishMachine(fleet)),
+      'young process known as failed': await killYoung(fleet),
+    })),
+};
+
+async function vanishMachine({ network, servers, callers }: Fleet): Promise<Samples> {
+  const victim = servers.at(-1) as FleetProcess;
+  await askAll(callers, 'keepSending', { methods: ['GET'], everyMs: 5 });
+  // The random part keeps the moment independent of the rhythm of the probes.
+  await pause(2_000 + Math.random() * 1_000);
+  victim.child.signal('SIGSTOP');
+  const goneAt = now();
+  await network.setLinks([victim.host], 'down');
+  const samples: Record<string, number> = {
+    'machine known as failed': (await failedAt(callers, victim)) - goneAt,
+  };
+  const outcomes = await askAll<Call[]>(callers, 'finish');
+  const lastSentAt = await askAll<number>(callers, 'lastSentTo', victim.host.ip);
+  for (const [index, all] of outcomes.entries()) {
+    const calls = all.filter(({ sentAt, tookMs }) => sentAt + tookMs > goneAt);
+    const client = clients[index];
+    samples[`${client}: still gets requests for`] = (lastSentAt[index] ?? NaN) - goneAt;
+    samples[`${client}: longest GET`] = Math.max(...calls.map(({ tookMs }) => tookMs));
+    samples[`${client}: GETs lost`] = calls.filter(({ error }) => error !== undefined).length;
+  }
+  return samples;
+}
+
+async function killYoung(fleet: Fleet): Promise<number> {
+  const young = await fleet.startMember();
+  await young.ask('dieYoung', youngMs);
+  await young.child.ended;
+  const diedAt = Number(/dies at ([\d.]+)/.exec(young.child.text())?.[1]);
+  return (await failedAt(fleet.callers, young)) - diedAt;
+}
+
+/** Waits until all observers have reported the failure, and returns the time of the last report. */
+async function failedAt(
+  observers: readonly FleetProcess[],
+  { host }: FleetProcess,
+): Promise<number> {
+  let last = Infinity;
+  const isKnown = async (): Promise<boolean> => {
+    const reports = await askAll<Failure[]>(observers, 'failed');
+    last = Math.max(
+      ...reports.map((failures) => failures.find(({ name }) => name === host.ip)?.at ?? Infinity),
+    );
+    return last < Infinity;
+  };
+  if (!(await until(isKnown, deadlineMs, 100))) throw new Error(`${host.ip} never failed`);
+  return last;
+}
