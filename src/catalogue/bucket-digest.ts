@@ -1,7 +1,7 @@
 /**
- * A hash of the known versions of all owners, in 16 buckets, updated with each change. Each owner's
- * epoch and version are hashed, and the hashes of a bucket are combined by XOR, so that one can be
- * removed and another added. Protects against accidents, not against attackers.
+ * A digest of the known versions of all owners, in 16 buckets. Each owner's epoch and version are hashed. The hashes in
+ * a bucket are combined by XOR, so a change only has to remove one hash and add another. The digest detects accidents,
+ * not attacks.
  */
 
 import type { CatalogueVersion } from './order.ts';
@@ -45,7 +45,10 @@ export class BucketDigest {
   readonly #words = new Uint32Array(bucketCount * lanes);
   #bytes: Uint8Array | undefined;
 
-  /** Adds the epoch and version of an owner, or removes them again. Version 0 has no effect. */
+  /**
+   * Adds an owner's epoch and version to the digest. A second call with the same values removes them. Version 0 has no
+   * effect.
+   */
   toggle({ bucket, low, high }: OwnerKey, known: CatalogueVersion): void {
     if (known.version === 0) return;
     this.#bytes = undefined;

@@ -16,10 +16,10 @@ export function capabilityOf(epoch: number): string {
   return `${catalogueVersion}:${epoch.toString(36)}`;
 }
 
-/** Tags never change, and each fact about a member asks for its epoch. */
+/** A cache, because every fact about a member needs its epoch. A `Tags` object never changes. */
 const epochs = new WeakMap<Tags, number>();
 
-/** The epoch of a member that speaks our version of the protocol; `undefined`: it takes no part. */
+/** The epoch of a member that speaks this version of the protocol; `undefined` if the member does not take part. */
 export function capableEpoch(tags: Tags): number | undefined {
   const known = epochs.get(tags);
   if (known !== undefined) return known;

@@ -13,22 +13,25 @@ import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.t
 const refusedRetryMs = 60_000;
 
 /**
- * How far an epoch reported by other nodes may be ahead of the one that the owner announced: a
- * hundred years. One hostile packet could otherwise use up all epochs for good.
+ * Other nodes may report an epoch at most a hundred years ahead of the one that the owner announced. Otherwise one
+ * hostile packet could use up all epochs.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
-/** Records of one owner that can be left out here: all its services, and the record of its node. */
+/** The most records of one owner that this node may leave out: all its services, and its node record. */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
- * The outcome of a delta. `old`: nothing new. `gap`: an earlier change is missing. `refused`: too
- * many services would have to be left out. `stranger`: the owner is not known to take part.
- * `narrowed`: it lacks the wide entries.
+ * The outcome of applying a delta.
+ * - `old`: it has nothing new.
+ * - `gap`: an earlier change is missing.
+ * - `refused`: too many services would have to be left out.
+ * - `stranger`: the owner is not known to take part.
+ * - `narrowed`: it lacks the wide entries.
  */
 export type DeltaOutcome = 'taken' | 'old' | 'gap' | 'refused' | 'stranger' | 'narrowed';
 
-/** An own change that would pass a limit. */
+/** A limit that a change of this node's services would exceed. */
 export interface ExceededLimit {
   readonly limit: 'recordBytesMax' | 'servicesPerNodeMax' | 'nodeBytesMax' | 'catalogueBytesMax';
   readonly value: number;
@@ -45,9 +48,7 @@ export class Catalogue {
   readonly #narrow: NarrowLimits | undefined;
   /** Logs of the members that take part: at most one per member. */
   readonly #logs = new Map<string, OwnerLog>();
-  /**
-   * The last known versions of owners that have left; if they return, nothing older is accepted.
-   */
+  /** The last known versions of owners that have left. If an owner returns, no older version is accepted. */
   readonly #gone = new Map<string, CatalogueVersion>();
   readonly #refusals = new Map<string, Refusal>();
   readonly #digest = new BucketDigest();
@@ -91,8 +92,8 @@ export class Catalogue {
   }
 
   /**
-   * Like {@link since}, for deltas sent to other nodes. Also `undefined` if the delta would lack
-   * services that are left out here, because the receivers would take it as complete.
+   * Like {@link since}, for deltas that are sent to other nodes. Also returns `undefined` if this node has left out
+   * some of the services, because receivers would assume that the delta is complete.
    */
   sendableSince(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     if (this.#logs.get(owner)?.lacksSince(known) === true) return undefined;
@@ -103,7 +104,7 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** The heads of the owners in the buckets in which another digest differs. */
+  /** The heads of all owners in those buckets where `hashes` differs from this node's digest. */
   headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
     const buckets = this.#digest.differing(hashes);
     if (buckets.size === 0) return [];
@@ -113,7 +114,7 @@ export class Catalogue {
   }
 
   /**
-   * Takes the epoch that a member announces; what was known of an earlier epoch is discarded.
+   * Records the epoch that a member announces, and discards the services of an earlier epoch.
    * @returns whether anything was discarded
    */
   meet(owner: string, epoch: number): boolean {
@@ -152,7 +153,7 @@ export class Catalogue {
     return wasKnown;
   }
 
-  /** Whether the head that another node knows of an owner is newer and wanted here. */
+  /** Whether another node's head of an owner is newer than the local one, and should be pulled. */
   isWanted(head: OwnerHead, now: number): boolean {
     const log = this.#logs.get(head.owner);
     if (log === undefined || log === this.own || !isPlausible(head, log)) return false;
@@ -160,8 +161,8 @@ export class Catalogue {
   }
 
   /**
-   * The last known version of an owner before it left, if that is later than the given one. The
-   * owner then came back with an older epoch, and is ignored until it starts a later one.
+   * If the owner has come back with an older version than it left with, returns the version that it left with. Such an
+   * owner is ignored until it starts a later epoch.
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -169,7 +170,7 @@ export class Catalogue {
     return { owner, epoch: gone.epoch, version: gone.version };
   }
 
-  /** Applies a delta as a whole, except for services beyond a limit, or not at all. */
+  /** Applies a delta completely or not at all. Only services beyond a limit are left out. */
   take(delta: OwnerDelta, now: number): DeltaOutcome {
     const { owner, epoch, to } = delta;
     const log = this.#logs.get(owner);
@@ -199,7 +200,7 @@ export class Catalogue {
     return 'taken';
   }
 
-  /** The limit that own changes would pass, or `undefined`. */
+  /** The limit that these changes of this node's services would exceed, or `undefined`. */
   exceededLimit(changes: Iterable<OwnChange>): ExceededLimit | undefined {
     const { recordBytesMax, servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     let { services, bytes } = this.own.size;
@@ -233,7 +234,7 @@ export class Catalogue {
     this.#edit(this.own, () => this.own.renew(epoch, now));
   }
 
-  /** Restores the complete state of an owner that was known before the engine was lost. */
+  /** Restores the complete state of an owner, as it was known before the engine crashed. */
   restore(delta: OwnerDelta, now: number): void {
     const log = this.#logs.get(delta.owner);
     if (log === undefined) return;
@@ -241,7 +242,7 @@ export class Catalogue {
     if (log !== this.own) log.markIncomplete();
   }
 
-  /** Owners with left-out services that may fit by now. */
+  /** The owners whose left-out services may fit now. */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     const isFull = this.#bytes >= catalogueBytesMax;
@@ -253,10 +254,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /**
-   * Skips this many of the node's own versions, because the lost engine may have used them for
-   * changes that are unknown now.
-   */
+  /** Skips this many of the node's own versions, because the crashed engine may have used them already. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }
@@ -284,7 +282,7 @@ export class Catalogue {
     );
   }
 
-  /** Whether a delta is the known state again, but more of the services left out so far fit now. */
+  /** Whether a delta repeats the known version, and there is now room for more of the services that were left out. */
   #isRefill(log: OwnerLog, delta: OwnerDelta): boolean {
     const { epoch, version } = log.head;
     if (log.leftOut === 0 || delta.from !== 0) return false;

@@ -1,7 +1,7 @@
 /**
- * Keeps an owner's services within what releases before 0.3.0 take. Commit 4aefce7 refuses a whole
- * delta that passes its limits, and would go on showing what it had. So the owner marks the entries
- * beyond these limits as _wide_, and they travel where those releases do not look.
+ * Keeps the _narrow_ part of an owner's services within the limits of versions before 0.3.0. Version 0.1.0 rejects a
+ * whole delta that exceeds its limits, and keeps showing outdated services. So the owner marks the entries beyond those
+ * limits as _wide_. Wide entries travel in a field that old versions skip.
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
@@ -20,7 +20,7 @@ export class NarrowPart {
   #services = 0;
   #bytes = 0;
 
-  /** Counts an entry in (1) or out (-1), if it is a narrow service. */
+  /** Adds an entry to the count (1) or removes it (-1), if the entry is a narrow service. */
   count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
     if (!isNarrow(entry)) return;
     this.#services += by;
@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether it is within the limits at this version of the owner, also with a further record of
-   * `addedBytes`. The notice of wide entries takes the place of one service, and one byte.
+   * Whether the narrow part is within the limits at this version of the owner, including one more record of
+   * `addedBytes`. The notice of wide entries counts as one service and one byte.
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

@@ -21,8 +21,8 @@ export const epochMax = 2 ** 52;
 export const versionMax = 2 ** 52;
 
 /**
- * How many versions a resumed owner skips: more changes than the lost engine can have made and sent
- * to other nodes without the main thread hearing of them.
+ * How many versions an owner skips after its engine crashed. The engine may have sent changes that the main thread
+ * never saw, but not this many.
  */
 export const resumeVersionSkip = 2 ** 20;
 

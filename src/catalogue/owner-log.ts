@@ -1,7 +1,7 @@
 /**
- * The known services of one owner, exactly as they were at one version, and the latest changes
- * before it, from which nodes with an earlier version can be updated. Services beyond a limit here
- * are left out, and other nodes are not sent deltas that lack them.
+ * The services of one owner at one version, and the recent changes that led there. The changes are used to update nodes
+ * that have an earlier version. Services beyond a local limit are left out, and this node sends no delta that would
+ * lack them.
  */
 
 import { sameBytes } from '../model/bytes.ts';
@@ -18,7 +18,7 @@ import type { NarrowLimits } from './settings.ts';
 interface KeptEntry extends CatalogueEntry {
   /** When the entry arrived: tombstones are forgotten after a while. */
   readonly receivedAt: number;
-  /** Whether its record is left out because of a limit here; readers do not see it. */
+  /** Whether the record is left out because of a local limit. Readers do not see such a record. */
   readonly isLeftOut?: boolean;
 }
 
@@ -38,14 +38,14 @@ export interface OwnChange {
   readonly body: Uint8Array | null;
 }
 
-/** When an owner makes changes, and the limits of the part of its services that every release gets. */
+/** The time of an owner's changes, and the limits of the narrow part of its services. */
 export interface ChangeContext {
   readonly time: number;
   readonly now: number;
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** Entries that a delta can carry, leaving room for the notice of wide ones. */
+/** The most entries in a delta. One slot is reserved for the notice of wide entries. */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** Shared by all logs without an entry, because most members offer nothing. Never written to. */
@@ -66,7 +66,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** Changes up to this version may lack services that were left out before an engine was lost. */
+  /** Changes up to this version may lack services that were left out before an engine crashed. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -92,7 +92,7 @@ export class OwnerLog {
     return this.#entries.size - this.#records - this.#leftOut;
   }
 
-  /** Services that are not kept here, because of a limit. */
+  /** The number of services that this node leaves out because of a limit. */
   get leftOut(): number {
     return this.#leftOut;
   }
@@ -120,9 +120,8 @@ export class OwnerLog {
   }
 
   /**
-   * The changes since `known`, exactly or as the complete state; `undefined` if there are none. A
-   * reader that knows a later version also gets the complete state: the owner was forgotten and met
-   * again since.
+   * The changes since `known`, as an exact delta or as the complete state; `undefined` if there are none. If `known` is
+   * later than this log, the result is the complete state: the owner was forgotten and has come back since.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -143,7 +142,7 @@ export class OwnerLog {
     return epoch === this.#head.epoch && from <= this.#head.version ? 'new' : 'gap';
   }
 
-  /** The ids in a delta that have to be left out, so that the log passes no limit. */
+  /** The ids in a delta that must be left out to keep the log within its limits. */
   surplus(delta: OwnerDelta, fits: (size: LogSize, recordBytes: number) => boolean): Set<string> {
     const isComplete = delta.from === 0;
     let { services, bytes } = isComplete ? { services: 0, bytes: 0 } : this.size;
@@ -163,7 +162,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** The number of services that are left out here, and that a delta does not replace. */
+  /** The number of left-out services that the delta does not replace. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -219,8 +218,8 @@ export class OwnerLog {
   }
 
   /**
-   * Applies changes by the owner itself. Each one gets a version of its own; those without an
-   * effect are skipped.
+   * Applies changes that the owner makes itself. Each change gets its own version. Changes without an effect are
+   * skipped.
    */
   change(changes: readonly OwnChange[], at: ChangeContext): void {
     const { time, now: receivedAt, narrow: limits = narrowDefaults } = at;
@@ -240,9 +239,8 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a later epoch with the current services, which all nodes get as the complete state. The
-   * version continues to rise: if an earlier process has used this epoch too, its versions were
-   * lower.
+   * Starts a later epoch with the current services. All nodes then get the complete state. The version keeps rising, so
+   * it also exceeds the versions of an earlier process that used the same epoch.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);
@@ -290,7 +288,7 @@ export class OwnerLog {
     this.#head = { owner, epoch, version };
   }
 
-  /** Makes room in the narrow part for the notice, and gives room that is free to wide services. */
+  /** Makes room in the narrow part for the notice of wide entries. Moves wide services into any room that is left. */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);
     for (const entry of this.#entries.values()) {
@@ -328,7 +326,9 @@ export class OwnerLog {
   }
 }
 
-/** 1 for a service, 0 for a deletion, and for the record of the node, which no limit of services may keep out. */
+/**
+ * 1 for a service, 0 for a deletion. The node record also counts as 0, so that the limit on services never excludes it.
+ */
 export function countOf(id: string, body: Uint8Array | null): number {
   return Number(body !== null && id !== nodeRecordId);
 }

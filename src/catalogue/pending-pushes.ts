@@ -1,12 +1,9 @@
 /**
- * The pending pushes of each owner: which changes are still to be sent, and how often each was. They
- * hold versions and no records, because a push is read from the owner's log when it is sent.
+ * Tracks, for each owner, which changes must still be pushed and how often each was sent. Only versions are stored. The
+ * records are read from the owner's log when a push is sent.
  */
 
-/**
- * Changes of one owner whose transmissions are counted separately; beyond this, the latest ones are
- * counted together.
- */
+/** Transmissions are counted separately for this many changes of one owner. Further changes share one counter. */
 const boundariesMax = 32;
 
 interface Boundary {
@@ -108,7 +105,7 @@ export class PendingPushes {
     if (push.boundaries.length === 0) this.#pushes.delete(owner);
   }
 
-  /** Whether a change of an owner up to `version` was not sent often enough yet. */
+  /** Whether any change of the owner up to `version` still needs more transmissions. */
   isSpreading(owner: string, version: number): boolean {
     const push = this.#pushes.get(owner);
     return push !== undefined && push.from < version;

@@ -1,7 +1,4 @@
-/**
- * A token bucket: a budget per second, saved up to a burst while it is not spent. The time is an
- * argument.
- */
+/** A token bucket: it fills at a fixed rate per second, up to a maximum burst. Callers pass in the time. */
 
 export class TokenBucket {
   readonly #perMs: number;
@@ -31,8 +28,8 @@ export class TokenBucket {
   }
 
   /**
-   * Milliseconds until `amount` can be spent; 0: now. Amounts above the burst wait only for a full
-   * bucket.
+   * Milliseconds until `amount` can be spent, or 0 if it can be spent now. An amount above the burst waits only for a
+   * full bucket.
    */
   waitMs(amount: number, now: number): number {
     const missing = Math.min(amount, this.#burst) - this.available(now);

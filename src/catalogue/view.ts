@@ -1,7 +1,4 @@
-/**
- * The catalogue for reading: the services of each owner, and the version up to which they are
- * known.
- */
+/** A read-only view of the catalogue: the services of each owner, and the version up to which they are known. */
 
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 

@@ -1,4 +1,4 @@
-/** Updates the coordinate of one node with the round trips that it measures. */
+/** Updates the coordinate of one node from the round-trip times that the node measures. */
 
 import type { Random } from '../model/random.ts';
 import type { CoordinateConfig } from './coordinate-config.ts';
@@ -17,7 +17,7 @@ import { LatencyFilter } from './latency-filter.ts';
 export type CoordinateVerdict =
   'taken' | 'wrong-dimensions' | 'not-a-coordinate' | 'round-trip-out-of-range';
 
-/** Round trips longer than this come from a clock that jumped, not from a network. */
+/** A longer round trip is caused by a jump of the clock, not by a network. */
 export const rttSecondsMax = 10;
 
 /** Lower limit for round trips and sums of errors that are used as divisors. */
@@ -31,12 +31,12 @@ export interface CoordinateClientOptions {
 }
 
 /**
- * Vivaldi for one node, as in Serf: the same updates in the same order give the same coordinate to
- * the last bit, apart from randomness. It is stricter than Serf in two respects. Serf accepts a
- * negative error or height of a peer, although no node can come to have one, and its own coordinate
- * then moves far away from the whole cluster; here such a coordinate is refused. And a reset also
- * clears the adjustment samples: the infinite one that made the reset necessary would force another
- * at each of the next 20 updates.
+ * Vivaldi for one node. Apart from randomness, the same updates give the same coordinate as in Serf, to the last bit.
+ * It is stricter than Serf in two ways:
+ * - It rejects a coordinate with a negative error or height. No correct node has one, and it would move this node far
+ *   away from the cluster.
+ * - A reset also clears the adjustment samples. Otherwise the infinite sample that caused the reset would cause another
+ *   reset at each of the next 20 updates.
  */
 export class CoordinateClient {
   readonly #config: CoordinateConfig;
@@ -69,17 +69,14 @@ export class CoordinateClient {
     return this.#resets;
   }
 
-  /**
-   * Replaces this node's coordinate. One that {@link update} would refuse from a peer is refused
-   * here too.
-   */
+  /** Replaces this node's coordinate. Rejects the same coordinates as {@link update}. */
   set(coordinate: Coordinate): CoordinateVerdict {
     const verdict = this.#judge(coordinate);
     if (verdict === 'taken') this.#coordinate = coordinate;
     return verdict;
   }
 
-  /** Takes a round trip to `node`, which reports the coordinate `other`. */
+  /** Updates the coordinate with a round trip to `node`, whose own coordinate is `other`. */
   update(node: string, other: Coordinate, rttSeconds: number): CoordinateVerdict {
     const verdict = this.#judge(other);
     if (verdict !== 'taken') return verdict;
@@ -131,8 +128,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Sets the adjustment to half of the mean difference between recent round trips and the raw
-   * distances; the peer's adjustment makes up for the other half.
+   * Sets the adjustment to half of the mean difference between recent round trips and raw distances. The peer's
+   * adjustment supplies the other half.
    */
   #adjust(other: Coordinate, rttSeconds: number): void {
     const size = this.#adjustments.length;
@@ -144,8 +141,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Pulls the coordinate towards the origin. Otherwise a whole cluster could drift away, because
-   * this changes no distance.
+   * Pulls the coordinate towards the origin. Otherwise the whole cluster could drift away, because a common drift
+   * changes no distance.
    */
   #gravitate(): void {
     const pull = distance(this.#origin, this.#coordinate) / this.#config.gravityRho;

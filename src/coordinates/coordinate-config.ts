@@ -1,9 +1,9 @@
-/** The constants of Vivaldi. Nodes of one cluster must agree on them, so Serf's are the only ones in use. */
+/** The constants of Vivaldi. All nodes of a cluster must agree on them, so only Serf's values are used. */
 
 export interface CoordinateConfig {
   /** Number of Euclidean dimensions beside the height. */
   readonly dimensions: number;
-  /** The error of a new node, and the maximum for all others. */
+  /** The error of a new node, which is also the maximum error. */
   readonly errorMax: number;
   /** Maximum weight of one sample in the error (c_e in the Vivaldi paper). */
   readonly errorGain: number;
@@ -16,7 +16,7 @@ export interface CoordinateConfig {
   readonly adjustmentWindow: number;
   /** Minimum Vivaldi height: the part of the latency that all paths to a node share. */
   readonly heightMinSeconds: number;
-  /** Number of latest round trips per node of which the median is used. */
+  /** How many recent round trips per node are used for the median. */
   readonly latencyFilterSize: number;
   /**
    * Larger values weaken the pull towards the origin, which keeps the cluster from drifting away.

@@ -21,9 +21,7 @@ export interface Coordinate {
 /** Two points closer to each other than this count as the same. */
 const zeroThreshold = 1e-6;
 const nanosecondsPerSecond = 1e9;
-/**
- * The longest duration in Go, in nanoseconds. Longer ones overflow in Go and are cut to this here.
- */
+/** The longest duration in Go, in nanoseconds. Longer durations overflow in Go; here they are clamped. */
 const nanosecondsMax = 2 ** 63;
 
 /** The first coordinate of every node: the origin, with the maximum error. */
@@ -94,8 +92,8 @@ export function applyForce(
 }
 
 /**
- * The direction from `b` to `a`, and their distance; 0 if they are so close that the direction is
- * random.
+ * The direction from `b` to `a`, and their distance. If the points nearly coincide, the direction is random and the
+ * distance is 0.
  */
 export function unitVectorAt(
   a: readonly number[],

@@ -1,7 +1,4 @@
-/**
- * The network coordinates that one node knows: its own by measuring, those of the others as they
- * report them.
- */
+/** The network coordinates that one node knows. It measures its own coordinate, and the other members report theirs. */
 
 import type { Random } from '../model/random.ts';
 import { CoordinateClient } from './coordinate-client.ts';
@@ -47,7 +44,7 @@ export class Coordinates {
     return this.#byName;
   }
 
-  /** How often this node's coordinate became invalid and started anew. */
+  /** How often this node's coordinate became invalid and was reset. */
   get resets(): number {
     return this.#client.resets;
   }
@@ -57,7 +54,7 @@ export class Coordinates {
     return this.#rejected;
   }
 
-  /** Takes the answer to a ping: the round trip, and the coordinate that `name` reports. */
+  /** Handles the ack to a ping: its round-trip time, and the coordinate that `name` reports. */
   learn(name: string, coordinate: Coordinate, rttSeconds: number): CoordinateVerdict {
     const verdict = this.#client.update(name, coordinate, rttSeconds);
     if (verdict !== 'taken') {

@@ -18,7 +18,10 @@ export class LatencyFilter {
     return this.#samples.size;
   }
 
-  /** Adds a sample and returns the median of the node's latest ones; of two, the larger. */
+  /**
+   * Adds a sample and returns the median of the node's recent samples. With an even count, returns the larger middle
+   * value.
+   */
   sample(node: string, rttSeconds: number): number {
     const samples = [...(this.#samples.get(node) ?? []), rttSeconds].slice(-this.#size);
     this.#samples.delete(node);

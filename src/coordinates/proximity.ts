@@ -10,8 +10,8 @@ import { areCompatible, distance } from './coordinate.ts';
 export type CoordinateView = ReadonlyMap<string, Coordinate>;
 
 /**
- * The estimated round trip between two members in milliseconds, never negative; `undefined` while
- * the coordinate of either is unknown. The two members need never have measured each other.
+ * The estimated round trip between two members in milliseconds, never negative; `undefined` while either coordinate is
+ * unknown. The estimate also works for members that have never pinged each other.
  */
 export function rttMs(view: CoordinateView, a: string, b: string): number | undefined {
   const [from, to] = [view.get(a), view.get(b)];
@@ -20,9 +20,8 @@ export function rttMs(view: CoordinateView, a: string, b: string): number | unde
 }
 
 /**
- * Sorts items by the distance of their members from the member `from`: its own items first, then
- * the others by round trip, and last those whose coordinates are unknown. Equally near ones keep
- * their order.
+ * Sorts items by the distance of their members from the member `from`. The items of `from` come first, and items with
+ * an unknown coordinate come last. Items at the same distance keep their order.
  */
 export function nearestFirst<T>(
   view: CoordinateView,

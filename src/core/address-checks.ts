@@ -1,7 +1,6 @@
 /**
- * Checks once, by a packet and a stream, whether a node of a given name still answers at an
- * address. This tells the record of an earlier, dead process from a live member. It does not start
- * a suspicion.
+ * Checks once, by UDP and TCP, whether a node with a given name still answers at an address. This distinguishes a live
+ * member from the record of a dead process. The check starts no suspicion.
  */
 
 import type { Address } from '../model/address.ts';
@@ -44,8 +43,8 @@ export class AddressChecks {
     this.#running.set(sequence, { startedAt: ctx.now, done, isRefused: false });
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
-    // A node checks the holder of its own name by stream only. An ack in a packet carries gossip,
-    // which would draw this node into the cluster.
+    // If the target has this node's own name, only TCP is used. A UDP ack carries gossip, which would pull this node
+    // into the cluster.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
     const timeoutMs = ctx.options.probeTimeoutMs;
     ctx.outputs.push({

@@ -69,8 +69,7 @@ export class Announcements {
   }
 
   /**
-   * Completes the command at once if there are no peers; else returns the callback for the end of
-   * its broadcast.
+   * Completes the command at once if there are no peers. Otherwise returns the callback for the end of its broadcast.
    */
   #wait(ctx: Context, command: number, value: CommandValue): (() => void) | undefined {
     if (!ctx.hasPeers) {
@@ -86,8 +85,8 @@ export class Announcements {
 }
 
 /**
- * Replaces this node's tags and announces them. `onFinished` is only called if the tags are not too
- * large; it returns the callback for the end of the broadcast.
+ * Replaces this node's tags and announces them. `onFinished` is called only if the tags are accepted, and must return
+ * the callback for the end of the broadcast.
  * @returns an error if the tags are too large
  */
 export function replaceTags(

@@ -1,7 +1,7 @@
 /**
- * Shortens the gossip after a mass join, which would otherwise fill all packets for minutes. If the random
- * partner of a push/pull knows of a join, most nodes probably do. So a node with a backlog stops repeating
- * that join, and the remaining nodes learn of it by an extra push/pull ({@link ./final-sync.ts}).
+ * Shortens the gossip after a mass join, which would otherwise fill all packets for minutes. If the random partner of a
+ * push/pull knows of a join, most nodes probably do. So a node with a backlog stops repeating that join. The remaining
+ * nodes learn of it by an extra push/pull ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -10,7 +10,10 @@ import type { BroadcastQueue } from './broadcast-queue.ts';
 import type { Context } from './context.ts';
 import { smallClusterNodes } from './final-sync.ts';
 
-/** Call it before the merge. Suspicions and deaths stay queued, because a push/pull cannot replace them. */
+/**
+ * Stops repeating the alive messages that the partner knows. Call this before the merge. Suspect and dead messages stay
+ * queued, because a push/pull cannot replace them.
+ */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
   if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
   const { size } = ctx.nodeBroadcasts;
@@ -21,11 +24,12 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
     if (member?.nodeState === 'alive' && member.incarnation === incarnation)
       ctx.nodeBroadcasts.retire(name);
   }
-  // The other nodes stop too, so gossip will not bring what this node and its partner have both missed.
+  // The other nodes stop repeating too. So only a push/pull can bring the joins that both this node and its partner
+  // have missed.
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
-/** The key has the time in it, so that a later intent does not replace an earlier one. */
+/** The key includes the time, so that a later intent does not replace an earlier one. */
 export function joinKey(name: string, time: Uint64): string {
   return `${time} ${name}`;
 }
@@ -36,8 +40,8 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * When failed members return, the others make few extra push/pulls and need the gossip. To a returning node
- * the cluster seems to grow too, but it has had to refute its own death.
+ * Tells a starting fleet from a healed partition, in which the other nodes still need the gossip. In both cases this
+ * node sees the cluster grow, but after a partition it has had to refute its own death.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);

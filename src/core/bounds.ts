@@ -1,7 +1,4 @@
-/**
- * Size limits for received data that is kept. Each is more than a packet of the usual size can
- * carry.
- */
+/** Size limits for received data that is kept. Each limit is larger than a packet of the usual size. */
 
 import { userEventBytesHardMax } from '../model/message-bounds.ts';
 import type { Context } from './context.ts';

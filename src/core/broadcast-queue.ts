@@ -1,6 +1,6 @@
 /**
- * A queue of messages to gossip, each a limited number of times (memberlist's transmit-limited
- * queue): the least-sent first, then the longest that still fits, then the newest.
+ * A queue of messages to gossip, like memberlist's transmit-limited queue. Each message is sent a limited number of
+ * times. The queue prefers the least-sent message, then the longest that still fits, then the newest.
  */
 
 interface Broadcast {
@@ -30,8 +30,7 @@ export interface PacketSpace {
 }
 
 /**
- * Messages with the same number of transmissions, in one shelf per length, longest first. No shelf
- * is empty.
+ * Messages with the same number of transmissions. There is one shelf per length, longest first, and no shelf is empty.
  */
 type Tier = Shelf[];
 
@@ -43,10 +42,10 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** No queued message is shorter, so a packet with less room is full. */
+  /** A lower bound for the length of all queued messages. A packet with less room is full. */
   #bytesMin = 0;
 
-  /** `wrap` gives each message that is added the form in which packets carry it. */
+  /** `wrap` converts each added message into the form that packets carry. */
   constructor(sizeMax: number, wrap?: (message: Uint8Array) => Uint8Array) {
     this.#wrap = wrap;
     this.#sizeMax = sizeMax;
@@ -84,16 +83,16 @@ export class BroadcastQueue {
     return this.#byKey.has(key);
   }
 
-  /** Ends the retransmissions of a message. One that was never sent stays. */
+  /** Stops retransmitting a message. A message that was never sent stays in the queue. */
   retire(key: string): void {
     const broadcast = this.#byKey.get(key);
     if (broadcast !== undefined && broadcast.transmits > 0) this.#drop(broadcast);
   }
 
   /**
-   * Takes messages for one packet, as long as they fit into `bytesFree`, each with `overhead` bytes
-   * added. Appends them to `parts` (up to `partsMax` in all) and returns the bytes still free.
-   * Without `transmitsMax`, this does not count as a transmission.
+   * Fills one packet: appends messages to `parts` while they fit into `bytesFree` and `partsMax`. Each message needs
+   * `overhead` extra bytes. Without `transmitsMax`, the packet does not count as a transmission.
+   * @returns the bytes that are still free
    */
   take(parts: Uint8Array[], space: PacketSpace): number {
     let free = space.bytesFree;
@@ -206,7 +205,7 @@ interface Row extends Shelf {
   readonly next: number;
 }
 
-/** The row with the oldest message of those that fit into `bytesFree`. */
+/** Among the rows whose next message fits into `bytesFree`, the row with the oldest message. */
 function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | undefined {
   let oldest: R | undefined;
   for (const row of rows) {

@@ -69,7 +69,7 @@ export class Commands {
       case 'probe':
         return this.#parts.demandProbes.ask(ctx, id, command.name);
       case 'keep-gone':
-        // Has no effect for a member that is back or forgotten by now.
+        // Has no effect if the member has returned or was forgotten meanwhile.
         if (ctx.members.get(command.name)?.goneSince !== undefined) {
           ctx.keepGoneMs.set(command.name, command.forMs);
         }
@@ -130,7 +130,7 @@ function finish(ctx: Context, id: number, result: CommandValue | ErrorRecord): v
 }
 
 function reservedName(name: string): ErrorRecord {
-  const message = `queries named ${name} are the cluster's own: choose a name that does not start with _serf_`;
+  const message = `the query name ${name} is reserved: choose a name that does not start with _serf_`;
   return { code: 'ERR_OPTION', message, details: { option: 'name', value: name } };
 }
 

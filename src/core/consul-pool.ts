@@ -15,9 +15,8 @@ interface Found {
 }
 
 /**
- * Says why the nodes that were found are not of this pool; `undefined` if they are. Consul's own members apply
- * the same rules, but they write the reason to their log only: without this check, a join that they refuse would
- * look like a success here.
+ * Why the nodes that a join has found do not belong to this pool; `undefined` if they do. Consul applies the same
+ * rules, but only logs its refusal. Without this check, a join that Consul refuses would look like a success.
  */
 export function foreignPool(pool: ConsulPool, found: readonly Found[]): string | undefined {
   if (found.length > 0 && found.every(isWanServer)) {
@@ -36,13 +35,13 @@ export function foreignPool(pool: ConsulPool, found: readonly Found[]): string |
   return undefined;
 }
 
-/** Members without these roles, such as plain Serf agents, have no datacenter, and Consul does not ask for one. */
+/** Members without a Consul role, such as plain Serf agents, have no datacenter, and Consul does not require one. */
 function isConsul(tags: Tags): boolean {
   const role = tags.get('role');
   return role === 'consul' || role === 'node';
 }
 
-/** In the WAN pool, the names of servers end in their datacenter. Only in the LAN pool they say their WAN port. */
+/** In the WAN pool, a server's name ends in its datacenter. A server announces its WAN port only in the LAN pool. */
 function isWanServer({ name, tags }: Found): boolean {
   const isNamedSo = name.endsWith(`.${tags.get('dc') ?? ''}`);
   return tags.get('role') === 'consul' && isNamedSo && !tags.has('wan_join_port');

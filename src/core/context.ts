@@ -1,7 +1,6 @@
 /**
- * State shared by the parts of one engine: options, members, clocks, queues and the outputs of the
- * current step. Parts are functions over it; each writes only the fields that its file says it
- * owns.
+ * The state that the parts of one engine share: options, members, clocks, queues and the outputs of the current step.
+ * Each part receives this context as an argument, and writes only its own fields.
  */
 
 import { Coordinates } from '../coordinates/coordinates.ts';
@@ -67,7 +66,7 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** Answers to the outdated accusations of the packet that is being read, which are sent together. */
+  /** Answers to outdated accusations in the current packet. They are collected and sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
@@ -76,11 +75,10 @@ export class Context implements StepScope {
   readonly recentIntents = new RecentIntents();
   /** Members to forget as soon as SWIM agrees that they are gone. */
   readonly pendingPrunes = new Set<string>();
-  /** Retention times in ms of gone members that do not use the general timeouts. */
+  /** How long individual gone members are kept, in ms, if that differs from the general timeouts. */
   readonly keepGoneMs = new Map<string, number>();
   /**
-   * Nodes that SWIM counts as alive or suspect. Like the member counts below, updated with each
-   * fact instead of counted anew.
+   * The number of nodes that SWIM counts as alive or suspect. Each fact updates this count and the member counts below.
    */
   liveNodes = 0;
   /** How often any node came up or went down. */
@@ -104,7 +102,7 @@ export class Context implements StepScope {
   isNameDisputed = false;
   /** Whether the state of another node was ever merged. */
   hasMerged = false;
-  /** Until when this node expects more nodes, because it has joined in a burst ({@link ./join-batch.ts}). */
+  /** After a join in a burst, the time until which this node expects further nodes ({@link ./join-batch.ts}). */
   burstEndsAt = -Infinity;
 
   readonly memberClock: LamportClock;
@@ -237,8 +235,8 @@ export class Context implements StepScope {
   }
 
   /**
-   * Like `note`, for messages that may repeat: logs each `text` once a minute per `about`, with the
-   * number of suppressed repeats as `unsaid`.
+   * Like `note`, for messages that may repeat. Logs each combination of `text` and `about` once a minute. The field
+   * `unsaid` counts the suppressed repeats.
    */
   noteThrottled(
     level: 'info' | 'warn' | 'error',

@@ -73,7 +73,7 @@ export class DeadlineQueue<T> {
     return one === other ? (this.#orders[a] as number) < (this.#orders[b] as number) : one < other;
   }
 
-  /** One helper for all three arrays would make V8 store each deadline as an object. */
+  /** The swaps are written out, because a shared helper for all three arrays would make V8 box each deadline. */
   #swap(a: number, b: number): void {
     const at = this.#deadlines[a] as number;
     this.#deadlines[a] = this.#deadlines[b] as number;

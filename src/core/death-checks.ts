@@ -1,9 +1,8 @@
 /**
- * Checks whether a process is dead after its tether closed. The host of a dead process refuses
- * connections to its port, and no packet loss can imitate that. So this node tries to connect,
- * without waiting for its next probe, and tries again shortly after. It also asks the nodes at its
- * other tethers to do the same. Two nodes that were both refused twice declare the node failed. Any
- * other outcome is left to SWIM, which goes on in parallel.
+ * Checks whether a process is dead after its tether has closed. The host of a dead process refuses connections to its
+ * port, which packet loss cannot imitate. So this node tries to connect at once, and again shortly afterwards. It asks
+ * the nodes at its other tethers to do the same. When two nodes have each been refused twice, they declare the member
+ * failed. SWIM runs in parallel and decides all other cases.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -17,21 +16,17 @@ import { applyDead, applySuspect } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import type { Tethers } from './tethers.ts';
 
-/** Checks running at once; further deaths are noticed by SWIM alone. */
+/** How many checks can run at once. Further deaths are left to SWIM. */
 export const deathChecksMax = 64;
 
-/**
- * Rate limit for checks that reports of other nodes start, because a report costs its sender
- * nothing.
- */
+/** Rate limit for the checks that other nodes request, because a request costs its sender nothing. */
 export const reportedChecks = { perSecond: 16, burst: 32 } as const;
 
 /** Refused connections after which a node counts as a witness. */
 const refusalsWanted = 2;
 
 /**
- * Delay between two attempts: a process that was restarted, or only lost its worker thread, listens
- * again by then.
+ * Delay between two attempts. A process that has restarted, or has only lost its worker thread, listens again by then.
  */
 const secondAttemptMs = 150;
 
@@ -53,10 +48,7 @@ interface Check {
   readonly witnesses: Set<string>;
   /** Other nodes that asked this one to check. */
   readonly requesters: Set<string>;
-  /**
-   * Of the last attempt: the ping's sequence number, the time, and the incarnation of the checked
-   * node.
-   */
+  /** These three fields describe the last attempt: its ping, its time, and the incarnation of the checked node. */
   sequence: number;
   attemptedAt: number;
   incarnation: number;
@@ -65,8 +57,8 @@ interface Check {
   wasDropped: boolean;
   reportsSent: number;
   /**
-   * Whether this node held a tether with the checked one. If not, it only reports to the nodes that
-   * asked it; otherwise all nodes would check one dead process.
+   * Whether this node had a tether to the checked node. Without one, it reports only to the nodes that asked it.
+   * Otherwise the whole cluster would check one dead process.
    */
   hadTether: boolean;
 }
@@ -145,8 +137,7 @@ export class DeathChecks {
   }
 
   /**
-   * Called by the timer: starts the second attempt, or a further one to ask the others again while
-   * none of them has confirmed.
+   * Called by the timer. Starts the second attempt, or a further attempt while no other node has confirmed the death.
    */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
@@ -211,7 +202,7 @@ export class DeathChecks {
     });
   }
 
-  /** Reports how often this node was refused, to all nodes that can check too or that asked. */
+  /** Reports this node's number of refusals to its tether partners, and to the nodes that asked for the check. */
   #report(ctx: Context, check: Check): void {
     const { refusals, name: node } = check;
     if (refusals >= refusalsWanted) check.reportsSent += 1;

@@ -1,5 +1,5 @@
 /**
- * Asks the user's delegates whether to merge a remote state or to accept a node. The matter waits
+ * Asks the user's delegates whether to merge a remote state or to accept a node. The merge or the alive message waits
  * until the verdict arrives or the deadline passes.
  */
 

@@ -13,16 +13,16 @@ export interface Candidate extends Address {
 
 /** A request to a delegate. */
 export type DelegateRequest =
-  /** A join, started here or by another node: may the member list of `via` be merged? */
+  /** Asks whether the member list of `via` may be merged, in a join that either side has started. */
   | { readonly kind: 'merge'; readonly candidates: readonly Candidate[]; readonly via: string }
-  /** A node is new, back, at another address or has other tags: may it be accepted? */
+  /** Asks whether to accept a node that is new, has returned, has moved, or has changed its tags. */
   | { readonly kind: 'alive'; readonly candidate: Candidate; readonly via: string };
 
 /** The verdict of a delegate; `reason` is reported to the caller of the join. */
 export type Verdict =
   { readonly accept: true } | { readonly accept: false; readonly reason: string };
 
-/** Which requests have a delegate, and the default verdict if none comes in time. */
+/** Which delegates exist, and the default verdict if a delegate does not answer in time. */
 export interface DelegateSettings {
   readonly merge: boolean;
   readonly alive: boolean;

@@ -1,14 +1,11 @@
 /**
- * Extra push/pulls while a cluster grows fast. The cluster size that a node knows limits how often
- * it sends a message. When many nodes join at once, most of these transmissions are used up while
- * the cluster still looks small, and the next regular push/pull is half a minute away.
+ * Schedules extra push/pulls while a cluster grows fast. A node sends each message more often the larger it believes
+ * the cluster to be. When many nodes join at once, the cluster still looks small, so messages are sent too rarely. The
+ * next regular push/pull may be half a minute away.
  *
- * A node that knows 2 % more nodes than after its last push/pull (and at least two) makes another one
- * with a random member, at a random moment of the second half of a delay. It goes on until a push/pull
- * shows nobody new.
- *
- * Reconsider the threshold for clusters whose membership churns by more than a few per cent for
- * long.
+ * So a node makes an extra push/pull when it knows 2 % more nodes (at least two) than after its last one. It repeats
+ * this until a push/pull reveals no new node. The threshold may be too low for a cluster with constant churn of several
+ * per cent.
  */
 
 import type { StepScope } from './step-scope.ts';
@@ -16,7 +13,7 @@ import type { StepScope } from './step-scope.ts';
 /** Share of new nodes since the last push/pull that triggers an extra one. */
 const growthMin = 0.02;
 
-/** Delay of the first extra push/pull. Each one doubles it; a quiet time resets it. */
+/** Delay of the first extra push/pull. The delay doubles each time, and is reset after a quiet period. */
 const delayMsMin = 250;
 
 /**
@@ -30,10 +27,7 @@ export class EarlySync {
   #delayMs = delayMsMin;
   #isArmed = false;
   #lastAt = 0;
-  /**
-   * Whether gossip has missed nodes, so that there may be more than the last push/pull has
-   * revealed.
-   */
+  /** Whether gossip has missed nodes. There may then be more nodes than the last push/pull has revealed. */
   #isIncomplete = false;
 
   /** Called after every push/pull, with the number of nodes that it has revealed. */

@@ -35,7 +35,7 @@ export interface EngineStats extends QueueSizes {
   readonly probes: number;
   readonly probesFailed: number;
   readonly refutations: number;
-  /** How often this node's coordinate became invalid and started anew. */
+  /** How often this node's coordinate became invalid and was reset. */
   readonly coordinateResets: number;
   /** Coordinates and round trips of other nodes that were rejected. */
   readonly coordinatesRejected: number;

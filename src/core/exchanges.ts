@@ -3,7 +3,7 @@
 import type { Address } from '../model/address.ts';
 import type { JoinTarget } from './input.ts';
 
-/** Why states are exchanged. */
+/** The reason for a push/pull. */
 export type PushPullPurpose =
   | { readonly kind: 'push-pull'; readonly name: string }
   | { readonly kind: 'reconnect'; readonly name: string }

@@ -1,6 +1,6 @@
 /**
- * Looks for members that have failed, which heals partitions. Their addresses may belong to another cluster by
- * now, so nothing is sent there before a ping for the member's name was answered.
+ * Reconnects to failed members, which heals partitions. Their addresses may belong to another cluster by now. So an
+ * address gets no data until it has answered a ping for the member's name.
  */
 
 import type { Member } from '../model/member.ts';
@@ -12,14 +12,14 @@ import { startPushPullByName } from './push-pull.ts';
 /** Unanswered pings that are remembered; the oldest is forgotten first. */
 const greetingsMax = 64;
 
-/** The fewest members that count as recently failed. */
+/** At least this many failed members count as recently failed. */
 const recentMin = 3;
 
 export class FailedMembers {
   /** The members that were pinged, by the ping's sequence number. */
   readonly #greeted = new Map<number, string>();
 
-  /** Pings a member that has just failed, in place of sending it gossip. */
+  /** Pings a recently failed member instead of sending it gossip. */
   greet(ctx: Context, member: Member): void {
     const sequence = ctx.nextSequence();
     const [oldest] = this.#greeted.keys();
@@ -38,8 +38,8 @@ export class FailedMembers {
   }
 
   /**
-   * Tries to exchange states with failed members. Those that failed last are the likeliest to live, so they get
-   * an attempt of their own, however many names earlier deployments have left behind.
+   * Tries a push/pull with failed members. The most recent failures are the most likely to be alive. They get an extra
+   * attempt, so that old names from earlier deployments do not crowd them out.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
@@ -54,8 +54,8 @@ export class FailedMembers {
 }
 
 /**
- * Tries one of `failed`, with such a probability that the whole cluster makes about one attempt per failed member
- * and interval. The chance of each falls with its place in the list.
+ * May try one member of `failed`. The probability is chosen so that the whole cluster makes about one attempt per
+ * failed member and interval. Members at the start of the list are preferred.
  */
 function tryOne(ctx: Context, failed: readonly Member[], alive: number): void {
   if (failed.length === 0 || ctx.random() > failed.length / alive) return;

@@ -11,7 +11,7 @@ export const smallClusterNodes = 64;
 /** A mass event is one in which this share of the nodes has come or gone. */
 const massShare = 0.05;
 
-/** The longest delay for each known node. It spreads the push/pulls of all nodes over time. */
+/** The maximum delay per known node. The delay spreads the push/pulls of all nodes over time. */
 const delayMsPerNode = 4;
 const shortestDelayMs = 2_000;
 
@@ -22,12 +22,12 @@ interface Scope extends StepScope {
 
 export class FinalSync {
   #changesAtSync = 0;
-  /** The count of changes when the timer was armed; `undefined`: it is not armed. */
+  /** The number of changes when the timer was armed; `undefined` while it is not armed. */
   #changesAtArming: number | undefined;
   #hasEntered = false;
   #isRequired = false;
 
-  /** Asks for a push/pull after the next quiet time, whatever other push/pulls reveal until then. */
+  /** Requests a push/pull after the next quiet period, regardless of other push/pulls until then. */
   require(): void {
     this.#isRequired = true;
   }
@@ -35,7 +35,7 @@ export class FinalSync {
   /** Called after each push/pull, with the number of changes that it has revealed. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // If the push/pull has brought news, the event may not be over.
+    // If the push/pull has revealed changes, the mass event may still be going on.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 

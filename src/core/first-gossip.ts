@@ -1,13 +1,7 @@
 /**
- * Sends new broadcasts at once instead of at the next gossip interval. The first round of each
- * broadcast follows the ring of live nodes, which leaves nobody out. Its remaining transmissions go
- * to random nodes at the gossip intervals, which makes up for lost packets.
- *
- * Rejected: Random targets at once: the last few nodes need a second early round. Larger packets or
- * more transmissions: Go members would carry them. A tree, on which each node hears of an event
- * once: one lost packet cuts off a branch.
- *
- * Reconsider for clusters whose nodes never agree on who is up for long.
+ * Sends new broadcasts at once instead of at the next gossip interval (docs/internals/adr/0013). The first round of
+ * each broadcast follows the ring of live nodes, so it reaches every node. The remaining transmissions go to random
+ * nodes at the gossip intervals, and make up for lost packets.
  */
 
 import type { Member } from '../model/member.ts';
@@ -28,13 +22,13 @@ const burstRoundsMax = 4;
 const roundsPerInterval = 4;
 
 /**
- * Larger clusters send fewer rounds, because their nodes have more to forward; from this size on,
- * it is one round per gossip interval.
+ * Larger clusters send fewer rounds, because their nodes have more to forward. From this size on, there is one round
+ * per gossip interval.
  */
 const largeClusterNodes = 320;
 
 export class FirstGossip {
-  /** When a full burst is available again; each round delays it. */
+  /** The time at which a full burst is available again. Each round moves it later. */
   #restedAt = 0;
   #isArmed = false;
   /** Nothing is sent before this time, after a round in which no broadcast fitted into a packet. */
@@ -68,9 +62,7 @@ function roundEveryMs(ctx: Context): number {
   return ctx.options.gossipIntervalMs * Math.min(1, share);
 }
 
-/**
- * The next nodes along the ring; random ones while there is no ring or this node is not on it yet.
- */
+/** The next nodes along the ring. The nodes are random if there is no ring, or if this node is not on it yet. */
 function targets(ctx: Context): readonly Member[] {
   const { ring, options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;

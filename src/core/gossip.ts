@@ -42,7 +42,7 @@ export function gossip(ctx: Context, greet: (member: Member) => void): void {
 /** Sends a member one packet of broadcasts. Returns whether there were any. */
 export function gossipTo(ctx: Context, member: Member): boolean {
   const parts: Uint8Array[] = [];
-  // Transmissions to dead nodes do not count, so that the live ones get their full number.
+  // Transmissions to dead nodes do not count, so that live nodes still get the full number of transmissions.
   fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
   if (parts.length > 0) sendMessages(ctx, member, parts);
   return parts.length > 0;
@@ -164,16 +164,15 @@ interface Filling {
   /** Whether the packet counts as a transmission of its broadcasts. */
   readonly counts: boolean;
   /**
-   * Number of receivers, for a packet that only has never-sent broadcasts. Without it, the packet
-   * has any broadcasts and one receiver.
+   * If set, the packet has only never-sent broadcasts and goes to this many receivers. Otherwise it has any broadcasts
+   * and goes to one receiver.
    */
   readonly copies?: number;
 }
 
 /**
- * Fills the packet with membership broadcasts first, then with Serf's: intents, queries, events.
- * But intents stand in front: Go agents read a packet in order, and take a leave for a failure if
- * they read the dead message before the leave intent.
+ * Fills a packet. Membership broadcasts get room first, then Serf's intents, queries and events. The intents are then
+ * moved to the front, because a Go agent that reads the dead message before the leave intent reports a failure.
  */
 function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;

@@ -8,7 +8,7 @@ import type { Alive } from '../model/message.ts';
 export interface Origin {
   readonly kind: 'gossip' | 'push-pull';
   readonly from: Address;
-  /** Whether the rest of the cluster knows these nodes already, so that they are not gossiped. */
+  /** Whether the rest of the cluster knows these nodes already. If so, they are not gossiped. */
   readonly isCommonKnowledge?: boolean;
   /** All facts from one packet or stream share this cause, which `causeOf` makes on first use. */
   cause?: Cause;

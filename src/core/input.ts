@@ -13,11 +13,11 @@ export interface JoinTarget extends Address {
   readonly name?: string;
 }
 
-/** A command of the node's user. Each is answered once, by an `answered` output. */
+/** A command from the node's user. Each command gets exactly one `answered` output. */
 export type Command =
   /**
-   * Exchange states with each target; resolves when all were tried. `isByName`: only with those that answer to
-   * the target's name.
+   * Exchange states with each target. The answer comes when all targets have been tried. With `isByName`, a target must
+   * first answer a ping for its name.
    */
   | {
       readonly kind: 'join';
@@ -26,8 +26,8 @@ export type Command =
       readonly isByName?: boolean;
     }
   /**
-   * Leave the cluster gracefully; afterwards the local state is `left`. `isQuick`: do not stay for the gossip
-   * longer than it takes to tell everybody.
+   * Leave the cluster gracefully; the local state then becomes `left`. With `isQuick`, the node does not wait for
+   * gossip once it has told every member directly.
    */
   | { readonly kind: 'leave'; readonly isQuick?: boolean }
   /** Make a failed member count as left, or with `prune` forget it at once. */
@@ -90,7 +90,7 @@ export type Command =
       readonly services: readonly { readonly id: string; readonly body: Uint8Array | null }[];
       readonly awaitSpread: boolean;
     }
-  /** Answered when the services of all live members are known, or cannot be had. */
+  /** Wait until the services of each live member are known, or could not be fetched. */
   | { readonly kind: 'sync-catalogue' }
   /** Fetch the latest check outputs of a service instance from its owner. */
   | { readonly kind: 'fetch-outputs'; readonly owner: string; readonly id: string }
@@ -112,21 +112,21 @@ export interface ExchangeFailure {
     | 'incompatible'
     /** Reached, but a live member there already has this node's name at another address. */
     | 'name-taken'
-    /** Reached, but this node is to be in a pool of Consul, and the target is in another. */
+    /** Reached, but the target is not in the Consul pool that this node is configured for. */
     | 'foreign-pool'
     /** Reached, but this node's merge delegate refused the nodes found there. */
     | 'vetoed'
     /** Reached, but the target has left its cluster and knows no other live node. */
     | 'left'
-    /** Reached this node itself, through an address that is not recognisably its own. */
+    /** The target is this node itself, at an address that it did not recognise as its own. */
     | 'itself';
   readonly text: string;
 }
 
 export type Input =
   /**
-   * The sockets are open: the engine announces this node and arms its timers. Must be the first
-   * input, and come once.
+   * The sockets are open, so the engine announces this node and arms its timers. This must be the first input, and must
+   * come only once.
    */
   | { readonly kind: 'start' }
   /**

@@ -39,7 +39,7 @@ export function answerInternal(ctx: Context, query: Query): void {
 
 function answerConflict(ctx: Context, query: Query): void {
   const disputed = ctx.codec.decodeText(query.payload);
-  // The node that the vote is about has no vote itself.
+  // The node whose name is disputed does not vote.
   if (ctx.isSelf(disputed)) return;
   const member = ctx.members.get(disputed);
   const known = member === undefined || member.memberState === 'none' ? null : vote(member);
@@ -90,10 +90,13 @@ function changeKeys(ctx: Context, query: Query, change: KeyChange): string | und
   }
 }
 
-/** Minimum bytes of a key in a list response; limits how many keys are tried at first. */
+/**
+ * The minimum size of a key in a list response, in bytes. It bounds the number of keys in the first attempt to fit the
+ * response.
+ */
 const listedKeyBytesMin = 25;
 
-/** Lists the keys, or as many as fit into one response; then the message says so. */
+/** Responds with the keys. If they do not all fit into one response, the list is truncated and the message says so. */
 function answerListKeys(ctx: Context, query: Query): void {
   const { keyring } = ctx;
   if (keyring === undefined) {

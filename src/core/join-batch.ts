@@ -1,6 +1,6 @@
 /**
- * Answers a burst of joins together, so that each newcomer finds all the others in its reply. Otherwise
- * the early ones learn of the later ones by gossip and further push/pulls, which takes nearly twice as long.
+ * Answers a burst of joins together, so that each newcomer finds all the others in its reply. Otherwise the early
+ * newcomers learn of the later ones by gossip and further push/pulls, which takes nearly twice as long.
  */
 
 import type { Address } from '../model/address.ts';
@@ -16,7 +16,7 @@ import { localState, mergeQuietly } from './push-pull.ts';
 /** Joins belong to one burst while they are less than this far apart. */
 const gapMs = 50;
 
-/** A small cluster waits less for a further join, because there a second batch costs little. */
+/** A small cluster waits less long for the next join, because a second batch costs it little. */
 const smallGapMs = 20;
 
 /** The first joins of a burst are answered at once, so that a small cluster never waits. */
@@ -31,7 +31,7 @@ const batchJoinsMax = 128;
 /** A request with a larger Serf state is answered at once instead of being kept. */
 const stateBytesMax = 4_096;
 
-/** For this long, a node that has joined in a burst puts off its join intent. */
+/** A node that has joined in a burst delays its join intent for this long. */
 export const burstMs = 1_000;
 
 interface JoinRequest {
@@ -42,7 +42,7 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
-  /** The newcomers of this burst that were answered at once, until a batch introduces them. */
+  /** The newcomers of this burst that were answered at once. The next batch announces them to the other members. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
@@ -101,8 +101,8 @@ function namesIn({ nodes }: PushPull): readonly string[] {
 }
 
 /**
- * Sends the newcomers' alive messages to the members outside the batch. Those in it know the newcomers
- * already, so they do not pass these messages on, and gossip alone would often miss a member.
+ * Sends the newcomers' alive messages to the members outside the batch. The nodes in the batch know the newcomers
+ * already and do not forward these messages, so gossip alone would often miss a member.
  */
 function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySet<string>): void {
   const alives = newcomers.flatMap((name) => {
@@ -115,7 +115,10 @@ function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySe
   }
 }
 
-/** A returning node is answered at once, so that it can refute what is said about its earlier process. */
+/**
+ * A returning node is no newcomer. It is answered at once, so that it can refute accusations against its earlier
+ * process.
+ */
 function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boolean {
   return (
     join &&
@@ -126,9 +129,11 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 }
 
 /**
- * Whether this node is a newcomer to a small cluster, and was answered in a batch. Other replies are made
- * before the request is merged, so they do not list the newcomer yet. A process that restarts at its address
- * before anyone has noticed looks the same; the cluster then knows all nodes of the reply already.
+ * Whether this node has just joined a small cluster and was answered in a batch. Only such a reply lists the newcomer,
+ * because other replies are made before the request is merged.
+ *
+ * A process that restarts unnoticed at its old address also gets `true`. That is harmless, because the cluster knows
+ * all nodes of the reply already.
  */
 export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;

@@ -5,7 +5,7 @@ import type { ProtocolTiming } from './options.ts';
 /** Addresses that are tried at once. */
 export const joinConcurrencyMax = 256;
 
-/** How long a join waits for silent targets before it dials more beside them. */
+/** How long a join waits for silent targets before it dials additional ones. */
 export function widenAfterMs({ probeTimeoutMs }: Pick<ProtocolTiming, 'probeTimeoutMs'>): number {
   return probeTimeoutMs / 5;
 }

@@ -14,7 +14,7 @@ import type { JoinFailure } from './output.ts';
 import { mergeState, startPushPull, startPushPullByName } from './push-pull.ts';
 import { releaseHeldEvents } from './user-events.ts';
 
-/** Targets of one join that are tried at once at first. The number doubles while none of them answers. */
+/** How many targets a join dials at once at the start. The number doubles while no target answers. */
 const joinConcurrencyMin = 8;
 
 interface Join {
@@ -35,7 +35,10 @@ interface Join {
 const againMsMin = 100;
 const againMsMax = 1_000;
 
-/** A silent machine takes long to be declared failed, and each attempt costs the target its whole member list. */
+/**
+ * The delay grows with the cluster: a silent machine then takes longer to fail, and each attempt makes the target send
+ * its whole member list.
+ */
 const againMsPerNode = 3;
 
 export class Joins {
@@ -63,7 +66,7 @@ export class Joins {
     if (join.waiting.length > 0) ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
   }
 
-  /** Tries more targets at once, so that a live one is soon reached wherever it stands among silent ones. */
+  /** Dials more targets at once, so that a live target is reached soon even if many silent ones come before it. */
   widen(ctx: Context, command: number): void {
     const join = this.#running.get(command);
     if (join === undefined || join.joined.length > 0 || join.waiting.length === 0) return;
@@ -107,8 +110,8 @@ export class Joins {
   }
 
   /**
-   * Broadcasts the join intent. In a burst it waits, because every node passes on every intent, and
-   * that would delay the alive messages, by which the nodes learn of each other.
+   * Broadcasts the join intent. In a burst of joins the intent waits, because it would compete for packets with the
+   * more urgent alive messages.
    */
   announce(ctx: Context): void {
     if (ctx.localState !== 'alive') return;
@@ -187,9 +190,8 @@ export class Joins {
 }
 
 /**
- * Why a remote state has no other live node; `undefined` if it has one. The answering node is
- * always in its own list. If only this node is in it, it has dialled itself, through a load
- * balancer or a translated address.
+ * Why a remote state lists no other live node; `undefined` if it lists one. The answering node always lists itself. So
+ * if the state lists only this node, it has dialled itself, through a load balancer or a translated address.
  */
 function emptyStateFailure(
   ctx: Context,
@@ -201,7 +203,7 @@ function emptyStateFailure(
   const isTarget = ({ address, port }: NodeEntry): boolean =>
     port === target.port && ipFromBytes(address) === target.ip;
   return others.length === nodes.length || others.some(isTarget)
-    ? { reason: 'left', text: 'it has left its cluster, and knows nobody else who is alive' }
+    ? { reason: 'left', text: 'it has left its cluster, and knows no other live member' }
     : { reason: 'itself', text: 'this node itself answered' };
 }
 
@@ -213,9 +215,8 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * The address of a live member that already has this node's name, if the remote state has one. The
- * state is not merged in that case: the cluster is undisturbed so far, and a vote between two nodes
- * would decide nothing.
+ * The address of a live member in the remote state that already has this node's name, if any. The state is then not
+ * merged. That keeps the conflict out of the cluster, where a vote between two nodes would decide nothing.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

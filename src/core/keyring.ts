@@ -5,7 +5,7 @@
  * writes the keyring file; each change is on disk when the call returns.
  */
 export interface KeyringAccess {
-  /** Adds a key; returns an error message, or `undefined`, as do `use` and `remove`. */
+  /** Adds a key. Like `use` and `remove`, it returns an error message, or `undefined` on success. */
   install(key: Uint8Array): string | undefined;
   /** Makes an installed key the primary one, which encrypts what this node sends. */
   use(key: Uint8Array): string | undefined;
@@ -25,12 +25,11 @@ export interface KeyReport {
   readonly nodes: number;
   readonly responses: number;
   readonly errors: number;
-  /**
-   * The messages of members that sent one: why the operation failed, or that the key list is
-   * truncated.
-   */
+  /** The message of each member that sent one. It says why the operation failed, or that the key list is truncated. */
   readonly messages: ReadonlyMap<string, string>;
-  /** For `list`: on how many members each key is installed, and primary. */
+  /**
+   * For `list`: the number of members that have each key installed, and the number that use it as their primary key.
+   */
   readonly keys: ReadonlyMap<string, number>;
   readonly primaryKeys: ReadonlyMap<string, number>;
   /** Live members that did not answer. */

@@ -16,18 +16,18 @@ export interface LamportWindowOptions<T> {
   readonly bytesOf: (item: T) => number;
 }
 
-/** Items kept for one Lamport time; only an attacker creates so many at one time. */
+/** The most items that are kept for one Lamport time. Only an attacker creates so many. */
 const itemsMax = 1024;
 
 /**
- * Bytes of the items kept for one Lamport time. Bounds the work too: each new item is compared with
- * all of them.
+ * The most bytes that are kept for one Lamport time. This also bounds the work, because each new item is compared with
+ * all items of its time.
  */
 const slotBytesMax = 1024 * 1024;
 
 /**
- * Bytes of all items, because every push/pull carries the events. Has room for one event of Serf's
- * maximum size per Lamport time.
+ * The most bytes that are kept in all, because every push/pull carries the events. There is room for one event of
+ * Serf's maximum size per Lamport time.
  */
 export const windowBytesMax = 8 * 1024 * 1024;
 

@@ -22,7 +22,7 @@ const farewellMs = 40;
 /** How often a quick leave repeats its direct messages, in case a packet was lost. */
 const farewellRepeats = 2;
 
-/** `farewell` takes the place of `dead` and `propagate` in a quick leave that told every node directly. */
+/** In a quick leave that has told every node directly, `farewell` replaces the stages `dead` and `propagate`. */
 type Stage = 'intent' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
 const cause: Cause = { kind: 'command', command: 'leave' };
@@ -128,10 +128,9 @@ export class Leaving {
 }
 
 /**
- * Sends messages directly to every live node, if there are few enough. These nodes then need not
- * rely on forwarding, which matters with Go agents: they forward the dead message before the
- * intent.
- * @returns whether there were few enough
+ * Sends messages directly to every live node, if the cluster is small enough. This avoids forwarding by Go agents,
+ * which put the dead message before the intent.
+ * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Context, messages: readonly Uint8Array[]): boolean {
   if (ctx.liveNodes > farewellsMax) return false;

@@ -6,7 +6,7 @@
 /** Minimum interval between two messages with the same key. */
 const everyMs = 60_000;
 
-/** Different keys logged within that interval; messages with further keys are suppressed. */
+/** How many different keys are logged within that interval. Messages with further keys are suppressed. */
 const keysMax = 1024;
 
 interface Logged {
@@ -19,8 +19,8 @@ export class LogThrottle {
   readonly #logged = new Map<string, Logged>();
 
   /**
-   * If a message with this key may be logged now, marks it as logged and returns how many were
-   * suppressed before it; else returns `undefined`.
+   * Returns `undefined` if a message with this key must be suppressed now. Otherwise marks the key as logged, and
+   * returns how many messages were suppressed before.
    */
   suppressed(key: string, now: number): number | undefined {
     const before = this.#logged.get(key);

@@ -1,6 +1,6 @@
 /**
- * Serf's rules for members: how facts from SWIM and intents change their state. Intents are ordered
- * by Lamport time; one that is not newer than the last accepted one has no effect.
+ * Serf's rules for members: how facts from SWIM and intents change a member's state. Intents are ordered by Lamport
+ * time. An intent has an effect only if it is newer than the last accepted one.
  */
 
 import { isNewerIntent } from '../machines/order.ts';
@@ -73,9 +73,9 @@ export function handleJoinIntent(
 }
 
 /**
- * Takes a leave intent. One about this node, while it is not leaving, is refuted with a newer join
- * intent.
- * @returns whether it is new and must be rebroadcast
+ * Handles a leave intent. If the intent is about this node and this node is not leaving, a newer join intent refutes
+ * it.
+ * @returns whether the intent is new and must be rebroadcast
  */
 export function handleLeaveIntent(
   ctx: Context,
@@ -89,8 +89,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // Also if the time equals that of the last join intent: other nodes may have received the leave
-    // intent first.
+    // Also refutes an intent with the same time as the last join intent, because other nodes may have received the
+    // leave intent first.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }
@@ -123,8 +123,8 @@ export function reapMember(
 }
 
 /**
- * Forgets a member on request. A member that SWIM still counts as up is only marked: if it were
- * removed now, it would go on running but stay invisible, because nothing would announce it again.
+ * Forgets a member on request. A member that SWIM still counts as up is only marked. If it were removed now, it would
+ * keep running but stay invisible, because nothing would announce it again.
  */
 function pruneMember(ctx: Context, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);

@@ -1,6 +1,6 @@
 /**
- * Resolves a conflict between two nodes of one name by Serf's majority vote: each member reports
- * which of the two it knows, and a node without a majority gives up.
+ * Resolves a name conflict by Serf's majority vote. Each member reports which of the two nodes it knows, and a node
+ * without a majority shuts down.
  */
 
 import { ipFromBytes } from '../model/address.ts';
@@ -13,7 +13,7 @@ export class NameVote {
 
   /** Starts a vote because another node claimed this node's name, unless one is running. */
   dispute(ctx: Context, queries: Queries): void {
-    ctx.noteThrottled('error', 'another node has the name of this one', {
+    ctx.noteThrottled('error', 'another node uses the name of this node', {
       member: ctx.options.name,
     });
     if (!ctx.options.nameConflictResolution || this.#isVoting) return;
@@ -51,8 +51,7 @@ function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
 }
 
 function judge(ctx: Context, matching: number, responses: number): void {
-  // Without any votes this node stays. Serf would give up, so that both nodes of a cluster of two
-  // would stop.
+  // Without any votes this node stays. Serf shuts down in that case, which stops both nodes of a cluster of two.
   const isMajority = responses === 0 || matching >= Math.floor(responses / 2) + 1;
   ctx.note(isMajority ? 'info' : 'error', 'name conflict settled', {
     member: ctx.options.name,

@@ -1,7 +1,7 @@
 /**
- * Alive messages for a known name from another address. Usually the process was restarted
- * elsewhere: the new address is accepted as soon as the earlier process is known or found to be
- * dead. A member that still answers keeps its name, except in a mass move.
+ * Handles alive messages that use a known name from another address. Usually the process was restarted on another
+ * machine, so the new address is accepted once the earlier process is dead. A member that still answers keeps its name,
+ * except in a mass move.
  */
 
 import { sameAddress } from '../model/address.ts';
@@ -14,7 +14,9 @@ import type { AddressChecks, AddressCheckOutcome } from './address-checks.ts';
 import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
-/** Names that are checked at once; further ones are conflicts, unless the member is suspected or gone. */
+/**
+ * How many names can be checked at once. A further name counts as a conflict, unless its member is suspected or gone.
+ */
 export const contestsMax = 64;
 
 /**
@@ -30,8 +32,8 @@ const answeredMs = 5_000;
 const contestMsMax = 60_000;
 
 /**
- * After this many names have moved, each within {@link contestMsMax} of the last, failed members move without a
- * check. When a fleet gets new addresses, every node would otherwise dial every old one.
+ * Once this many names have moved, each within {@link contestMsMax} of the previous one, failed members move without a
+ * check. Otherwise, when a whole fleet gets new addresses, every node would dial every old address.
  */
 const massMoveNames = 16;
 
@@ -41,10 +43,7 @@ interface Contest {
   /** Incarnation of the known member when the contest began. */
   readonly incarnation: number;
   readonly token: number;
-  /**
-   * Whether the earlier process is known to be dead, by a check or because it was declared dead
-   * since.
-   */
+  /** Whether the earlier process is dead: a check has shown it, or the member has been declared dead meanwhile. */
   isOver: boolean;
   /** Whether the known address has failed its check. */
   isUnanswered: boolean;
@@ -64,10 +63,7 @@ export class NameContests {
     this.#deathChecks = deathChecks;
   }
 
-  /**
-   * Called after each step: takes new contested messages, and judges the pending ones by the
-   * current state.
-   */
+  /** Called after each step. Starts contests for new messages, and re-evaluates the pending contests. */
   consider(ctx: Context): void {
     if (ctx.contested.length > 0) {
       for (const contested of ctx.contested.splice(0)) this.#contest(ctx, contested);
@@ -133,13 +129,13 @@ export class NameContests {
       return;
     }
     if (isLive(member)) {
-      // A newer alive message has settled the contest, from whichever of the two addresses.
+      // A newer alive message, from either address, has settled the contest.
       if (member.incarnation > incarnation) this.#contests.delete(name);
       return;
     }
     if (member.nodeStateSince >= since) contest.isOver = true;
-    // A message with an old incarnation is soon replaced: its sender is sent which incarnation to
-    // exceed.
+    // A message with an old incarnation is not accepted yet. Its sender is told which incarnation to exceed, and soon
+    // sends a newer message.
     if (!contest.isOver || latest.alive.incarnation <= member.incarnation) return;
     this.#move(ctx, latest);
   }
@@ -186,8 +182,7 @@ export class NameContests {
   }
 
   /**
-   * Checks or suspects a member that did not answer but counts as live, so that it gets a chance to
-   * refute.
+   * Checks or suspects a member that did not answer but still counts as live. This gives the member a chance to refute.
    */
   #accuse(
     ctx: Context,
@@ -210,8 +205,8 @@ export class NameContests {
 }
 
 /**
- * A process exceeds the incarnation of its predecessor when it hears of that one's death. So this node has
- * missed the death, and the nodes that know the new address will not confirm its suspicion.
+ * Shortens the suspicion of a member whose new process has a higher incarnation. That shows that this node has missed
+ * the death of the old process. Nodes that know the new address will never confirm the suspicion.
  */
 function shortenIfMoved(ctx: Context, member: Member, { latest, isUnanswered }: Contest): void {
   if (isUnanswered && latest.alive.incarnation > member.incarnation)

@@ -28,7 +28,7 @@ import { nodeGone, nodeJoined, nodeUpdated } from './members.ts';
 import type { Suspicion } from './suspicions.ts';
 import { vetAlive } from './vetting.ts';
 
-/** Incarnations are unsigned 32-bit numbers; beyond this one nothing can be refuted. */
+/** Incarnations are unsigned 32-bit numbers. A node at the maximum can no longer refute accusations. */
 export const incarnationMax = 0xffff_ffff;
 
 /** After this many gossip intervals, a death counts as known to all. */
@@ -41,14 +41,13 @@ const versionBytes = 6;
 export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   const isOwn = ctx.isSelf(alive.node);
   if (isOwn && ctx.localState !== 'alive') return;
-  // Most alive messages are duplicates, which each node receives many times. Nothing below would
-  // accept them.
+  // Most alive messages are duplicates, so they are dropped before the costlier checks below.
   if (!isOwn && isStaleAlive(ctx, alive.node, alive)) return;
   if (!hasSaneVersions(alive.versions)) return ctx.drop('bad-versions');
   const ip = ctx.codec.ipText(alive.address);
   if (ip === undefined) return ctx.drop('bad-address');
   if (alive.node === '' || alive.node.length > nodeNameLengthMax) return ctx.drop('bad-name');
-  // Larger meta would fit into no packet, yet every push/pull would carry it.
+  // Larger metadata would not fit into a packet, but every push/pull would carry it.
   if ((alive.meta?.length ?? 0) > metaBytesMax) return ctx.drop('too-large');
   const address = { ip, port: portOf(ctx, alive) };
   const member = ctx.members.get(alive.node);
@@ -85,7 +84,7 @@ export function isStaleAlive(
   );
 }
 
-/** A node without a port uses the same one as this node. */
+/** Port 0 means the same port as this node's. */
 function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
@@ -100,7 +99,7 @@ function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address)
   const addressChanged = isKnown && !sameAddress(member, address);
   const mayMove = isKnown && mayMoveNow(ctx, member);
   const contested = { alive, origin, address };
-  // The known member may be dead and this one its restarted process (name-contests.ts).
+  // The known member may be dead, and this message may come from its restarted process (name-contests.ts).
   if (addressChanged && !mayMove && !ctx.isSelf(alive.node)) ctx.contested.push(contested);
   else stepAlive(ctx, contested, { addressChanged, mayMove });
 }
@@ -117,8 +116,8 @@ export function moveNode(ctx: Context, contested: ContestedAlive): void {
   const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
   if (ctx.now - nodeStateSince > spreadIntervals * ctx.options.gossipIntervalMs) return;
-  // The alive message replaced the dead message in the queue. The latter is added again under
-  // another key, because nodes that have not heard of the death would reject the new address.
+  // The alive message has replaced the dead message in the queue. The dead message is queued again under another key,
+  // because nodes that have not heard of the death would reject the new address.
   ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
@@ -277,9 +276,9 @@ function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser
 }
 
 /**
- * Whether a node with this version vector could also join by push/pull. memberlist accepts more
- * (the vector may be missing), but then one stray packet creates a record because of which all
- * nodes refuse every push/pull that contains it. All real agents send all six bytes.
+ * Whether a node with this version vector could also join by push/pull. memberlist also accepts a missing vector. But
+ * then one stray packet can create a record that makes every node refuse push/pulls. All real agents send all six
+ * bytes.
  */
 function hasSaneVersions(bytes: Uint8Array | null): boolean {
   if (bytes?.length !== versionBytes) return false;
@@ -419,7 +418,7 @@ function notifySerf(ctx: Context, fact: NodeFact, before: Member | undefined): v
   }
 }
 
-/** Logs name conflicts at a limited rate; each one also has a fact. */
+/** Logs a name conflict, at a limited rate. Every conflict also produces a fact. */
 function warnOfConflict(ctx: Context, fact: NameConflicted): void {
   const { name } = fact;
   const existing = formatAddress(fact.existing);

@@ -36,7 +36,7 @@ export type CommandValue =
   | { readonly kind: 'put-services'; readonly version: number; readonly complete: boolean }
   /** The encoded check outputs; `null`: the owner has no such service. */
   | { readonly kind: 'fetch-outputs'; readonly body: Uint8Array | null }
-  /** `heads`: what is known now; the driver may not have passed all of it on yet. */
+  /** `heads` are the versions that the engine knows now. The driver may not have passed all of them on yet. */
   | { readonly kind: 'sync-catalogue'; readonly heads: readonly OwnerHead[] }
   | { readonly kind: 'user-event'; readonly time: LamportTime }
   | { readonly kind: 'query'; readonly summary: QueryOutcome }
@@ -99,9 +99,9 @@ export type Output =
       readonly checksum: boolean;
     }
   /**
-   * Dial, write `request`, and if `expectsReply` read one message; then report `exchange-replied` or
-   * `exchange-failed` with the same number. Without a reply, success is not reported. With `tether`,
-   * the connection stays open under that number if the reply says so (`holdsTether`).
+   * Dial and write `request`. If `expectsReply`, read one message. Then report `exchange-replied` or `exchange-failed`
+   * with the same number. If no reply is expected, only a failure is reported. With `tether`, keep the connection open
+   * under that number if the reply accepts the tether (`holdsTether`).
    */
   | {
       readonly kind: 'exchange';

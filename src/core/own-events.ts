@@ -10,8 +10,8 @@ import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
 
 /**
- * Queued events of all nodes that were never sent; beyond this, callers wait. Members that lag
- * behind by so many events still accept them as new, because their event window is much larger.
+ * Callers wait while this many queued events, from any node, have never been sent. A member that lags behind by this
+ * many events still accepts them, because its event window is much larger.
  */
 const eventsUnsentMax = 128;
 
@@ -36,8 +36,8 @@ export class OwnEvents {
   }
 
   /**
-   * Called after each step: sends waiting events if there is room, or answers their callers with
-   * `refusal` if this node is leaving.
+   * Called after each step. Sends waiting events if there is room. If this node is leaving, answers their callers with
+   * `refusal`.
    * @returns whether any waiting events were sent
    */
   consider(ctx: Context, refusal: () => ErrorRecord): boolean {

@@ -91,8 +91,7 @@ export class OwnQueries {
   }
 
   /**
-   * Takes an ack or a response. Only the first of each counts per member, and only while the query
-   * runs.
+   * Handles an ack or a response. Only a member's first ack and first response count, and only while the query runs.
    */
   respond(ctx: Context, response: QueryResponse): void {
     const time = typeof response.time === 'number' ? response.time : -1;

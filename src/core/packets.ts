@@ -32,7 +32,7 @@ import type { Relays } from './relays.ts';
 import { receiveUserEvent } from './user-events.ts';
 import type { UserPings } from './user-pings.ts';
 
-/** Entries that remember when a stale accusation was last answered. */
+/** For how many names this node remembers when it last answered a stale accusation. */
 const staleNamesMax = 1024;
 
 /** The parts of an engine that receive messages. */
@@ -137,8 +137,7 @@ export function receiveSerfStream(
     receivers.catalogue.request(stream, message);
     return true;
   }
-  // A message that may be rebroadcast is small and gets copied, because the stream's buffer is
-  // reused.
+  // A message that is small enough to be rebroadcast is copied, because the stream's buffer is reused.
   const copied = payload.length > broadcastBytesMax(ctx) ? payload : payload.slice();
   takeSerf(ctx, receivers, { message, payload: copied, origin: { kind: 'gossip', from } });
   return false;
@@ -218,9 +217,8 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Notifies the sender of a ping that it counts as gone here, so that it can refute this at once. It
- * may be a new process of that name, which joined through a node that did not know of the death
- * yet.
+ * Tells the sender of a ping that this node counts it as gone, so that the sender can refute this at once. The sender
+ * may be a new process with the old name, which joined through a node that had not heard of the death.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
@@ -231,15 +229,14 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Answers an accusation that was refuted already. Its sender has missed the refutation, and gets
- * this node's newer alive message; otherwise it would keep its outdated view until the next
- * push/pull.
+ * Answers an accusation that was already refuted. The accuser has missed the refutation, so it is sent the member's
+ * newer alive message. Otherwise it would keep its outdated view until the next push/pull.
  */
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);
   if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
-  // One answer per interval is enough for accusations of another node. If this node is accused,
-  // every accuser gets an answer.
+  // Accusations of another member are answered once per interval. Accusations of this node are answered once per
+  // interval and accuser.
   const about = ctx.isSelf(member.name) ? formatAddress(from) : member.name;
   const last = ctx.staleAnsweredAt.get(about) ?? -Infinity;
   if (ctx.now - last < ctx.options.gossipIntervalMs) return;

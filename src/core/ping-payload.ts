@@ -9,8 +9,8 @@ export function ackPayload(ctx: Context): Uint8Array | null {
 }
 
 /**
- * Takes the coordinate from the ack to a direct ping with a round trip of `rttMs`. An invalid one
- * is counted and ignored: the node is alive all the same.
+ * Handles the coordinate in the ack to a direct ping. An invalid coordinate is counted and ignored; the ack still
+ * proves that the node is alive.
  */
 export function takeAckPayload(
   ctx: Context,
@@ -19,7 +19,7 @@ export function takeAckPayload(
   rttMs: number,
 ): void {
   if (ctx.coordinates === undefined || payload === null || payload.length === 0) return;
-  // The sender may have been pruned already; nothing would ever remove its coordinate again.
+  // The sender may have been pruned already. Its coordinate would then never be removed.
   if ((ctx.members.get(name)?.memberState ?? 'none') === 'none') return;
   const coordinate = ctx.codec.decodeCoordinate(payload);
   if (coordinate === undefined) return ctx.drop('malformed');

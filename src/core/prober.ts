@@ -16,7 +16,7 @@ import { applySuspect, forgetNode } from './nodes.ts';
 import { takeAckPayload } from './ping-payload.ts';
 import type { Timer } from './timer.ts';
 
-/** memberlist protocol versions from which a node answers stream pings, and sends nacks. */
+/** The memberlist protocol versions from which a node answers stream pings, and from which it sends nacks. */
 const streamPingProtocol = 3;
 const nackProtocol = 4;
 
@@ -74,7 +74,7 @@ export class Prober {
     if (probe?.sequence !== ack.sequence) return false;
     if (by === 'stream') {
       const { name: member } = probe.target;
-      const text = 'a probe went through by stream only: is UDP blocked?';
+      const text = 'a member answered a probe by TCP only: is UDP blocked?';
       ctx.noteThrottled('warn', text, { member }, member);
     }
     if (by === 'packet' && !probe.isLate) {
@@ -98,11 +98,11 @@ export class Prober {
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
     const received = probe.relays.filter(({ nacked }) => nacked).length;
     const report = reportOf(ctx, probe);
-    // Missing nacks mean that this node itself has a problem; a silent target alone need not.
+    // Missing nacks suggest a problem of this node. A silent target alone does not.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
     ctx.probesFailed += 1;
     ctx.tally.probed(ctx.now - probe.startedAt);
-    // The incarnation at the start of the probe: an alive message received since is newer and wins.
+    // Accuses the incarnation from the start of the probe, so that an alive message received since then wins.
     const { name, incarnation } = probe.target;
     const from = ctx.options.name;
     this.#finish(ctx);
@@ -204,8 +204,8 @@ export function addressOf(member: Member): Address {
 }
 
 /**
- * The next live node of the round. At its end a new round starts, which forgets nodes that have
- * been gone for long.
+ * The next live node of the round. When a round ends, the next one starts, and nodes that have long been gone are
+ * forgotten.
  */
 function nextTarget(ctx: Context): Member | undefined {
   for (let checked = 0; checked <= ctx.roster.size; checked += 1) {

@@ -20,7 +20,7 @@ import type { MergeOptions } from './serf-state.ts';
 import { versionConflict } from './version-check.ts';
 import { foreignTo, vetMerge } from './vetting.ts';
 
-/** An engine that has missed changes fetches them at once; others begin at a random moment. */
+/** An engine that has missed changes makes its first push/pull at once. Other engines start at a random moment. */
 export function armFirstPushPull(ctx: Context, hasMissedChanges: boolean): void {
   const intervalMs = pushPullIntervalMs(ctx.options.pushPullIntervalMs, ctx.roster.size);
   if (intervalMs === 0) return;
@@ -69,8 +69,8 @@ export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpos
 }
 
 /**
- * As {@link startPushPull}, but only if the node at the address has the given name. Nodes of every kind, Go's
- * too, ignore a ping for another name.
+ * Like {@link startPushPull}, but only if the node at the address has the given name. All nodes, including Go agents,
+ * ignore a ping for another name.
  */
 export function startPushPullByName(
   ctx: Context,
@@ -88,7 +88,7 @@ export function startPushPullByName(
   });
 }
 
-/** All that this node knows, itself included. */
+/** The state of all known nodes, including this one. */
 export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
@@ -156,7 +156,7 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
 
 /** Merges a remote state and only logs a refusal. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  // A seed that was restarted joins nobody: the cluster finds it.
+  // A restarted seed makes no join of its own. It enters the cluster when another node contacts it.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
   mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {
@@ -177,8 +177,8 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
       return applyDead(ctx, { kind: 'dead', incarnation, node, from: node }, causeOf(origin));
     case nodeStateNumbers.suspect:
     case nodeStateNumbers.failed: {
-      // Never counts as dead at once: the sender may be the one that is cut off, so the node gets a
-      // chance to refute.
+      // A remote "failed" only starts a suspicion, because the sender may be the node that is cut off. The member can
+      // then refute it.
       const from = ctx.options.name;
       return applySuspect(ctx, { kind: 'suspect', incarnation, node, from }, causeOf(origin));
     }

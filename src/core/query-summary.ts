@@ -1,6 +1,6 @@
 /** The outcome of a query. */
 export interface QueryOutcome {
-  /** Live members that the filters let through when it was asked. */
+  /** The live members that matched the filters when the query was sent. */
   readonly expected: readonly string[];
   readonly acks: readonly string[];
   readonly responses: readonly string[];

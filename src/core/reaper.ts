@@ -26,9 +26,8 @@ export function reap(ctx: Context): void {
 }
 
 /**
- * Sends the leave intent to a member that counts as leaving but is still up. A member that really
- * leaves ignores it. One that was force-left without hearing of it refutes it; otherwise it would
- * stay `leaving` forever.
+ * Sends the leave intent to a member that counts as leaving but is still up. A member that really leaves ignores the
+ * intent. A member that has missed its force-leave refutes it, and so does not stay `leaving` forever.
  */
 function askWhetherLeaving(ctx: Context, member: Member): void {
   const { name: node, statusTime: time } = member;

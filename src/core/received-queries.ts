@@ -23,7 +23,7 @@ interface OpenQuery {
   readonly deadlineAt: number;
 }
 
-/** Queries passed to the user, who can respond to each one once, before its deadline. */
+/** The queries that were passed to the user. The user can respond to each query once, before its deadline. */
 export class ReceivedQueries {
   readonly #open = new Map<number, OpenQuery>();
   #last = 0;
@@ -55,7 +55,7 @@ export class ReceivedQueries {
     const open = this.#open.get(id);
     if (open === undefined || open.deadlineAt < ctx.now) {
       const message =
-        'the query cannot be answered (any more): it was answered before, or its deadline is past';
+        'the query can no longer be answered: it already has an answer, or its deadline has passed';
       return { code: 'ERR_QUERY_CLOSED', message, details: { id } };
     }
     const response = responseTo(ctx, open.query, 0, payload);
@@ -76,7 +76,7 @@ export class ReceivedQueries {
   }
 }
 
-/** The acknowledgement (flag `ack`) or answer (0) of this node to a query. */
+/** This node's ack (flag `ack`) or response (flag 0) to a query. */
 export function responseTo(
   ctx: Context,
   query: Query,
@@ -120,7 +120,7 @@ export function sendResponse(
   return undefined;
 }
 
-/** Sends further copies through other members, for networks that lose packets between two of them. */
+/** Sends further copies through other members, in case the direct path loses packets. */
 function relay(ctx: Context, query: Query, message: Uint8Array): void {
   if (query.relayFactor === 0 || ctx.knownMembers < query.relayFactor + 1) return;
   const wrapped = ctx.codec.encodeSerf({

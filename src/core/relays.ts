@@ -11,8 +11,8 @@ import { pingFor } from './prober.ts';
 export const relaysMax = 1024;
 
 /**
- * Share of the probe timeout after which a relay sends a nack (Lifeguard, IV.A). After the full
- * timeout, the nack would reach a healthy prober just too late to count.
+ * A relay sends its nack after this share of the probe timeout (Lifeguard, IV.A). After the full timeout, the nack
+ * would reach the prober just too late.
  */
 const nackShare = 0.8;
 
@@ -64,7 +64,7 @@ export class Relays {
   }
 }
 
-/** The address to answer a ping at: the one given in the ping, else the source of the packet. */
+/** The address to which an ack is sent: the address in the ping if there is one, otherwise the source of the packet. */
 export function replyAddress(ping: ReplyTo, from: Address): Address {
   if (ping.sourceAddress.length === 0 || ping.sourcePort === 0) return from;
   const ip = ipFromBytes(ping.sourceAddress);

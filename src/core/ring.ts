@@ -4,9 +4,8 @@
  */
 
 /**
- * Clusters up to this size rebuild the ring at each change, which is cheap. A node that forwards a
- * join or failure has applied it itself, so all forwarding nodes use the same ring and the
- * broadcast reaches everybody.
+ * Clusters up to this size rebuild the ring at each change, which is cheap. A node applies a join or failure before it
+ * forwards it. So all forwarding nodes use the same ring, and the broadcast reaches every node.
  */
 export const rebuiltAtOnceMax = 64;
 
@@ -84,9 +83,8 @@ export function relayIndexes(index: number, size: number, degree: number): numbe
 }
 
 /**
- * The index to which the node at `index` sends its transmission number `step`, counted from
- * 1. Steps beyond `degree` go to further nodes: after the same number of steps by all nodes, each
- * node has been the target equally often.
+ * The index that gets transmission number `step` (from 1) of the node at `index`. Steps beyond `degree` go to further
+ * nodes. When all nodes have taken the same number of steps, each node has been the target equally often.
  */
 export function relayIndex(
   index: number,

@@ -4,8 +4,8 @@ import type { Random } from '../model/random.ts';
 import { randomInteger, shuffle } from '../model/random.ts';
 
 /**
- * Round-robin over a shuffled list: every node is probed once a round, so a failure is noticed within
- * 2n − 1 intervals at worst instead of maybe never (SWIM, section 4.3).
+ * Round-robin over a shuffled list. Every node is probed once per round, so a failure is noticed within at most 2n − 1
+ * intervals (SWIM, section 4.3).
  */
 export class Roster {
   #names: string[] = [];
@@ -37,7 +37,7 @@ export class Roster {
     return name;
   }
 
-  /** Starts another round: keeps the names that `keep` lets through, in a new order. */
+  /** Starts another round in a new order, with the names for which `keep` returns true. */
   restart(keep: (name: string) => boolean, random: Random): void {
     this.#names = shuffle(this.#names.filter(keep), random);
     this.#index = 0;

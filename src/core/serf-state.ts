@@ -25,9 +25,8 @@ export function localSerfState(ctx: Context): Uint8Array {
   const statusTimes = new Map<string, Uint64>();
   const leftMembers: string[] = [];
   for (const member of ctx.members.values()) {
-    // The status time of a leaving member is that of its leave intent, but receivers take status
-    // times as those of join intents. A node that got this one first would ignore the leave intent
-    // itself as old.
+    // A leaving member is omitted. Its status time is the time of its leave intent, but receivers treat status times as
+    // join intents. A receiver would then ignore the real leave intent as old.
     if (member.memberState === 'none' || member.memberState === 'leaving') continue;
     statusTimes.set(member.name, member.statusTime);
     if (member.memberState === 'left') leftMembers.push(member.name);
@@ -73,7 +72,7 @@ export function mergeSerfState(
   }
 }
 
-/** The names that are gone in a remote state, but have come back since with a higher incarnation. */
+/** The members that a remote state lists as gone, but that have since returned with a higher incarnation. */
 function returnedOf(ctx: Context, nodes: readonly NodeEntry[]): ReadonlySet<string> {
   const returned = nodes.filter(({ name, state, incarnation }) => {
     if (state < nodeStateNumbers.failed || ctx.isSelf(name)) return false;
@@ -93,12 +92,11 @@ function mergeIntents(
   retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
-    // Each push/pull raises the time of a leave, which can thus overtake the join of the next process.
+    // Each push/pull raises the time of a leave, so an old leave could overtake the join of the member's next process.
     if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');
-    // One later than the status time there, so that the leave also counts if this node has the same
-    // status time.
+    // The leave gets the remote status time plus one, so that it also counts if this node has the same status time.
     else
       handleLeaveIntent(ctx, { kind: 'leave-intent', time: time + 1, node, prune: false }, origin);
   }
@@ -107,7 +105,7 @@ function mergeIntents(
   }
 }
 
-/** The remote clock is one ahead of what the remote has seen. */
+/** A remote clock is one ahead of the latest time that the remote node has seen. */
 function witnessClock(
   ctx: Context,
   clock: LamportClock,

@@ -1,6 +1,6 @@
 /**
- * What an engine takes over from earlier processes of its node: the start of its clocks, and the
- * times before which events and queries are old.
+ * What an engine takes over from earlier processes of its node: the start values of its clocks, and the times before
+ * which events and queries count as old.
  */
 
 import type { Clocks, EngineOptions } from './options.ts';
@@ -20,9 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Events and queries before these times are ignored: the user was notified of them already, or they
- * came too late. A checkpoint counts only what its user was notified of, which may be less than
- * what the dead engine had received.
+ * Events and queries before these times are ignored, because the user has already seen them or they came too late. A
+ * checkpoint counts only what the user has seen, which may be less than what the crashed engine had received.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

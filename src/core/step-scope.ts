@@ -1,4 +1,7 @@
-/** The subset of the engine's context that the context's own parts use in a step. */
+/**
+ * The part of the engine's context that the objects inside the context need. They cannot import the context itself
+ * without a cycle.
+ */
 
 import type { Random } from '../model/random.ts';
 import type { DeadlineQueue } from './deadline-queue.ts';

@@ -14,7 +14,7 @@ export interface Suspicion {
   readonly isProvisional: boolean;
   /** How many further accusers shorten the timeout to its minimum. */
   readonly wanted: number;
-  /** The timeout with all wanted accusers, and without any. */
+  /** `minMs` is the timeout with all wanted accusers, and `maxMs` is the timeout without any. */
   readonly minMs: number;
   maxMs: number;
   /** The first accuser started the suspicion and does not count as a confirmation. */
@@ -55,9 +55,9 @@ export class Suspicions {
   }
 
   /**
-   * The suspicion of which its subject should be notified, because nobody has confirmed it for as long
-   * as a confirmed one lasts. The message that started it may have been lost in a partition, and
-   * the node can refute only what it hears of.
+   * Returns the suspicion if its member should now be told directly. That is the case when the minimum timeout has
+   * passed without enough confirmations. The suspect message may have been lost in a partition, and a node can refute
+   * only what it hears.
    */
   dueToAccuse(
     ctx: StepScope,
@@ -84,7 +84,7 @@ export class Suspicions {
     const suspicion = this.#running.get(accusation.node);
     if (suspicion === undefined) return;
     const { incarnation, isProvisional } = suspicion;
-    // The timeout only applies to the incarnation that the member's record has.
+    // The timeout must name the incarnation in the member's record, which a confirmation does not change.
     if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
     suspicion.accusers = suspicion.accusers.concat(accusation.from);
     this.#arm(ctx, suspicion);
@@ -103,13 +103,13 @@ export class Suspicions {
     this.#running.delete(name);
   }
 
-  /** The suspicion that a timer belongs to, unless it ended or was armed anew since. */
+  /** The suspicion that a timer belongs to, unless the suspicion has ended or got a new timer since. */
   due(name: string, token: number): Suspicion | undefined {
     const suspicion = this.#running.get(name);
     return suspicion?.token === token ? suspicion : undefined;
   }
 
-  /** Extends every suspicion by `byMs`, in which this process could not receive a refutation. */
+  /** Extends every suspicion by `byMs`, the time for which this process could not receive refutations. */
   postpone(ctx: StepScope, byMs: number): void {
     for (const suspicion of this.#running.values()) {
       suspicion.startedAt += byMs;

@@ -29,7 +29,7 @@ export interface EngineMeasures {
   readonly probeMs: Samples;
   /** The durations of `probeMs`, counted in buckets. */
   readonly probeTimes: HistogramCounts;
-  /** Suspicions of other members that ended with a newer alive message of the suspected one. */
+  /** Suspicions of other members that were refuted by a newer alive message. */
   readonly suspicionsRefuted: number;
   /** Bytes of each Serf message in packets and streams. */
   readonly messageBytesReceived: Samples;
@@ -39,7 +39,9 @@ export interface EngineMeasures {
   readonly coordinateMovedMs: Samples;
 }
 
-/** From round trips inside one machine to the longest deadline of a node that is slow itself. In ms. */
+/**
+ * Bucket limits in ms. They range from a round trip inside one machine to the longest deadline of an unhealthy node.
+ */
 const probeLimitsMs = [0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000];
 
 export class Tally {
@@ -59,7 +61,7 @@ export class Tally {
   readonly messageBytesSent = new Sampler();
   readonly coordinateMovedMs = new Sampler();
 
-  /** Counts the accepted message that a fact stands for, if any. */
+  /** If the fact results from an accepted message, counts that message. */
   fact({ kind }: Fact): void {
     const type = messageTypeOf.get(kind);
     if (type !== undefined) this.#messages[type] += 1;
@@ -96,10 +98,7 @@ export class Tally {
 
 type MessageType = 'alive' | 'suspect' | 'dead';
 
-/**
- * The type of message that each fact stands for. Confirmations of a suspicion are not counted, as
- * in memberlist.
- */
+/** The type of message from which each fact results. Confirmations of a suspicion are not counted, as in memberlist. */
 const messageTypeOf: ReadonlyMap<Fact['kind'], MessageType> = new Map([
   ['node-joined', 'alive'],
   ['node-refreshed', 'alive'],

@@ -1,7 +1,4 @@
-/**
- * A periodic timer that is armed only while there is work. A process that sleeps through quiet times costs
- * less than half as much.
- */
+/** A periodic timer that is armed only while there is work. This more than halves the CPU time of an idle process. */
 
 import type { Context } from './context.ts';
 import type { Timer } from './timer.ts';

@@ -1,10 +1,12 @@
-/** The timers of an engine, as values. Each carries the data to recognise that it is stale. */
+/**
+ * The timers of an engine, as plain values. Timers are never cancelled, so each carries the data that shows whether it
+ * is stale.
+ */
 
 import type { JoinTarget } from './input.ts';
 
 /**
- * Tasks of the catalogue: regular and early pushes, regular and early digests, pulls, catching up after a join, publishing
- * own changes, the timeout of a change, and the removal of old tombstones.
+ * The timed tasks of the catalogue. `put-deadline` is the timeout of a change, and `collect` removes old tombstones.
  */
 export type CatalogueTask =
   | 'push'
@@ -32,10 +34,10 @@ export type Timer =
   | { readonly kind: 'ping-timeout'; readonly sequence: number }
   /** A suspicion timed out, unless its `token` has changed since. */
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
-  /** Time to notify a suspect of its suspicion, if it is still the same. */
+  /** Time to tell a suspect that it is suspected, if the same suspicion is still running. */
   | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
   | { readonly kind: 'gossip' }
-  /** Never-sent broadcasts may be sent again. */
+  /** The next round of never-sent broadcasts is allowed now. */
   | { readonly kind: 'first-gossip' }
   | { readonly kind: 'push-pull' }
   /** An extra push/pull, because the cluster grows fast. */
@@ -52,8 +54,8 @@ export type Timer =
   /** Time to review the tethers. */
   | { readonly kind: 'tethers' }
   /**
-   * Next attempt to reach a process that seems dead, or the end of the wait for another witness,
-   * unless the check's `token` has changed since.
+   * Time for the next attempt to reach a process that seems dead, or to stop waiting for another witness. Stale if the
+   * check's `token` has changed.
    */
   | { readonly kind: 'death-check'; readonly name: string; readonly token: number }
   /** The time of an address check is over, if it is still running. */
@@ -70,7 +72,7 @@ export type Timer =
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** The targets of a join have been silent for a while: try more of them at once. */
   | { readonly kind: 'join-more'; readonly command: number }
-  /** Joins that wait for their reply may be due. */
+  /** Time to check whether the waiting joins should be answered. */
   | { readonly kind: 'join-batch' }
   /** The burst in which this node has joined is probably over. */
   | { readonly kind: 'join-intent' }

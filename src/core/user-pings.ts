@@ -14,7 +14,7 @@ import { addressOf, pingFor } from './prober.ts';
 /** User pings running at once; further ones are refused. */
 export const userPingsMax = 256;
 
-/** Bytes of the padding field beside the padding itself: its name, and a length of up to 64 KiB. */
+/** Bytes that the padding field needs in addition to the padding: its name, and a length of up to 64 KiB. */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;
@@ -65,7 +65,7 @@ export class UserPings {
   }
 
   /**
-   * Takes an ack that came the same way as the ping went.
+   * Handles an ack, by packet or on a stream.
    * @returns whether it was for a user ping
    */
   acknowledged(ctx: Context, sequence: number): boolean {
@@ -104,6 +104,6 @@ function unknownMember(name: string): ErrorRecord {
 }
 
 function tooMany(): ErrorRecord {
-  const message = `${userPingsMax} pings are under way: wait for some of them`;
+  const message = `${userPingsMax} pings are running: wait until some have ended`;
   return { code: 'ERR_OVERLOAD', message, details: { max: userPingsMax } };
 }

@@ -1,12 +1,9 @@
 /**
- * Checks whether a remote state and the local one can form one cluster: every node must speak
- * protocol versions that all others understand.
+ * Checks whether a remote state and the local state can form one cluster. Every node must speak protocol versions that
+ * all other nodes understand.
  *
- * memberlist tolerates missing version vectors; we require all six bytes, and ranges that meet. A
- * memberlist application without them could not join a Serf cluster either.
- *
- * Reconsider if a real agent sends fewer than six version bytes, or a mixed cluster has lasting
- * differences between the views of Go members and ours.
+ * memberlist tolerates missing version vectors. Folkmoot requires all six bytes, and ranges that overlap. A memberlist
+ * application without them could not join a Serf cluster either.
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -30,8 +27,8 @@ interface Speaker {
  * @returns why the states are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
-  // Nearly all nodes have the same versions as this one, which is always in the list, so only the
-  // others are checked.
+  // Nearly all nodes have the same versions as this node, which is always in the list. So only nodes with other
+  // versions are added.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];
   for (const { name, state, versions: bytes } of remote) {

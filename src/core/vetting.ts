@@ -14,8 +14,8 @@ import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 
 /**
- * Passes an alive message to `take`. If it would change something (a node that is new, back, moved
- * or has other tags), the delegate's verdict is awaited first.
+ * Passes an alive message to `take`. If the node is new, has returned, has moved or has changed its tags, the message
+ * first waits for the delegate's verdict.
  */
 export function vetAlive(
   ctx: Context,
@@ -43,8 +43,8 @@ export function vetAlive(
 }
 
 /**
- * Why the member list that a join brings is of another pool than the one of Consul in which this node is;
- * `undefined`: it is not, or this node is in none.
+ * Why the member list of a join does not belong to this node's Consul pool. `undefined` if it does, or if this node is
+ * in no pool.
  */
 export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
   const { consulPool } = ctx.options;
@@ -59,8 +59,8 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
 const nodeBytes = 1024;
 
 /**
- * Asks the delegate whether a remote member list may be merged; only for joins, as in Serf.
- * `settle` gets a copy of the list, because the receive buffer is reused in the meantime.
+ * Asks the delegate whether a remote member list may be merged. As in Serf, this applies only to joins. `settle` gets a
+ * copy of the list, because the receive buffer is reused in the meantime.
  */
 export function vetMerge(
   ctx: Context,

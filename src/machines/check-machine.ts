@@ -11,16 +11,16 @@ import { seededRandom } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 
-/** The longest that a timer of a check waits, unless its input has `delayMsMax`. */
+/** The longest delay of a check's timers, unless its input sets `delayMsMax`. */
 export const checkDelayMsMax = timerMsMax;
 
-/** The time from one result of a starting check to its next run. */
+/** The delay between the runs of a check that is still starting. */
 export const checkRetryMs = 250;
 
 /** The result of one run of a check. */
 export interface CheckOutcome {
   readonly status: CheckStatus;
-  /** A text for humans. */
+  /** A message for humans. */
   readonly output: string;
 }
 
@@ -42,22 +42,22 @@ export interface CheckMachineInput {
   /** Consecutive critical results after which a passing check warns, until `fall` is reached. Default: never. */
   readonly fallToWarning?: number | undefined;
   /**
-   * So many of its first results are followed by a run after {@link checkRetryMs}, as long as the check has
-   * had no verdict but critical. Default 0.
+   * While the check has never been passing or warning, up to this many results are followed by a quick retry after
+   * {@link checkRetryMs}. Default 0.
    */
   readonly startRuns?: number | undefined;
-  /** The status before the first result, which then counts at once. */
+  /** The status before the first result. The first result replaces it at once, regardless of `rise` and `fall`. */
   readonly initialStatus: CheckStatus;
   /** After this long in `critical`, the machine ends in its state `expired`; `undefined`: never. */
   readonly deregisterCriticalAfterMs: number | undefined;
   /**
-   * For a check that does not run but receives reports (`report`): after this long without one, a
-   * critical result is recorded. `undefined` for a check that runs.
+   * For a check that receives reports (`report`) instead of running: a critical result is recorded after this long
+   * without a report. `undefined` for a check that runs.
    */
   readonly ttlMs: number | undefined;
-  /** The time for the first report, if a part of the TTL has passed already. Default `ttlMs`. */
+  /** How long to wait for the first report, if a part of the TTL has passed already. Default `ttlMs`. */
   readonly ttlLeftMs?: number | undefined;
-  /** The longest delay that the clock of the actor system takes. Default {@link checkDelayMsMax}. */
+  /** The longest delay that the clock of the actor system supports. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
   /** The status to start with, as if there had been results before. */
   readonly resumed: CheckStatus | undefined;
@@ -75,7 +75,7 @@ export interface CheckRunInput {
 export interface CheckMachineContext extends CheckMachineInput {
   /** Number of results so far. */
   readonly results: number;
-  /** Consecutive good results, up to the last one; 0 if that was critical. */
+  /** The number of good results in a row; 0 if the last result was critical. */
   readonly goodInRow: number;
   readonly badInRow: number;
   /** Whether its verdict has ever been passing or warning. */
@@ -131,14 +131,14 @@ const configured = setup({
     /** The result is critical, but there were too few in a row to change the verdict. */
     isBorne: ({ context, event }) =>
       event.type === 'judged' && event.status === 'critical' && context.badInRow + 1 < context.fall,
-    /** The result is borne, but there were enough in a row to warn. */
+    /** There were too few critical results in a row to become critical, but enough to warn. */
     isShaky: ({ context, event }) =>
       event.type === 'judged' &&
       event.status === 'critical' &&
       context.badInRow + 1 < context.fall &&
       context.badInRow + 1 >= (context.fallToWarning ?? context.fall),
     isStarting: ({ context }) => !context.hasPassed && context.results <= (context.startRuns ?? 0),
-    /** The result is still critical, or good but there were too few in a row to recover. */
+    /** The result is critical, or there were too few good results in a row to recover. */
     isHeldDown: ({ context, event }) =>
       event.type === 'judged' &&
       (event.status === 'critical' || context.goodInRow + 1 < context.rise),
@@ -339,7 +339,7 @@ function jittered(context: CheckMachineContext): number {
   return within(context, intervalMs * (1 + jitter * shift));
 }
 
-/** A delay that the clock takes; the longest one for `undefined`. */
+/** Clamps a delay to what the clock supports. `undefined` gives the longest delay. */
 function within({ delayMsMax = checkDelayMsMax }: CheckMachineInput, ms = Infinity): number {
   return Math.max(0, Math.min(ms, delayMsMax));
 }

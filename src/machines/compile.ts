@@ -1,10 +1,6 @@
 /**
- * Flattens a machine, written in a small subset of XState, into a table that steps without
- * allocating.
- *
- * Reconsider if XState steps a machine without an actor in about a microsecond, if rules need
- * hierarchy, or if importing xstate into the thread becomes a burden: then write the tables at
- * build time.
+ * Compiles a machine into a table that steps without allocating. The machine must use only a small subset of XState
+ * (docs/internals/adr/0001).
  */
 
 import { and, not, or } from 'xstate';
@@ -15,7 +11,7 @@ export interface Step<S extends string, F extends string> {
   readonly target: S;
   /** The facts that it emits, in order. */
   readonly facts: readonly F[];
-  /** Whether the context advances: the machine's `remember` is one of the actions. */
+  /** Whether the step changes the context, because `remember` is one of its actions. */
   readonly remembers: boolean;
 }
 
@@ -24,7 +20,7 @@ export interface StepTable<S extends string, E extends { type: string }, C, F ex
   readonly initial: S;
   /** The transition taken, or `undefined` if the event is ignored in this state. */
   step(state: S, event: E, context: C): Step<S, F> | undefined;
-  /** The context after a step that `remembers`. */
+  /** The context after a step whose `remembers` is true. */
   remember(context: C, event: E): C;
 }
 
@@ -61,12 +57,15 @@ export type TableOf<M extends AnyStateMachine> = StepTable<
 >;
 
 /**
- * Compiles a machine. These features are supported: flat states; for each event a list of
- * transitions, of which the first whose guard holds is taken; guards by name, also within `and`,
- * `or` and `not`; actions by name, which become facts; and one `assign` named `remember`. The
- * guards are the machine's own implementations, so that the rules exist only once.
+ * Compiles a machine. The table calls the machine's own guards, so that the rules exist only once. These features are
+ * supported:
+ * - flat states
+ * - a list of transitions for each event, of which the first with a true guard is taken
+ * - guards by name, also inside `and`, `or` and `not`
+ * - actions by name, which become facts
+ * - one `assign` named `remember`
  *
- * @throws Error naming machine, state and feature, if the machine has anything else.
+ * @throws Error if the machine uses any other feature. The message names the machine, the state and the feature.
  */
 export function compile<M extends AnyStateMachine>(machine: M): TableOf<M> {
   // XState's types for the internals of a machine are loose, so everything is checked before use.
@@ -140,7 +139,7 @@ interface Source {
 /** A part of the configuration that is not checked yet. */
 type Config = Readonly<Record<string, unknown>>;
 
-// Lists of allowed keys also refuse the features that later versions of XState may add.
+// These lists name the allowed keys, so features that later versions of XState add are rejected too.
 const machineKeys = new Set(
   'id version description meta types schemas initial context states'.split(' '),
 );
@@ -294,7 +293,7 @@ function refuseOtherKeys(
 }
 
 function refuse(id: string, state: string, feature: string): never {
-  throw new Error(`Cannot compile machine '${id}', state '${state}': ${feature} is not carried.`);
+  throw new Error(`Cannot compile machine '${id}', state '${state}': ${feature} is not supported.`);
 }
 
 function describe(value: unknown): string {

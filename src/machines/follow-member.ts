@@ -1,4 +1,4 @@
-/** One member of a running node as an actor, to invoke or spawn in a machine of the user's own. */
+/** Turns one member of a running node into an actor, which users can invoke or spawn in their own machines. */
 
 import { assign, enqueueActions, fromCallback, setup } from 'xstate';
 import type { Subscribable } from 'xstate';
@@ -86,11 +86,12 @@ const configured = setup({
 });
 
 /**
- * A member of a running node as an XState machine. Its state is the current status of the member
- * (`none`: not a member). Its context has the member and its last change, with the cause. Each
- * change is also emitted as an event with the name of the new state. Set your own effects with
- * `provide`: `onSuspect` and its like run when that state is entered. The machine ends in its state
- * `closed` when the node is shut down.
+ * Returns an XState machine that follows a member of a running node. Its state is the member's current status, or
+ * `none` if there is no such member. Its context has the member and its last change, with the cause. Each change is
+ * also emitted as an event that is named after the new state.
+ *
+ * Add your own actions with `provide`. For example, `onSuspect` runs when the state `suspect` is entered. The machine
+ * ends in the state `closed` when the node is shut down.
  */
 export function followMember(node: FollowedNode, name: string) {
   return configured
@@ -114,7 +115,7 @@ export function followMember(node: FollowedNode, name: string) {
       },
       states: {
         none: {
-          description: 'Not a member: never heard of, or forgotten since.',
+          description: 'The node does not know the member, or has forgotten it.',
           entry: 'enterNone',
           always: [
             { guard: is('alive'), target: 'alive' },
@@ -124,12 +125,18 @@ export function followMember(node: FollowedNode, name: string) {
             { guard: is('failed'), target: 'failed' },
           ],
         },
-        alive: { entry: 'onAlive', description: 'It answers.' },
-        suspect: { entry: 'onSuspect', description: 'Somebody could not reach it.' },
-        leaving: { entry: 'onLeaving', description: 'It says that it leaves.' },
-        left: { entry: 'onLeft', description: 'It is gone, as it said.' },
-        failed: { entry: 'onFailed', description: 'It is gone without a word.' },
-        closed: { type: 'final', description: 'The node that told of it is shut down.' },
+        alive: { entry: 'onAlive', description: 'The member answers probes.' },
+        suspect: { entry: 'onSuspect', description: 'A node could not reach the member.' },
+        leaving: {
+          entry: 'onLeaving',
+          description: 'The member has announced that it is leaving.',
+        },
+        left: { entry: 'onLeft', description: 'The member has left, after announcing it.' },
+        failed: {
+          entry: 'onFailed',
+          description: 'The member is gone, without having announced a leave.',
+        },
+        closed: { type: 'final', description: 'The local node has shut down.' },
       },
     })
     .provide({ actors: { news: newsOf(node, name) } });

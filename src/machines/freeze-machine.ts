@@ -1,20 +1,17 @@
 /**
- * Decides when the registry freezes, so that it keeps the instances of members that fail, and when
- * this ends.
+ * Decides when the registry freezes and when the freeze ends. A frozen registry keeps the instances of members that
+ * fail.
  *
- * When a switch dies, a third of the cluster fails for the other two thirds, and the other way
- * round; when a laptop wakes, the observer was away. A registry that believes it sends all traffic
- * to what is left, which then falls over as well. Clients that fail over lose a little time on a
- * dead instance; clients that get an empty list lose everything.
+ * When many members fail at once, the cause is often the network or the observer itself, such as a broken switch or a
+ * laptop that slept. Dropping all those instances would send all traffic to the few that remain, and overload them. A
+ * client loses little time on a dead instance, but it can do nothing with an empty list.
  *
- * Suspected members count once one has failed, because a node that is cut off hears few
- * confirmations, so that its suspicions time out one after the other: of 20 nodes that lose 18, the
- * first fails after half a minute, the last after two.
+ * Once one member has failed, suspected members count too. A node that is cut off gets few confirmations, so its
+ * suspicions time out slowly. If a cluster of 20 loses 18, the first fails after half a minute and the last after two
+ * minutes.
  *
- * Rejected: Eureka's form, which keeps everything until renewals recover: a real loss of half the
- * servers is never seen.
- *
- * Reconsider the default if stale reads of a minute hurt.
+ * A freeze has a maximum duration. Eureka keeps everything until renewals recover, so it never sees a real loss of half
+ * the servers.
  */
 
 import { assign, setup } from 'xstate';
@@ -25,7 +22,7 @@ export type FreezeState = 'steady' | 'frozen';
 export type FreezeReason =
   /** More than `freezeShare` of the members failed within `freezeWindowMs`, or are about to. */
   | 'mass-failure'
-  /** This process was suspended, so the failures that it sees may be its own fault. */
+  /** This process was paused, so the failures that it sees may be false. */
   | 'paused';
 
 export interface FreezeOptions {
@@ -73,7 +70,7 @@ export type FreezeEvent =
   | { readonly type: 'returned'; readonly failed: number }
   /** Some members are still suspected, so the failures have not stopped. */
   | { readonly type: 'suspected'; readonly at: number }
-  /** This process was suspended for so long that it should distrust its own view. */
+  /** This process was paused for so long that it should distrust its own view. */
   | { readonly type: 'paused'; readonly at: number }
   /**
    * The time given by {@link thawsAt} has come. Sent by the driver, because the machine has no
@@ -92,10 +89,13 @@ const types = {} as {
 };
 
 /**
- * steady → frozen when too many members fail at once or this process was suspended. Back to steady
- * when failures and suspicions have stopped for `freezeWindowMs`, when enough members have returned
- * after a mass failure, and after `freezeMsMax` in any case. The machine has no timer: its driver
- * sends `time-passed` at {@link thawsAt}.
+ * Goes from `steady` to `frozen` when too many members fail at once, or when this process was paused. It goes back to
+ * `steady` in any of these cases:
+ * - There was no failure or suspicion for `freezeWindowMs`.
+ * - Enough members have returned after a mass failure.
+ * - `freezeMsMax` has passed.
+ *
+ * The machine has no timer, so its driver must send `time-passed` at {@link thawsAt}.
  */
 export const freezeMachine = setup({
   types,

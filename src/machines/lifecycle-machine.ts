@@ -1,6 +1,6 @@
 /**
- * The lifecycle of one member as users see it: SWIM's view of the node and Serf's of the member in
- * one machine.
+ * The lifecycle of one member as users see it. One machine combines SWIM's view of the node with Serf's view of the
+ * member.
  */
 
 import { and, assign, setup } from 'xstate';
@@ -35,10 +35,10 @@ const effects = {
 };
 
 /**
- * Alive, suspect, leaving, left or failed, and `none` for a node that is not a member. Send it the
- * messages about one member, and it decides as the engine does, by the rules of `nodeMachine` and
- * `memberMachine`: alive, suspect and dead messages count by their incarnation, intents by their
- * Lamport time. It has no timers: timeouts are events too.
+ * The status of one member: alive, suspect, leaving, left, failed, or `none` for a node that is not a member. Send it
+ * the messages about that member. It decides as the engine does, by the rules of `nodeMachine` and `memberMachine`.
+ * Incarnations order the alive, suspect and dead messages, and Lamport times order the intents. The machine has no
+ * timers, so timeouts are events too.
  */
 export const lifecycleMachine = setup({
   types,
@@ -56,9 +56,9 @@ export const lifecycleMachine = setup({
   },
   actions: {
     ...effects,
-    /** Stores what SWIM's machine stores of a message. */
+    /** Stores the same data from a message as SWIM's machine does. */
     believe: assign(({ context, event }) => believed(context, event)),
-    /** Counts the intent that was kept for the join, if there is one, as the first accepted one. */
+    /** If an intent arrived before the join, accepts it now as the member's first intent. */
     join: assign(({ context }) => memberTable.remember(context, joinedWith(context))),
     advance: assign(({ context, event }) => (isIntent(event) ? advanced(context, event) : {})),
     keep: assign(({ event }) => (isIntent(event) ? { intent: keptOf(event) } : {})),
@@ -80,12 +80,12 @@ export const lifecycleMachine = setup({
   on: {
     'intent-expired': {
       actions: 'drop',
-      description: 'What was heard of it while it was no member no longer counts.',
+      description: 'The intent that arrived before the member has expired.',
     },
   },
   states: {
     none: {
-      description: 'Not a member: never heard of, or forgotten since.',
+      description: 'The node does not know the member, or has forgotten it.',
       entry: 'onNone',
       on: {
         alive: [
@@ -93,128 +93,130 @@ export const lifecycleMachine = setup({
             guard: and(['isBelieved', 'isLeaveKept']),
             target: 'leaving',
             actions: ['believe', 'join'],
-            description: 'It is there, and was heard to leave before.',
+            description: 'The member joins, but its leave intent has already arrived.',
           },
           {
             guard: 'isBelieved',
             target: 'alive',
             actions: ['believe', 'join'],
-            description: 'It joins, or comes back.',
+            description: 'The member joins or returns.',
           },
         ],
         'join-intent': {
           guard: 'isLatest',
           actions: 'keep',
-          description: 'It is kept for when the member itself is heard of.',
+          description: 'The intent is kept until the member joins.',
         },
         'leave-intent': {
           guard: 'isLatest',
           actions: 'keep',
-          description: 'It is kept for when the member itself is heard of.',
+          description: 'The intent is kept until the member joins.',
         },
         forget: {
           guard: 'isBelieved',
           actions: 'believe',
           description:
-            'SWIM forgets it, so that its next alive message counts whatever its incarnation.',
+            'SWIM forgets the member, so its next alive message may have any incarnation.',
         },
       },
     },
     alive: {
-      description: 'It answers.',
+      description: 'The member answers probes.',
       entry: 'onAlive',
       on: {
         alive: {
           guard: 'isBelieved',
           actions: 'believe',
-          description: 'It says so anew, maybe with other tags.',
+          description: 'The member announces itself again, possibly with other tags.',
         },
         suspect: {
           guard: 'isBelieved',
           target: 'suspect',
           actions: 'believe',
-          description: 'Somebody could not reach it.',
+          description: 'A node could not reach the member.',
         },
         dead: {
           guard: 'isBelieved',
           target: 'failed',
           actions: 'believe',
-          description: 'It is gone, and had not said that it leaves.',
+          description: 'The member is declared dead, and has not announced a leave.',
         },
         'join-intent': {
           guard: 'isNewer',
           actions: 'advance',
-          description: 'Nothing new, but older intents no longer count.',
+          description: 'The state stays the same, but older intents no longer count.',
         },
         'leave-intent': {
           guard: 'isNewer',
           target: 'leaving',
           actions: 'advance',
-          description: 'It says that it leaves, or is made to.',
+          description: 'The member announces a leave, or is forced to leave.',
         },
       },
     },
     suspect: {
-      description: 'Somebody could not reach it. It has some seconds to say that it is there.',
+      description:
+        'A node could not reach the member. The member has a few seconds to refute this.',
       entry: 'onSuspect',
       on: {
         alive: {
           guard: 'isBelieved',
           target: 'alive',
           actions: 'believe',
-          description: 'It refutes the suspicion.',
+          description: 'The member refutes the suspicion.',
         },
         dead: {
           guard: 'isBelieved',
           target: 'failed',
           actions: 'believe',
-          description: 'Somebody else is sure already.',
+          description: 'Another node has declared the member dead.',
         },
         'suspicion-expired': {
           guard: 'isBelieved',
           target: 'failed',
           actions: 'believe',
-          description: 'It did not refute the suspicion in time.',
+          description: 'The member did not refute the suspicion in time.',
         },
         'join-intent': {
           guard: 'isNewer',
           actions: 'advance',
-          description: 'Nothing new, but older intents no longer count.',
+          description: 'The state stays the same, but older intents no longer count.',
         },
         'leave-intent': {
           guard: 'isNewer',
           target: 'leaving',
           actions: 'advance',
-          description: 'It leaves, or is made to.',
+          description: 'The member announces a leave, or is forced to leave.',
         },
       },
     },
     leaving: {
-      description: 'It says that it leaves, and is still there. It may be suspected meanwhile.',
+      description:
+        'The member has announced a leave, but is still running. It may also be suspected.',
       entry: 'onLeaving',
       on: {
         alive: {
           guard: 'isBelieved',
           actions: 'believe',
-          description: 'It says so anew, maybe with other tags.',
+          description: 'The member announces itself again, possibly with other tags.',
         },
         suspect: {
           guard: 'isBelieved',
           actions: 'believe',
-          description: 'Somebody could not reach it; it may be gone already.',
+          description: 'A node could not reach the member, which may be gone already.',
         },
         dead: [
           {
             guard: and(['isBelieved', 'isPruned']),
             target: 'none',
             actions: ['believe', 'release'],
-            description: 'It is gone, and need not be remembered.',
+            description: 'The member is gone, and is pruned.',
           },
           {
             guard: 'isBelieved',
             target: 'left',
             actions: 'believe',
-            description: 'It is gone, as it said.',
+            description: 'The member has left, after announcing it.',
           },
         ],
         'suspicion-expired': [
@@ -222,13 +224,13 @@ export const lifecycleMachine = setup({
             guard: and(['isBelieved', 'isPruned']),
             target: 'none',
             actions: ['believe', 'release'],
-            description: 'It no longer answers, and need not be remembered.',
+            description: 'The member no longer answers, and is pruned.',
           },
           {
             guard: 'isBelieved',
             target: 'left',
             actions: 'believe',
-            description: 'It no longer answers, as was to be expected.',
+            description: 'The member no longer answers, as expected after its leave intent.',
           },
         ],
         'join-intent': [
@@ -236,102 +238,102 @@ export const lifecycleMachine = setup({
             guard: and(['isNewer', 'isSuspected']),
             target: 'suspect',
             actions: 'advance',
-            description: 'It stays, says a later intent, but somebody could not reach it.',
+            description: 'A later join intent cancels the leave, but the member is suspected.',
           },
           {
             guard: 'isNewer',
             target: 'alive',
             actions: 'advance',
-            description: 'It stays, says a later intent.',
+            description: 'A later join intent cancels the leave.',
           },
         ],
         'leave-intent': {
           guard: 'isNewer',
           actions: 'advance',
-          description: 'Nothing new, but older intents no longer count.',
+          description: 'The state stays the same, but older intents no longer count.',
         },
       },
     },
     left: {
-      description: 'It is gone, as it said.',
+      description: 'The member has left, after announcing it.',
       entry: 'onLeft',
       on: {
         alive: {
           guard: 'isBelieved',
           target: 'alive',
           actions: 'believe',
-          description: 'It is back.',
+          description: 'The member returns.',
         },
         forget: {
           guard: 'isBelieved',
           actions: 'believe',
           description:
-            'SWIM forgets it, so that its next alive message counts whatever its incarnation.',
+            'SWIM forgets the member, so its next alive message may have any incarnation.',
         },
         'join-intent': {
           guard: 'isNewer',
           actions: 'advance',
-          description: 'Nothing new, but older intents no longer count.',
+          description: 'The state stays the same, but older intents no longer count.',
         },
         'leave-intent': [
           {
             guard: and(['isNewer', 'prunes']),
             target: 'none',
             actions: 'release',
-            description: 'Somebody says that it need not be remembered.',
+            description: 'A node prunes the member.',
           },
           {
             guard: 'isNewer',
             actions: 'advance',
-            description: 'Nothing new, but older intents no longer count.',
+            description: 'The state stays the same, but older intents no longer count.',
           },
         ],
         reap: {
           target: 'none',
           actions: 'release',
-          description: 'It has been gone for a day, or what else is set.',
+          description: 'The member has been gone for the retention time, by default a day.',
         },
       },
     },
     failed: {
-      description: 'It is gone without a word.',
+      description: 'The member is gone, without having announced a leave.',
       entry: 'onFailed',
       on: {
         alive: {
           guard: 'isBelieved',
           target: 'alive',
           actions: 'believe',
-          description: 'It is back.',
+          description: 'The member returns.',
         },
         forget: {
           guard: 'isBelieved',
           actions: 'believe',
           description:
-            'SWIM forgets it, so that its next alive message counts whatever its incarnation.',
+            'SWIM forgets the member, so its next alive message may have any incarnation.',
         },
         'join-intent': {
           guard: 'isNewer',
           actions: 'advance',
-          description: 'Nothing new, but older intents no longer count.',
+          description: 'The state stays the same, but older intents no longer count.',
         },
         'leave-intent': [
           {
             guard: and(['isNewer', 'prunes']),
             target: 'none',
             actions: 'release',
-            description: 'Somebody says that it need not be remembered.',
+            description: 'A node prunes the member.',
           },
           {
             guard: 'isNewer',
             target: 'left',
             actions: 'advance',
-            description: 'Somebody says that it will not come back (a forced leave).',
+            description: 'A force-leave declares that the member will not return.',
           },
         ],
         reap: {
           target: 'none',
           actions: 'release',
-          description: 'It has been gone for a day, or what else is set.',
+          description: 'The member has been gone for the retention time, by default a day.',
         },
       },
     },

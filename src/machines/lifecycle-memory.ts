@@ -14,7 +14,7 @@ import { memberTable, nodeTable } from './tables.ts';
 
 /** The context of the lifecycle machine. */
 export interface LifecycleContext {
-  /** SWIM's view of the node, of which the status shows only a part: a leaving member may be suspected. */
+  /** SWIM's state of the node. The status does not always show it: a leaving member may also be suspected. */
   readonly node: NodeState;
   /**
    * Incarnation of the last accepted message; 0 if there was none, or if SWIM has forgotten the
@@ -37,9 +37,8 @@ export interface LifecycleContext {
 /** The messages about a member, and its timeouts. */
 export type LifecycleEvent =
   /**
-   * An alive message. `address`: the node's address, as any text; without it, the known one.
-   * `isReclaimable`: whether the node, if it has failed, did so long enough ago that another
-   * address may take its name.
+   * An alive message. `address` is any string that identifies the node's address, and defaults to the known address.
+   * `isReclaimable` says that the node failed so long ago that another address may take its name.
    */
   | {
       readonly type: 'alive';
@@ -68,9 +67,9 @@ export type LifecycleEvent =
       readonly time: LamportTime;
       readonly prune?: boolean | undefined;
     }
-  /** SWIM forgets the member, because its end has been gossiped for long enough. */
+  /** SWIM forgets the member, because its failure or leave has been gossiped for long enough. */
   | { readonly type: 'forget' }
-  /** The member has been gone for longer than such members are kept. */
+  /** The member has been gone for longer than the retention time. */
   | { readonly type: 'reap' }
   /** The intent received while the node was not a member is too old to count. */
   | { readonly type: 'intent-expired' };
@@ -87,10 +86,10 @@ export function keptOf({ type, time }: Intent): LifecycleContext['intent'] {
   return { kind: type === 'leave-intent' ? 'leave' : 'join', time };
 }
 
-/** The changes of the context by an accepted intent. */
+/** How an accepted intent changes the context. */
 export function advanced(context: LifecycleContext, event: Intent): Partial<LifecycleContext> {
   const { statusTime } = memberTable.remember(context, event);
-  // A member that stays after all is remembered like any other.
+  // A join intent cancels an earlier request to prune the member.
   const isPruned = event.type === 'leave-intent' && (context.isPruned || event.prune === true);
   return { statusTime, isPruned };
 }
@@ -109,7 +108,7 @@ export function heardBySwim(
   return heard === undefined ? undefined : nodeTable.step(context.node, heard, context);
 }
 
-/** The changes of the context by an accepted message. */
+/** How an accepted message changes the context. */
 export function believed(
   context: LifecycleContext,
   event: LifecycleEvent,

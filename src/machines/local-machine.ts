@@ -27,7 +27,7 @@ export type LocalNodeEvent =
   | { readonly type: 'started' }
   /** The node could not start; `detail` says why. */
   | { readonly type: 'start-failed'; readonly detail: string }
-  /** The user calls for a leave. */
+  /** The user has asked the node to leave. */
   | { readonly type: 'leave' }
   /** The leave was announced to the other nodes. */
   | { readonly type: 'leave-finished' }
@@ -57,9 +57,9 @@ const ends = {
 } as const;
 
 /**
- * starting → alive → leaving → left → shutdown, with `restarting` between the loss of a thread and
- * the start of the next. A node that has left is not restarted: it would have to join again to
- * answer other nodes. The output is the {@link LocalNodeEnd}.
+ * The states are starting → alive → leaving → left → shutdown. The node is `restarting` between the crash of a thread
+ * and the start of the next. A node that has left is not restarted, because it would have to join again to answer other
+ * nodes. The output is the {@link LocalNodeEnd}.
  */
 export const localNodeMachine = setup({
   types,

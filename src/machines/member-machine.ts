@@ -34,7 +34,7 @@ export type MemberMachineEvent =
   | { readonly type: 'node-gone' }
   | { readonly type: 'leave-intent'; readonly time: LamportTime }
   | { readonly type: 'join-intent'; readonly time: LamportTime }
-  /** The member has been gone for longer than such members are kept. */
+  /** The member has been gone for longer than the retention time. */
   | { readonly type: 'reap' }
   /** A leave intent asked to remove the record at once. */
   | { readonly type: 'prune' };

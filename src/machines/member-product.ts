@@ -15,9 +15,8 @@ export interface MemberPair {
 }
 
 /**
- * All pairs that can occur, out of 25. A node that is gone for SWIM is gone for Serf as well. A
- * node that is up is a present member, unless its record was pruned (`none`) while SWIM still knows
- * the node.
+ * The pairs of states that can occur, out of 25. A node that is gone for SWIM is also gone for Serf. A node that is up
+ * is a member, unless its record was pruned (`none`) while SWIM still knows the node.
  */
 export const reachablePairs: readonly MemberPair[] = [
   { node: 'unknown', member: 'none' },
@@ -46,17 +45,16 @@ export function isReachable(pair: MemberPair): boolean {
 }
 
 /**
- * The status that users see for a pair; `undefined` if Serf does not know the member, which users
- * then do not see.
+ * The status that users see for a pair. `undefined` if Serf does not know the member; users then do not see the member
+ * at all.
  */
 export function statusOf(pair: MemberPair): MemberStatus | undefined {
   return pair.member === 'none' ? undefined : memberStatus(pair.node, pair.member);
 }
 
 /**
- * The event for the member machine that follows from a fact of the node machine, if any. The engine
- * adds the intent to `node-joined`, and itself sends `node-updated` when an alive message changes
- * the tags.
+ * The event for the member machine that follows from a fact of the node machine, if any. The engine adds the intent to
+ * `node-joined`. It also sends `node-updated` when an alive message changes the tags.
  */
 export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {

@@ -17,9 +17,9 @@ export interface NodeMachineContext {
  */
 export type NodeMachineEvent =
   /**
-   * An alive message. `addressChanged`: it has another address than the known one. `mayMove`: the
-   * new address is acceptable, because the node had left, or had failed and either did not answer
-   * at the known address or did so long enough ago.
+   * An alive message. `addressChanged`: its address differs from the known one. `mayMove`: the new address is
+   * acceptable. That is the case if the node had left. It is also the case if the node had failed, either long ago or
+   * without answering at its old address.
    */
   | {
       readonly type: 'alive';
@@ -27,9 +27,9 @@ export type NodeMachineEvent =
       readonly addressChanged: boolean;
       readonly mayMove: boolean;
     }
-  /** A suspect message. `isNewAccuser`: the accuser is a new one in this suspicion. */
+  /** A suspect message. `isNewAccuser`: its sender does not count towards this suspicion yet. */
   | { readonly type: 'suspect'; readonly incarnation: number; readonly isNewAccuser: boolean }
-  /** A dead message. `isOwn`: sent by the node itself, so it leaves. */
+  /** A dead message. `isOwn`: the node has sent it about itself, which means that it leaves. */
   | { readonly type: 'dead'; readonly incarnation: number; readonly isOwn: boolean }
   /** Nobody refuted the suspicion of this incarnation in time. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }

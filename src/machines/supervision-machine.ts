@@ -1,12 +1,13 @@
 /** Decides whether and when a dead worker thread is restarted. */
 
 import { assign, setup } from 'xstate';
+import { backOffMs } from '../model/back-off.ts';
 
 export type SupervisionState = 'starting' | 'running' | 'backing-off' | 'given-up' | 'stopped';
 
 /** The options of the supervisor. */
 export interface SupervisionOptions {
-  /** Restarts allowed within any `windowMs`; after one more loss, the supervisor gives up. */
+  /** The most restarts within any `windowMs`. After one more crash, the supervisor gives up. */
   readonly restartsMax: number;
   readonly windowMs: number;
   /** Delay before the first restart; doubles with each further loss in the window. */
@@ -50,9 +51,9 @@ const types = {} as {
 };
 
 /**
- * starting → running, and back through `backing-off` when the worker is lost. A failed first start
- * is not repeated: the caller must learn the reason, such as a port in use or a foreign address.
- * The machine has no timer: its driver waits for `context.backoffMs` and sends `backoff-elapsed`.
+ * Goes from `starting` to `running`. When the worker crashes, it goes through `backing-off` to `starting` again. A
+ * failed first start is not retried, because the caller must learn the reason, such as a port that is in use. The
+ * machine has no timer: its driver waits for `context.backoffMs` and then sends `backoff-elapsed`.
  */
 export const supervisionMachine = setup({
   types,
@@ -109,6 +110,6 @@ function afterLoss(
   loss: { readonly at: number; readonly reason: string },
 ): Partial<SupervisionContext> {
   const lostAt = lossesAfter(context, loss.at);
-  const backoffMs = Math.min(context.backoffMsMax, context.backoffMsMin * 2 ** (lostAt.length - 1));
-  return { lostAt, backoffMs, reason: loss.reason };
+  const { backoffMsMin: firstMs, backoffMsMax: maxMs } = context;
+  return { lostAt, backoffMs: backOffMs(lostAt.length, { firstMs, maxMs }), reason: loss.reason };
 }

@@ -11,7 +11,7 @@ import type { Context } from '../context.ts';
 
 const { nameBytesMax, outputsBytesMax } = catalogueBounds;
 
-/** The limits, reduced to what a message can carry. */
+/** The configured limits, lowered where a message cannot carry that much. */
 export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
   return {
     ...limits,

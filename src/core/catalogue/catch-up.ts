@@ -1,8 +1,7 @@
 /**
- * Knows of which peers the services are known here, and answers the commands that wait for that.
- * Having no services of a peer does not mean that it has none, and the node that is asked may be a
- * newcomer itself. So an answer to a complete pull names the owners that it cannot speak for, and
- * these are asked in turn.
+ * Tracks the peers whose services are still unknown, and answers the commands that wait for those services. The peer
+ * that answers a pull may be a newcomer with incomplete knowledge. So its answer names the owners that it is unsure
+ * about, and this node then asks those owners.
  */
 
 import type { OwnerHead } from '../../model/catalogue-message.ts';
@@ -13,12 +12,15 @@ import type { CatalogueState } from './state.ts';
 /** Failed pulls after which a peer is no longer waited for. */
 const failuresMax = 3;
 
-/** Releases before 0.3.0 do not say whom they cannot speak for. So many of their answers are taken for all. */
+/**
+ * Versions before 0.3.0 do not name the owners that they are unsure about. This many of their answers count as
+ * complete.
+ */
 const olderAnswersWanted = 2;
 
 /**
- * After this time, or that of one stream if it is longer, pushes and digests have brought what a peer had.
- * So it also bounds the wait for a peer that hangs.
+ * The longest wait for a peer, unless the stream timeout is longer. By then, pushes and digests have delivered the
+ * services of a working peer.
  */
 const settleMsMin = 10_000;
 
@@ -33,9 +35,9 @@ interface Unknown {
 export interface Coverage {
   /** The owners that the pull listed. */
   readonly asked: readonly OwnerHead[];
-  /** Those of them whose services it may lack; `undefined` in answers of releases before 0.3.0. */
+  /** The owners whose services may be missing from the answer; `undefined` in answers of versions before 0.3.0. */
   readonly unsure: readonly string[] | undefined;
-  /** Owners of which only a part came. */
+  /** The owners of which only the narrow part arrived. */
   readonly narrowed: readonly string[];
 }
 
@@ -43,7 +45,7 @@ export class CatalogueCatchUp {
   readonly #state: CatalogueState;
   readonly #pulls: CataloguePulls;
   readonly #unknown = new Map<string, Unknown>();
-  /** The commands that wait, each with the peers that were unknown when it came. */
+  /** The waiting commands. Each has the peers whose services were unknown when the command arrived. */
   readonly #waiting = new Map<number, readonly string[]>();
   #isArmed = false;
 
@@ -70,7 +72,7 @@ export class CatalogueCatchUp {
     );
   }
 
-  /** Answers the command when the services of all present peers are known, or cannot be had. */
+  /** Answers the command once the services of each current peer are known, or could not be fetched. */
   wait(command: number): void {
     this.#waiting.set(command, [...this.#unknown.keys()]);
     this.proceed();
@@ -100,7 +102,7 @@ export class CatalogueCatchUp {
     this.proceed();
   }
 
-  /** Answers the commands that need not wait any longer, and asks a peer for the others. */
+  /** Answers the commands that are complete, and starts a pull for the remaining ones. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

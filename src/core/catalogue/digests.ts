@@ -1,7 +1,6 @@
 /**
- * Compares the catalogue with random peers, to find changes that no push delivered: first hashes,
- * then the heads of the owners that differ, then the missing data. The cost does not depend on the
- * number of changes.
+ * Compares the catalogue with random peers, to find changes that no push has delivered. The peers exchange hashes, then
+ * the heads of the owners that differ, then the missing data. The cost does not depend on the number of changes.
  */
 
 import type { Address } from '../../model/address.ts';
@@ -18,9 +17,9 @@ const digestEveryGossips = 5;
 /** Packets in answer to one message; larger answers go over a stream. */
 const answerPacketsMax = 4;
 
-/** About how many nodes compare with a returned member at once. */
+/** Roughly how many nodes compare their catalogue with a member that has returned. */
 const comparersWanted = 3;
-/** Maximum delay of that comparison, which is random. */
+/** The comparison waits for a random delay of at most this long. */
 const comparisonDelayMsMax = 300;
 /**
  * Returned members that can wait for their comparison; further ones are left to the regular
@@ -55,8 +54,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Plans a comparison with a returned member, so that changes missed by either side need not wait
-   * for a random digest.
+   * Schedules a comparison with a member that has returned, so that both sides get their missed changes before the next
+   * regular digest.
    */
   memberReturned(name: string): void {
     if (this.#returned.size >= returnedMax) return;
@@ -72,8 +71,7 @@ export class CatalogueDigests {
     const back = [...this.#returned].filter((name) => peers.has(name));
     this.#returned.clear();
     const peer = back[randomInteger(ctx.random, Math.max(1, back.length))];
-    // If one of many members is back, only a few nodes compare with it. If many are back, more
-    // nodes do.
+    // The more members have returned, the more likely this node is to compare with one of them.
     if (peer === undefined || ctx.random() * peers.size > comparersWanted * back.length) return;
     this.#compareWith(peer);
   }
@@ -88,14 +86,14 @@ export class CatalogueDigests {
     if (heads.length === 0) return;
     const packets = this.#noticePackets(heads, false);
     const peer = peers.at(from);
-    // A stranger gets one packet at most: an address can be forged.
+    // An unknown sender gets at most one packet, because its address may be forged.
     const packetsMax = peer === undefined ? 1 : answerPacketsMax;
     if (packets.length <= packetsMax) return this.#send(from, packets);
     if (peer !== undefined) return this.#pulls.compare(peer, heads);
     return this.#send(from, [packets[randomInteger(ctx.random, packets.length)] as Uint8Array]);
   }
 
-  /** Takes a node's heads: pulls what is newer there, and answers with what is newer here. */
+  /** Handles the heads of another node: pulls the owners that are newer there, and sends those that are newer here. */
   noticed({ heads, isReply }: CatalogueNotice, from: Address): void {
     const { catalogue, peers } = this.#state;
     const peer = peers.at(from);
@@ -125,8 +123,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Sends the owed deltas as far as they fit into the packets; of the rest only the heads, so that
-   * the node pulls them.
+   * Sends as many of the missing deltas as fit into the packets. For the rest it sends only the heads, so that the
+   * other node pulls them.
    */
   #answer(
     to: Address,
@@ -159,7 +157,7 @@ export class CatalogueDigests {
     this.#send(to, this.#noticePackets(announced, true).slice(0, room));
   }
 
-  /** Heads as messages of at most one packet each. */
+  /** Splits heads into messages that each fit into one packet. */
   #noticePackets(heads: readonly OwnerHead[], isReply: boolean): Uint8Array[] {
     const state = this.#state;
     const { codec } = state.ctx;

@@ -169,7 +169,7 @@ export class OpenCatalogue implements CatalogueView {
   fire({ task, put }: Extract<Timer, { kind: 'catalogue' }>): void {
     const state = this.#state;
     if (task === 'catch-up') return this.catchUp.due();
-    // A node that has left sends nothing on its own, but still answers requests.
+    // A node that has left starts no traffic, but still answers requests.
     if (state.ctx.localState === 'left') return undefined;
     switch (task) {
       case 'push':
@@ -229,8 +229,8 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Warns about services that are left out here, because a limit is lower here than at their owner.
-   * Users would hardly find the reason by themselves.
+   * Warns that services are left out because a limit is lower on this node than on their owner. Without the warning,
+   * users would hardly find the cause.
    */
   #warnOfLeftOut(owner: string): void {
     const { ctx, catalogue } = this.#state;
@@ -244,7 +244,10 @@ export class OpenCatalogue implements CatalogueView {
     ctx.noteThrottled('warn', text, { name: owner, services, limits }, owner);
   }
 
-  /** Called when a peer sends this node's services back without the wide ones. It can only count what it lacks. */
+  /**
+   * Called when a peer sends this node's services back without the wide entries. Such a peer runs an older version and
+   * cannot warn by itself.
+   */
   #warnOfOlderPeer(name: string | undefined): void {
     const text =
       'a member of a release before 0.3.0 lacks some services of this node, which exceed its limits: upgrade it';
@@ -258,10 +261,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /**
-   * Notifies an owner that came back with an older epoch than it left with: it has to start a newer
-   * one.
-   */
+  /** Tells an owner to start a newer epoch, because it has come back with an older epoch than it left with. */
   #notifyOwner(head: OwnerHead): void {
     const state = this.#state;
     const { now } = state.ctx;
@@ -278,7 +278,7 @@ export class OpenCatalogue implements CatalogueView {
     if (this.#state.ctx.isSelf(name)) return undefined;
     switch (fact.kind) {
       case 'node-joined': {
-        // If its services are still known, the member had not left but was cut off.
+        // If the member's services are still known, it was only cut off and had not left.
         const isBack = this.#state.catalogue.head(name) !== undefined;
         this.#refresh(name);
         return isBack ? this.#digests.memberReturned(name) : undefined;
@@ -345,8 +345,7 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Restores what the main thread knew before the engine was lost, except for owners that have
-   * announced a newer epoch.
+   * Restores what the main thread knew before the engine crashed, except for owners that have announced a newer epoch.
    */
   #restore(known: readonly OwnerDelta[]): void {
     const { ctx, catalogue } = this.#state;
@@ -366,7 +365,7 @@ export class OpenCatalogue implements CatalogueView {
 }
 
 /**
- * The epoch to start with: never lower than one that was announced or that the main thread knows.
+ * The epoch to start with. It is never lower than an epoch that this node has announced, or that the main thread knows.
  */
 function epochOf(ctx: Context, { epoch, resume }: CatalogueStart): number {
   if (resume === undefined) return epoch;

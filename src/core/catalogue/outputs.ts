@@ -11,9 +11,7 @@ import { isLive } from '../context.ts';
 import type { ExchangeFailure } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
-/**
- * Requests that can wait for the outputs of this node's checks at once; further ones get no answer.
- */
+/** How many requests can wait for check outputs at once. Further requests get no answer. */
 const requestsMax = 256;
 
 export class CatalogueOutputs {

@@ -69,9 +69,9 @@ export class CataloguePeers {
   }
 
   /**
-   * The peer for transmission number `step` of a change, counted from 1, along the ring. If all
-   * nodes follow the same steps, every node is reached. `undefined` if there is no common ring now,
-   * or if that peer is gone: then any peer will do.
+   * The peer on the ring that gets transmission number `step` (from 1) of a change. If all nodes follow the same steps,
+   * every node is reached. Returns `undefined` if there is no common ring or that peer is gone; the caller may then
+   * choose any peer.
    */
   next({
     step,

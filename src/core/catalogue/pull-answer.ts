@@ -11,10 +11,13 @@ import type {
 import { randomInteger } from '../../model/random.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Size of an answer. It has complete owners only; the next digest finds those that did not fit. */
+/**
+ * The size limit of an answer. An answer has only complete owners, and the next digest finds the owners that did not
+ * fit.
+ */
 const answerBytesMax = 16 * 1024 * 1024;
 
-/** `isKnown`: whether the services of a member have arrived here, if it has any. */
+/** `isKnown` says whether this node has received a member's services, or knows that the member has none. */
 export function answerToPull(
   state: CatalogueState,
   pull: CataloguePull,
@@ -37,7 +40,7 @@ function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull)
   const { catalogue, ctx } = state;
   const asked = new Map(heads.map((head) => [head.owner, head]));
   const owners = isComplete ? [...catalogue.logs.keys()] : [...asked.keys()];
-  // Starts at a random owner, so that it is not always the same ones that do not fit.
+  // Starts at a random owner, so that different owners are omitted each time.
   const start = randomInteger(ctx.random, Math.max(1, owners.length));
   const deltas: OwnerDelta[] = [];
   let bytesFree = answerBytesMax;
@@ -47,7 +50,7 @@ function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull)
     const delta = owedDelta(state, owner, asked.get(owner));
     if (delta === undefined) continue;
     const bytes = ctx.codec.deltaBytes(delta);
-    // The notice of wide entries counts as one more.
+    // The notice of wide entries counts as one more entry.
     const entries = delta.entries.length + 1;
     if (bytes > bytesFree || entries > entriesFree) continue;
     bytesFree -= bytes;

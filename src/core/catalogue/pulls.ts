@@ -17,8 +17,8 @@ const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * How long an owner is not pulled again after an answer that was larger than a packet: the larger, the longer. Without
- * this rest, all nodes would pull without pause for as long as an owner goes on registering.
+ * After an answer that was larger than a packet, its owner is not pulled again for a while; the pause grows with the
+ * answer. Otherwise all nodes would pull nonstop while an owner keeps registering.
  */
 const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
@@ -49,7 +49,7 @@ interface Started extends Running {
 export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
   /** The heads that were sent, if the pull was a complete one. */
   readonly asked: readonly OwnerHead[] | undefined;
-  /** Whether to push the deltas on. What a complete pull or a comparison brings, most nodes have. */
+  /** Whether to push the deltas on. Most nodes already have what a complete pull or a comparison brings. */
   readonly shouldForward: boolean;
 }
 
@@ -59,7 +59,7 @@ export class CataloguePulls {
   readonly #wanted = new Map<string, Wanted>();
   readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
-  /** The owners that rest, with the time until which they do. */
+  /** The owners that must not be pulled for now, each with the end of its pause. */
   readonly #resting = new Map<string, number>();
   #completeLeft = completePulls;
   #isArmed = false;
@@ -85,7 +85,7 @@ export class CataloguePulls {
     if (isStarted && this.#completeLeft > 0) this.#askedForAll.add(peer);
   }
 
-  /** Requests a newer version of an owner, from `peer` if it is one. */
+  /** Requests a newer version of an owner, preferably from `peer`. */
   want(head: OwnerHead, peer: string | undefined): void {
     const state = this.#state;
     if (!state.catalogue.isWanted(head, state.ctx.now)) return;

@@ -1,10 +1,10 @@
 /**
- * Pushes changes of the catalogue in packets: one round at once, then one per gossip interval, as
- * often as memberlist sends a broadcast, along a ring that leaves nobody out. Own changes come
- * first. A change that does not fit into a packet is only announced.
+ * Pushes changes of the catalogue in packets. The first round is sent at once, and then one round per gossip interval.
+ * A change is sent as often as memberlist sends a broadcast, along a ring that reaches every node. This node's own
+ * changes come first. A change that does not fit into a packet is only announced.
  *
- * When a fleet starts, the first states of its owners, the _bulk_, are far more than the budget carries. They get
- * only a part of it, so that changes overtake them; digests fetch the rest on streams.
+ * When a fleet starts, the first states of all owners (the _bulk_) far exceed the budget. The bulk may use only a part
+ * of the budget, so that later changes overtake it. Digests fetch the rest on streams.
  */
 
 import type { EncodedPush, PendingPush } from '../../catalogue/pending-pushes.ts';
@@ -12,13 +12,10 @@ import { Ticker } from '../ticker.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/**
- * Maximum delay of the first push, which is random; changes that happen together are thus sent
- * together.
- */
+/** The first push waits for a random delay of at most this long, so that changes made together are sent together. */
 const firstPushMsMax = 15;
 
-/** First states of other owners that wait to be pushed; beyond this, the most-sent and oldest are dropped. */
+/** How many first states of other owners can wait to be pushed. Beyond this, the most-sent and oldest are dropped. */
 const bulkMax = 64;
 
 export class CataloguePush {
@@ -39,7 +36,7 @@ export class CataloguePush {
     this.#rounds.start(this.#state.ctx);
   }
 
-  /** Starts to push the changes of an owner after version `from` (0: its complete state). */
+  /** Starts pushing the changes of an owner after version `from`. With 0, it pushes the complete state. */
   spread(owner: string, from: number): void {
     const state = this.#state;
     state.pendingPushes.add(owner, from);
@@ -130,7 +127,7 @@ export class CataloguePush {
     return this.#areOthersFirst ? [...others, own] : [own, ...others];
   }
 
-  /** The encoded changes of an owner; only its head if they are too large for a packet. */
+  /** The encoded changes of an owner, or only its head if the changes do not fit into a packet. */
   #encoded(push: PendingPush): EncodedPush | undefined {
     const { catalogue, packetBytesMax, ctx } = this.#state;
     const head = catalogue.head(push.owner);

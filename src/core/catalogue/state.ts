@@ -57,7 +57,7 @@ export class CatalogueState {
     return this.budget.available(this.ctx.now) > 0;
   }
 
-  /** Whether more than half of the burst is left. The other half is kept for changes. */
+  /** Whether more than half of the burst budget is left. The other half is reserved for changes. */
   get hasBudgetForBulk(): boolean {
     return this.budget.available(this.ctx.now) > this.catalogue.limits.burstBytesMax / 2;
   }
@@ -88,7 +88,7 @@ export class CatalogueState {
     this.budget.spend(bytes, this.ctx.now);
   }
 
-  /** The address of a peer; `undefined` if it is not one, or no longer. */
+  /** The address of a peer; `undefined` if the member is not a peer now. */
   addressOf(peer: string): Address | undefined {
     const member = this.peers.has(peer) ? this.ctx.members.get(peer) : undefined;
     return member === undefined ? undefined : { ip: member.ip, port: member.port };

@@ -1,6 +1,6 @@
 /**
- * Compares the catalogue on a stream with peers from which no packet comes. Where a network lets only
- * TCP through, members stay alive by their stream probes, but no push and no digest arrives.
+ * Compares the catalogue over TCP with peers from which no packets arrive. If a network blocks UDP, members stay alive
+ * through their TCP probes, but pushes and digests are lost.
  */
 
 import { pushPullIntervalMs } from '../scaling.ts';
@@ -8,8 +8,8 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Digest intervals without any packet after which packets count as blocked. One digest is expected in
- * each, so by chance this happens once in 22,000 times.
+ * UDP counts as blocked after this many digest intervals without a packet. On average one digest arrives per interval,
+ * so a false alarm has a chance of 1 in 22,000.
  */
 const silentTicksMax = 10;
 
@@ -33,8 +33,8 @@ export class StreamFallback {
   }
 
   /**
-   * Called at each digest. A node that gets no packets at all compares in place of each digest. Any other
-   * does so as often as it exchanges its members, for packets may be blocked between two parts of a cluster.
+   * Called at each digest. A node that receives no packets at all compares over TCP every time. Other nodes do so once
+   * per push/pull interval, because UDP may be blocked between two parts of a cluster.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;

@@ -1,13 +1,6 @@
 /**
- * Connects the catalogue to the engine (docs/internals/REGISTRY-PROTOCOL.md). Until it is opened, its
- * messages are dropped like those of an unknown type.
- *
- * Rejected: A digest in a tag: a `member-update` on each Go node with each change. User events: 1.2
- * KB, no repair, and Go handlers would fire. CRDT maps that anyone may write: conflict-free is not
- * ghost-free.
- *
- * Reconsider user events as a second carrier for networks in which our nodes cannot reach each
- * other but Go nodes could relay.
+ * Connects the catalogue to the engine (docs/internals/REGISTRY-PROTOCOL.md, and adr/0008 for the reasons). Until the
+ * catalogue is opened, its messages are dropped like messages of an unknown type.
  */
 
 import type { CatalogueStart } from '../../catalogue/settings.ts';
