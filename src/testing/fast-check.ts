@@ -3,7 +3,7 @@
  * Shrinking leads to fewer servers, fewer faults, and shorter waits.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
 import { optionError } from '../node/option-values.ts';
