@@ -91,7 +91,9 @@ export class AgentOffers implements CopyTarget {
   async #update(id: string, change: ServiceChange): Promise<void> {
     const input = { ...this.#inputs.get(id), ...change } as ServiceInput; // Registered before.
     await this.#change(id, input);
-    this.#inputs.set(id, input);
+    // `null` resets a field in an update, but is not valid in a later registration.
+    const fields = Object.entries(input).filter(([, value]) => value !== null);
+    this.#inputs.set(id, Object.fromEntries(fields) as unknown as ServiceInput);
   }
 
   async #change(id: string, input: ServiceInput): Promise<void> {
@@ -152,20 +154,21 @@ export class AgentOffers implements CopyTarget {
   }
 
   async #renewAll(): Promise<void> {
-    for (const [id, input] of this.#inputs) {
+    for (const id of this.#inputs.keys()) {
       try {
         await this.#client.ask('folkmoot-report', { id, check: lifeCheck, status: 'passing' });
       } catch (error) {
         // Without a connection, the next renewal tries again.
         if (!isRefused(error)) return;
-        await this.#registerAgain(id, input);
+        await this.#registerAgain(id);
       }
     }
   }
 
   /** Registers a service that the agent has lost, either in a restart or because its TTL expired. */
-  async #registerAgain(id: string, input: ServiceInput): Promise<void> {
-    if (!this.#inputs.has(id)) return;
+  async #registerAgain(id: string): Promise<void> {
+    const input = this.#inputs.get(id);
+    if (input === undefined) return;
     try {
       await this.#put(id, input);
     } catch {

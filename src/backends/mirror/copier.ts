@@ -22,6 +22,11 @@ interface Kept {
   readonly input: ServiceInput;
   /** When all checks of the copy were last reported. */
   readonly reportedAt: number;
+  /**
+   * Set from the start of a write until it succeeds: the copy as written, or `null` for a deregistration. The target
+   * may have applied a write that failed, so `input` no longer says what the target has.
+   */
+  readonly pending?: ServiceInput | null;
 }
 
 export interface CopierOptions {
@@ -68,7 +73,7 @@ export class Copier {
 
   /** Deregisters these copies and keeps the others. */
   async drop(ids: ReadonlySet<string>): Promise<void> {
-    const kept = [...this.#kept].filter(([id]) => !ids.has(id));
+    const kept = [...this.#kept].filter(([id, { pending }]) => !ids.has(id) && pending !== null);
     return this.keep(new Map(kept.map(([id, { input }]) => [id, input])));
   }
 
@@ -93,26 +98,39 @@ export class Copier {
 
   /** Resolves to the reason if the write fails. */
   async #writeOne(id: string): Promise<string | undefined> {
-    const { offers, now } = this.#options;
-    const kept = this.#kept.get(id);
     const input = this.#wanted.get(id);
     try {
-      if (input === undefined) {
-        await kept?.offer.deregister();
-        this.#kept.delete(id);
-      } else if (kept === undefined) {
-        const orphan = this.#orphans.get(endpointKey({ address: '', port: 0, ...input }));
-        const offer = await offers.register(input, orphan);
-        this.#kept.set(id, { offer, input, reportedAt: now() });
-      } else {
-        const isDue = now() - kept.reportedAt >= reportAgainMs;
-        await change(kept, input, isDue);
-        this.#kept.set(id, { ...kept, input, reportedAt: isDue ? now() : kept.reportedAt });
-      }
+      // A deregistration that has begun is finished first, even if the copy is wanted again.
+      if (input === undefined || this.#kept.get(id)?.pending === null) await this.#deregister(id);
+      if (input !== undefined) await this.#put(id, input);
       return undefined;
     } catch (error) {
       return reasonOf(error);
     }
+  }
+
+  async #deregister(id: string): Promise<void> {
+    const kept = this.#kept.get(id);
+    if (kept === undefined) return;
+    this.#kept.set(id, { ...kept, pending: null });
+    await kept.offer.deregister();
+    this.#kept.delete(id);
+  }
+
+  async #put(id: string, input: ServiceInput): Promise<void> {
+    const { offers, now } = this.#options;
+    const kept = this.#kept.get(id);
+    if (kept === undefined) {
+      const orphan = this.#orphans.get(endpointKey({ address: '', port: 0, ...input }));
+      const offer = await offers.register(input, orphan);
+      this.#kept.set(id, { offer, input, reportedAt: now() });
+      return;
+    }
+    const { offer, pending, reportedAt } = kept;
+    const isDue = pending !== undefined || now() - reportedAt >= reportAgainMs;
+    this.#kept.set(id, { ...kept, pending: { ...pending, ...input } });
+    await change(kept, input, isDue);
+    this.#kept.set(id, { offer, input, reportedAt: isDue ? now() : reportedAt });
   }
 
   /** Logs each new reason once, with the id of one affected copy as an example. */
@@ -132,14 +150,14 @@ export class Copier {
 }
 
 async function change(
-  { offer, input: before }: Kept,
+  { offer, input: before, pending }: Kept,
   input: ServiceInput,
   isReportDue: boolean,
 ): Promise<void> {
-  if (!isDeepStrictEqual(definitionOf(before), definitionOf(input))) {
+  if (pending !== undefined || !isDeepStrictEqual(definitionOf(before), definitionOf(input))) {
     const { service: _service, id: _id, ...fields } = input;
     // `null` resets a field that the copy no longer has.
-    const lost = Object.keys(before).filter((name) => !(name in input));
+    const lost = Object.keys({ ...before, ...pending }).filter((name) => !(name in input));
     await offer.update({ ...Object.fromEntries(lost.map((name) => [name, null])), ...fields });
   }
   const told = statusesOf(before);
