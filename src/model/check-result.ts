@@ -44,6 +44,15 @@ export function judgeResult(said: unknown): CheckJudgement {
   return { status, output: hasOutput ? textOf(said.output) : output };
 }
 
+/** Calls a check function and interprets its result. If the function throws, the result is critical. */
+export async function judgeCall(call: () => unknown): Promise<CheckJudgement> {
+  try {
+    return judgeResult(await call());
+  } catch (error) {
+    return { status: 'critical', output: reasonOf(error) };
+  }
+}
+
 function judgeWord(said: unknown): CheckJudgement {
   const status = checkStatusOf(said);
   if (status === 'passing' || status === 'warning') return { status, output: '' };

@@ -1,6 +1,7 @@
 /** Refuses unknown options by name, and suggests the one that was probably meant. */
 
 import { FolkmootError } from './error.ts';
+import { optionError } from './option-error.ts';
 
 /** Throws `ERR_OPTION` for an unknown option name. Otherwise a typo would silently leave the default in effect. */
 export function refuseUnknown(group: string, input: object, known: readonly string[]): void {
@@ -13,6 +14,19 @@ export function refuseUnknown(group: string, input: object, known: readonly stri
     const message = `There is no option ${option}. ${remedy}`;
     throw new FolkmootError('ERR_OPTION', message, { option, value: undefined });
   }
+}
+
+/** Returns the fields of an option that is an object. Throws `ERR_OPTION` for other values and for unknown fields. */
+export function fieldsOf<Name extends string>(
+  option: string,
+  input: unknown,
+  { known, example }: { readonly known: readonly Name[]; readonly example: string },
+): Readonly<Partial<Record<Name, unknown>>> {
+  if (typeof input !== 'object' || input === null) {
+    throw optionError(option, input, `Give an object such as ${example}.`);
+  }
+  refuseUnknown(option, input, known);
+  return input as Partial<Record<Name, unknown>>; // Any field may be missing, or have any value.
 }
 
 /**

@@ -21,3 +21,8 @@ export interface StatusChange {
 export function lifecycleStateOf(member: Member | undefined): LifecycleState {
   return member === undefined || member.memberState === 'none' ? 'none' : member.status;
 }
+
+/** Whether a member with this status is still running, as far as this node knows. */
+export function isLive(status: LifecycleState | undefined): boolean {
+  return status === 'alive' || status === 'suspect' || status === 'leaving';
+}

@@ -1,5 +1,6 @@
 /** Makes waits abortable with an `AbortSignal`. */
 
+import { Deferred } from '../model/deferred.ts';
 import { optionError } from '../model/option-error.ts';
 
 /** The options of calls that wait for something. */
@@ -30,20 +31,12 @@ export async function abortable<T>(promise: Promise<T>, signal?: AbortSignal): P
   // After an abort, a later failure of the promise must not become an unhandled rejection.
   promise.catch(() => undefined);
   admitSignal(signal);
-  let forget = (): void => undefined;
-  const aborted = new Promise<never>((_resolve, reject) => {
-    const onAbort = (): void => {
-      // oxlint-disable-next-line prefer-promise-reject-errors -- The reason is the caller's own.
-      reject(signal.reason);
-    };
-    signal.addEventListener('abort', onAbort, { once: true });
-    forget = () => {
-      signal.removeEventListener('abort', onAbort);
-    };
-  });
+  const aborted = new Deferred<never>();
+  const onAbort = (): void => aborted.reject(signal.reason);
+  signal.addEventListener('abort', onAbort, { once: true });
   try {
-    return await Promise.race([promise, aborted]);
+    return await Promise.race([promise, aborted.promise]);
   } finally {
-    forget();
+    signal.removeEventListener('abort', onAbort);
   }
 }

@@ -7,11 +7,14 @@ import { observed } from '../system/operations.ts';
 import type { OperationInfo } from '../system/operations.ts';
 import { processNow } from '../system/process-now.ts';
 import type { ReceivedQuery } from '../core/output.ts';
+import { errorCode } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Commander } from './pending-commands.ts';
 import type { QueryDefinition } from './definitions.ts';
+import { nameOf } from './definitions.ts';
 import type { Inbox } from './inbox.ts';
 import type { NodeLogger } from './logger.ts';
+import type { NodeParts } from './node-parts.ts';
 import { optionError } from './option-values.ts';
 import { encodeFor, payloadBytes } from './payload-codec.ts';
 import type { PayloadInput } from './payload-codec.ts';
@@ -81,16 +84,16 @@ export class Answers {
   #running = 0;
   readonly query$: Observable<IncomingQuery>;
 
-  constructor(commander: Commander, inbox: Inbox, log: NodeLogger) {
-    this.#commander = commander;
+  constructor({ commands, inbox, options }: NodeParts) {
+    this.#commander = commands;
     this.#inbox = inbox;
-    this.#log = log;
+    this.#log = options.logger;
     this.query$ = inbox.query$.pipe(map((query) => this.#incoming(query, query.payload)));
-    inbox.query$.subscribe((query) => void this.#answer(query)); // Handles all errors itself.
+    inbox.query$.subscribe((query) => void this.#answer(query)); // `#answer` never rejects.
   }
 
   answer(query: AnyQuery | string, handler: AnyHandler): AnswerHandle {
-    const name = typeof query === 'string' ? query : query.name;
+    const name = nameOf('query', query);
     if (typeof handler !== 'function') throw optionError('handler', handler, 'Give a function.');
     if (this.#answerers.has(name)) {
       throw optionError('query', name, 'It has a handler already; unsubscribe that one first.');
@@ -140,7 +143,7 @@ export class Answers {
   }
 
   #failed({ name, from }: ReceivedQuery, error: unknown): void {
-    if (FolkmootError.is(error) && error.code === 'ERR_QUERY_CLOSED') {
+    if (errorCode(error) === 'ERR_QUERY_CLOSED') {
       this.#inbox.count('answersLate');
       this.#log.debug({ query: name, from }, 'a query was answered too late');
       return;

@@ -1,16 +1,17 @@
 /** A bounded queue between a producer and a consumer that iterates asynchronously. */
 
+import { Deferred } from '../model/deferred.ts';
+
 /** An async iterator for a single consumer. All iterators of a queue share the same items. */
 export class BoundedQueue<T> implements AsyncIterableIterator<T> {
   readonly #itemsMax: number;
   readonly #abandoned: () => void;
   #items: T[] = [];
   #taken = 0;
-  readonly #waiting: {
-    resolve(result: IteratorResult<T, undefined>): void;
-    reject(error: unknown): void;
-  }[] = [];
-  #end: { readonly error: unknown; readonly failed: boolean } | undefined;
+  readonly #waiting: Deferred<IteratorResult<T, undefined>>[] = [];
+  #hasEnded = false;
+  /** The error that the consumer still has to get. */
+  #failure: { readonly error: unknown } | undefined;
 
   /** `abandoned` is called when the consumer stops before the end, for example by `break`. */
   constructor(itemsMax: number, abandoned: () => void) {
@@ -20,7 +21,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
 
   /** Adds an item. Returns `false` if the queue is full and drops the item. After the end, it ignores items. */
   push(item: T): boolean {
-    if (this.#end !== undefined) return true;
+    if (this.#hasEnded) return true;
     const waiting = this.#waiting.shift();
     if (waiting !== undefined) {
       waiting.resolve({ done: false, value: item });
@@ -33,12 +34,18 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
 
   /** Ends the queue. The items in it can still be taken. */
   end(): void {
-    this.#finish({ error: undefined, failed: false });
+    this.#hasEnded = true;
+    for (const waiting of this.#waiting.splice(0))
+      waiting.resolve({ done: true, value: undefined });
   }
 
   /** Ends the queue with an error, which the consumer gets after the items in the queue. */
   fail(error: unknown): void {
-    this.#finish({ error, failed: true });
+    if (this.#hasEnded) return;
+    const waiting = this.#waiting.shift();
+    if (waiting === undefined) this.#failure = { error };
+    else waiting.reject(error);
+    this.end();
   }
 
   /** As {@link fail}, but discards the items in the queue. */
@@ -50,22 +57,22 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
 
   async next(): Promise<IteratorResult<T, undefined>> {
     if (this.#taken < this.#items.length) return { done: false, value: this.#take() };
-    if (this.#end === undefined) {
-      return new Promise((resolve, reject) => {
-        this.#waiting.push({ resolve, reject });
-      });
+    if (!this.#hasEnded) {
+      const waiting = new Deferred<IteratorResult<T, undefined>>();
+      this.#waiting.push(waiting);
+      return waiting.promise;
     }
-    const { failed, error } = this.#end;
-    this.#end = { failed: false, error: undefined };
-    if (failed) throw error;
+    const failure = this.#failure;
+    this.#failure = undefined;
+    if (failure !== undefined) throw failure.error;
     return { done: true, value: undefined };
   }
 
   async return(): Promise<IteratorResult<T, undefined>> {
-    const isEarly = this.#end === undefined;
+    const isEarly = !this.#hasEnded;
     this.#items = [];
     this.#taken = 0;
-    this.#finish({ error: undefined, failed: false });
+    this.end();
     if (isEarly) this.#abandoned();
     return { done: true, value: undefined };
   }
@@ -86,17 +93,5 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
       this.#taken = 0;
     }
     return item;
-  }
-
-  #finish(end: { readonly error: unknown; readonly failed: boolean }): void {
-    if (this.#end !== undefined) return;
-    this.#end = end;
-    const [first, ...others] = this.#waiting.splice(0);
-    if (first === undefined) return;
-    if (end.failed) {
-      this.#end = { error: undefined, failed: false };
-      first.reject(end.error);
-    } else first.resolve({ done: true, value: undefined });
-    for (const other of others) other.resolve({ done: true, value: undefined });
   }
 }

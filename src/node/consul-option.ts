@@ -3,8 +3,9 @@
 import { createHash } from 'node:crypto';
 
 import type { ConsulPool } from '../core/consul-pool.ts';
+import { fieldsOf } from '../model/known-options.ts';
 import type { Tags } from '../model/member.ts';
-import { optionError, refuseUnknown } from './option-values.ts';
+import { optionError } from './option-values.ts';
 
 /** The type of the option `consul`. */
 export interface ConsulMemberInput {
@@ -31,17 +32,14 @@ export interface ConsulMembership {
  * @throws FolkmootError `ERR_OPTION`
  */
 export function parseConsul(input: unknown, nodeName: string): ConsulMembership {
-  if (typeof input !== 'object' || input === null) {
-    throw optionError('consul', input, "Give an object such as { datacenter: 'dc1' }.");
-  }
-  refuseUnknown('consul', input, ['datacenter', 'segment', 'nodeId']);
-  const given = new Map<string, unknown>(Object.entries(input));
-  const datacenter = parseDatacenter(given.get('datacenter'));
-  const segment = given.get('segment') ?? '';
+  const known = ['datacenter', 'segment', 'nodeId'] as const;
+  const given = fieldsOf('consul', input, { known, example: "{ datacenter: 'dc1' }" });
+  const datacenter = parseDatacenter(given.datacenter);
+  const segment = given.segment ?? '';
   if (typeof segment !== 'string') {
     throw optionError('consul.segment', segment, 'Give the name of a network segment.');
   }
-  const nodeId = parseNodeId(given.get('nodeId') ?? nodeIdOf(datacenter, nodeName));
+  const nodeId = parseNodeId(given.nodeId ?? nodeIdOf(datacenter, nodeName));
   const tags = { ...fixedTags, dc: datacenter, segment, id: nodeId };
   return { pool: { datacenter, segment }, tags: new Map(Object.entries(tags)) };
 }

@@ -4,10 +4,8 @@ import type { Coordinate } from '../coordinates/coordinate.ts';
 import { nearestFirst, rttMs } from '../coordinates/proximity.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import { FolkmootError } from '../model/error.ts';
-import type { Member } from '../model/member.ts';
-import type { Runtime } from '../workers/runtime.ts';
 import { checkLeniently } from './lenient-options.ts';
-import type { NodeLogger } from './logger.ts';
+import type { NodeParts } from './node-parts.ts';
 import { optionError } from './option-values.ts';
 
 /** A member, and its estimated round-trip time. */
@@ -48,59 +46,38 @@ export interface CoordinateApi {
 /** @deprecated The earlier name of {@link CoordinateApi}. */
 export type PlaceApi = CoordinateApi;
 
-export interface CoordinateLookupOptions {
-  readonly name: string;
-  /** Whether coordinates are learnt at all. */
-  readonly isOn: boolean;
-  readonly members: ReadonlyMap<string, Member>;
-  readonly runtime: Pick<Runtime, 'coordinates'>;
-  readonly log: NodeLogger;
-  /** Rejects unless the node can take commands. */
-  admit(what: string): Promise<void>;
-}
-
-export class CoordinateLookup implements CoordinateApi {
-  readonly #options: CoordinateLookupOptions;
-
-  constructor(options: CoordinateLookupOptions) {
-    this.#options = options;
-  }
-
-  async rtt(a: string, b: string = this.#options.name): Promise<number | undefined> {
-    return rttMs(await this.#view([a, b]), a, b);
-  }
-
-  async nearest(
-    names?: Iterable<string>,
-    options: NearestOptions = {},
-  ): Promise<readonly NearMember[]> {
-    checkLeniently('nearest', options, ['from'], this.#options.log);
-    const { from = this.#options.name } = options;
-    // A string is iterable too, and would be read as one name per character.
-    if (typeof names === 'string') throw optionError('names', names, 'Give a list of names.');
-    const wanted = names === undefined ? this.#others(from) : [...names];
-    const view = await this.#view([from, ...wanted]);
-    const nearest = nearestFirst(view, from, wanted, (name) => name);
-    return nearest.map((name) => ({ name, rttMs: rttMs(view, from, name) }));
-  }
-
-  async coordinate(name: string = this.#options.name): Promise<Coordinate | undefined> {
-    return (await this.#view([name])).get(name);
-  }
-
-  #others(from: string): readonly string[] {
-    const alive = [...this.#options.members.values()].filter(({ status }) => status === 'alive');
-    return alive.map(({ name }) => name).filter((name) => name !== from);
-  }
-
-  async #view(names: readonly string[]): Promise<CoordinateView> {
-    const { isOn, runtime } = this.#options;
+export function coordinatesOf({
+  options,
+  projection,
+  runtime,
+  commands,
+}: NodeParts): CoordinateApi {
+  const { name: self, coordinates: isOn } = options.runtime.engine;
+  const read = async (names: readonly string[]): Promise<CoordinateView> => {
     if (!isOn) {
       const message = 'Coordinates are turned off here: set limits.coordinates to true.';
       const details = { option: 'limits.coordinates', value: false };
       throw new FolkmootError('ERR_OPTION', message, details);
     }
-    await this.#options.admit('read coordinates');
+    await commands.admit('read coordinates', undefined);
     return runtime.coordinates(names);
-  }
+  };
+  const aliveExcept = (from: string): readonly string[] =>
+    [...projection.view.members.values()]
+      .filter(({ name, status }) => status === 'alive' && name !== from)
+      .map(({ name }) => name);
+  return {
+    rtt: async (a, b = self) => rttMs(await read([a, b]), a, b),
+    coordinate: async (name = self) => (await read([name])).get(name),
+    async nearest(names, nearestOptions = {}) {
+      checkLeniently('nearest', nearestOptions, ['from'], options.logger);
+      const { from = self } = nearestOptions;
+      // A string is iterable too, and would be read as one name per character.
+      if (typeof names === 'string') throw optionError('names', names, 'Give a list of names.');
+      const wanted = names === undefined ? aliveExcept(from) : [...names];
+      const view = await read([from, ...wanted]);
+      const nearest = nearestFirst(view, from, wanted, (name) => name);
+      return nearest.map((name) => ({ name, rttMs: rttMs(view, from, name) }));
+    },
+  };
 }

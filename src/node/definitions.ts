@@ -1,5 +1,6 @@
 /** Definitions of user events and queries: their names, and the types of their payloads. */
 
+import { isObject } from '../model/is-object.ts';
 import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from './option-values.ts';
@@ -46,8 +47,7 @@ export function defineEvent<In, Out = In>(
 ): EventDefinition<In, Out>;
 export function defineEvent(name: string, payloads?: Payloads<unknown>): EventDefinition<unknown> {
   demandName(name);
-  const codec = payloads === undefined ? jsonCodec : resolveCodec(payloads);
-  return Object.freeze({ kind: 'event', name, ...codec });
+  return Object.freeze({ kind: 'event', name, ...codecOf(payloads) });
 }
 
 /**
@@ -66,7 +66,11 @@ export function defineQuery<
 ): QueryDefinition<RequestIn, RequestOut, ResponseIn, ResponseOut> {
   demandName(name);
   if (name.startsWith('_serf_')) {
-    throw optionError('name', name, "Names that begin with '_serf_' are the cluster's own.");
+    throw optionError(
+      'name',
+      name,
+      "Names that begin with '_serf_' are reserved for the protocol.",
+    );
   }
   const { request, response } = payloads;
   return Object.freeze({
@@ -77,6 +81,14 @@ export function defineQuery<
   });
 }
 
+/** The name of an event or a query that is given by its name or its definition. Throws `ERR_OPTION` otherwise. */
+export function nameOf(kind: 'event' | 'query', target: unknown): string {
+  const name = isObject(target) && target['kind'] === kind ? target['name'] : target;
+  if (typeof name === 'string') return name;
+  const define = kind === 'event' ? 'defineEvent' : 'defineQuery';
+  throw optionError(kind, target, `Give a name, or the result of ${define}.`);
+}
+
 /** Without a declaration, In and Out are `unknown`, which is the type of parsed JSON. */
 function codecOf<In, Out>(payloads: Payloads<In, Out> | undefined): ResolvedCodec<In, Out> {
   if (payloads !== undefined) return resolveCodec(payloads);
@@ -84,5 +96,5 @@ function codecOf<In, Out>(payloads: Payloads<In, Out> | undefined): ResolvedCode
 }
 
 function demandName(name: unknown): void {
-  if (typeof name !== 'string') throw optionError('name', name, 'Give a text.');
+  if (typeof name !== 'string') throw optionError('name', name, 'Give a string.');
 }

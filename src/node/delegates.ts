@@ -7,11 +7,12 @@ import type {
   Verdict,
 } from '../core/delegate-request.ts';
 import { errorMessage } from '../model/error-message.ts';
+import { fieldsOf } from '../model/known-options.ts';
 import type { Member } from '../model/member.ts';
 import type { MessageToValidate, NameConflict } from './inbox.ts';
 import type { NodeLogger } from './logger.ts';
 import { parseInteger } from '../model/parse-option.ts';
-import { optionError, parseChoice, refuseUnknown } from './option-values.ts';
+import { optionError, parseChoice } from './option-values.ts';
 import { defaultLimits } from './profiles.ts';
 
 /**
@@ -80,16 +81,6 @@ export interface Delegates {
   readonly nameConflict?: ((conflict: NameConflict) => void) | undefined;
 }
 
-const delegateNames = Object.keys({
-  merge: 0,
-  alive: 0,
-  timeoutMs: 0,
-  onTimeout: 0,
-  reconnectTimeoutMs: 0,
-  validateMessage: 0,
-  nameConflict: 0,
-} satisfies Record<keyof Delegates, 0>);
-
 const functions = [
   'merge',
   'alive',
@@ -110,11 +101,12 @@ export function resolveDelegates(input: unknown): {
   readonly delegates: Delegates;
   readonly consults: DelegateSettings;
 } {
-  if (typeof input !== 'object' || input === null) {
-    throw optionError('delegates', input, 'Give an object such as { alive: () => true }.');
-  }
-  refuseUnknown('delegates', input, delegateNames);
-  const delegates: Delegates = input;
+  const known = [...functions, 'timeoutMs', 'onTimeout'] satisfies (keyof Delegates)[];
+  // The values are checked below.
+  const delegates = fieldsOf('delegates', input, {
+    known,
+    example: '{ alive: () => true }',
+  }) as Delegates;
   for (const name of functions) {
     const delegate: unknown = delegates[name];
     if (delegate === undefined || typeof delegate === 'function') continue;

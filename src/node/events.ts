@@ -1,20 +1,20 @@
 /** User events: emitting them to all members, and receiving them. */
 
-import { share } from 'rxjs';
+import { filter, map, share } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { LamportTime } from '../model/lamport.ts';
-import { decodedEvents } from '../streams/user-events.ts';
 import type { UserEvent } from '../streams/user-events.ts';
 import { observed } from '../system/operations.ts';
 import type { OperationInfo } from '../system/operations.ts';
 import { abortable } from './abort.ts';
 import type { WaitOptions } from './abort.ts';
-import type { Commander } from './pending-commands.ts';
 import type { EventDefinition } from './definitions.ts';
-import type { Inbox, InvalidMessage } from './inbox.ts';
+import type { InvalidMessage } from './inbox.ts';
 import { parseBoolean } from '../model/parse-option.ts';
-import { optionError, refuseUnknown } from './option-values.ts';
+import { nameOf } from './definitions.ts';
+import type { NodeParts } from './node-parts.ts';
+import { refuseUnknown } from './option-values.ts';
 import { encodeFor, payloadBytes } from './payload-codec.ts';
 import type { PayloadInput } from './payload-codec.ts';
 
@@ -54,6 +54,7 @@ export interface EventApi {
    * @throws FolkmootError `ERR_OPTION` if `event` is neither a name nor a result of `defineEvent`.
    */
   on<Out>(event: EventDefinition<never, Out>): Observable<UserEvent<Out>>;
+  on(event: string): Observable<UserEvent>;
   /**
    * Emits the messages that were not delivered, because a definition could not decode them or the delegate
    * `validateMessage` refused them. `stats()` counts them too. Completes at shutdown.
@@ -61,59 +62,62 @@ export interface EventApi {
   readonly invalid$: Observable<InvalidMessage>;
 }
 
-export class Events {
-  readonly #commander: Commander;
-  readonly #inbox: Inbox;
+type AnyEvent = EventDefinition<never, unknown>;
+
+export function eventsOf({ commands, inbox }: NodeParts): EventApi {
   /** One stream for each definition, so that each event is decoded, and counted, once. */
-  readonly #streams = new WeakMap<object, Observable<UserEvent<unknown>>>();
+  const streams = new WeakMap<AnyEvent, Observable<UserEvent<unknown>>>();
 
-  constructor(commander: Commander, inbox: Inbox) {
-    this.#commander = commander;
-    this.#inbox = inbox;
-  }
-
-  async emit(
-    event: EventDefinition<never, unknown> | string,
-    payload: unknown,
+  async function emit(
+    event: AnyEvent | string,
+    value?: unknown,
     options: EmitOptions = {},
   ): Promise<EmitResult> {
     refuseUnknown('emit', options, ['coalesce', 'signal']);
     const { signal } = options;
     const coalesce = parseBoolean('coalesce', options.coalesce ?? false);
-    const name = nameOf(event);
-    const bytes =
+    const name = nameOf('event', event);
+    const payload =
       typeof event === 'string'
-        ? payloadBytes(payload)
-        : encodeFor<unknown>(`event ${name}`, event, payload);
-    await this.#commander.admit('emit an event', signal);
-    const command = { kind: 'user-event', name, payload: bytes, coalesce } as const;
+        ? payloadBytes(value)
+        : encodeFor<unknown>(`event ${name}`, event, value);
+    await commands.admit('emit an event', signal);
     const info = (): OperationInfo => ({
       name: `folkmoot event ${name}`,
       kind: 'producer',
       attributes: { 'folkmoot.event': name },
     });
-    const sent = observed(info, () => this.#commander.run(command));
+    const sent = observed(info, () =>
+      commands.run({ kind: 'user-event', name, payload, coalesce }),
+    );
     const { time } = await abortable(sent, signal);
     return { time };
   }
 
-  on<Out>(event: EventDefinition<never, Out>): Observable<UserEvent<Out>> {
-    const known = this.#streams.get(event);
-    // The stream was stored below, for this same definition.
-    if (known !== undefined) return known as Observable<UserEvent<Out>>;
-    const stream = decodedEvents(this.#inbox.event$, event, ({ name, payload }, error) => {
-      this.#inbox.undecodable({ kind: 'user-event', name, payload, from: undefined }, error);
-    }).pipe(share());
-    this.#streams.set(event, stream);
+  function decoded(definition: AnyEvent, event: UserEvent): UserEvent<unknown> | undefined {
+    const { name, payload } = event;
+    try {
+      return { ...event, payload: definition.decode(payload) };
+    } catch (error) {
+      inbox.undecodable({ kind: 'user-event', name, payload, from: undefined }, error);
+      return undefined;
+    }
+  }
+
+  function on(target: AnyEvent | string): Observable<UserEvent<unknown>> {
+    const name = nameOf('event', target);
+    const named$ = inbox.event$.pipe(filter((event) => event.name === name));
+    if (typeof target === 'string') return named$;
+    const stream =
+      streams.get(target) ??
+      named$.pipe(
+        map((event) => decoded(target, event)),
+        filter((event) => event !== undefined),
+        share(),
+      );
+    streams.set(target, stream);
     return stream;
   }
-}
 
-function nameOf(event: unknown): string {
-  if (typeof event === 'string') return event;
-  const isDefinition = typeof event === 'object' && event !== null && 'kind' in event;
-  if (isDefinition && event.kind === 'event' && 'name' in event && typeof event.name === 'string') {
-    return event.name;
-  }
-  throw optionError('event', event, 'Give a name, or what defineEvent made.');
+  return { emit, on: on as EventApi['on'], event$: inbox.event$, invalid$: inbox.invalid$ };
 }

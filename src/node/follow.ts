@@ -46,7 +46,7 @@ const warnEveryFailures = 60;
 interface Run<Peer> {
   /** The latest state of the peer, which the next call gets. */
   peer: Peer;
-  readonly place: string;
+  readonly location: string;
   failures: number;
   /** The call that is running or has returned. `undefined` before the first call and after a failure. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
@@ -80,15 +80,15 @@ export class Followers<Peer> implements Following<Peer> {
   }
 
   /** Reports that the peer `key` exists. If its `location` has changed, the follower is aborted and called again. */
-  present(key: string, place: string, peer: Peer): void {
+  present(key: string, location: string, peer: Peer): void {
     if (this.#stopped.signal.aborted) return;
     const known = this.#runs.get(key);
-    if (known?.place === place) {
+    if (known?.location === location) {
       known.peer = peer;
       return;
     }
     this.gone(key);
-    const run: Run<Peer> = { peer, place, failures: 0, call: undefined, retry: undefined };
+    const run: Run<Peer> = { peer, location, failures: 0, call: undefined, retry: undefined };
     this.#runs.set(key, run);
     void this.#call(key, run); // Never rejects.
   }

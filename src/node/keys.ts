@@ -4,8 +4,9 @@ import type { KeyOperation, KeyReport } from '../core/keyring.ts';
 import { FolkmootError } from '../model/error.ts';
 import { abortable } from './abort.ts';
 import type { WaitOptions } from './abort.ts';
-import type { Commander } from './pending-commands.ts';
 import { parseBoolean } from '../model/parse-option.ts';
+import { callQueue } from './call-queue.ts';
+import type { NodeParts } from './node-parts.ts';
 import { parseKey, refuseUnknown } from './option-values.ts';
 import type { KeyInput } from './option-values.ts';
 import { parseRelayFactor } from './query-options.ts';
@@ -42,65 +43,30 @@ export interface NodeKeys {
   list(options?: KeyOptions): Promise<KeyReport>;
 }
 
-export class Keys implements NodeKeys {
-  readonly #commander: Commander;
-  readonly #isStaged: boolean;
-  #last: Promise<unknown> = Promise.resolve();
-  #waiting = 0;
-
-  /** `isStaged` is `true` while `encryptVerify` still allows unencrypted messages. */
-  constructor(commander: Commander, isStaged = false) {
-    this.#isStaged = isStaged;
-    this.#commander = commander;
-  }
-
-  async install(key: KeyInput, options?: KeyOptions): Promise<KeyReport> {
-    return this.#run('install', parseKey('key', key), options);
-  }
-
-  async use(key: KeyInput, options?: KeyOptions): Promise<KeyReport> {
-    return this.#run('use', parseKey('key', key), options);
-  }
-
-  async remove(key: KeyInput, options?: KeyOptions): Promise<KeyReport> {
-    return this.#run('remove', parseKey('key', key), options);
-  }
-
-  async list(options?: KeyOptions): Promise<KeyReport> {
-    return this.#run('list', new Uint8Array(0), options);
-  }
-
-  async #run(
-    operation: KeyOperation,
-    key: Uint8Array,
-    options: KeyOptions = {},
-  ): Promise<KeyReport> {
+export function keysOf({ commands, options: { runtime } }: NodeParts): NodeKeys {
+  // One operation at a time, because using a key that is still being installed would fail on some members.
+  const inOrder = callQueue(keyOperationsMax, tooMany);
+  const run = async (operation: KeyOperation, input?: KeyInput, options: KeyOptions = {}) => {
+    const key = operation === 'list' ? new Uint8Array(0) : parseKey('key', input);
     refuseUnknown('keys', options, ['relayFactor', 'allowPartial', 'signal']);
     const relayFactor = parseRelayFactor(options.relayFactor);
     const allowPartial = parseBoolean('allowPartial', options.allowPartial ?? false);
     const { signal } = options;
-    if (this.#isStaged) throw staged();
-    const result = this.#inOrder(async () => {
-      await this.#commander.admit('change keys', signal);
-      return this.#commander.run({ kind: 'keys', operation, key, relayFactor });
+    if (runtime.keyStage !== undefined) throw staged();
+    const result = inOrder(async () => {
+      await commands.admit('change keys', signal);
+      return commands.run({ kind: 'keys', operation, key, relayFactor });
     });
     const report = await abortable(result, signal);
     if (!allowPartial) demandSuccess(report);
     return report;
-  }
-
-  /** Runs one operation at a time: using a key that is still being installed would fail on some members. */
-  async #inOrder(operation: () => Promise<KeyReport>): Promise<KeyReport> {
-    if (this.#waiting >= keyOperationsMax) throw tooMany();
-    this.#waiting += 1;
-    const result = this.#last.then(operation);
-    this.#last = result.catch(() => undefined);
-    try {
-      return await result;
-    } finally {
-      this.#waiting -= 1;
-    }
-  }
+  };
+  return {
+    install: (key, options) => run('install', key, options),
+    use: (key, options) => run('use', key, options),
+    remove: (key, options) => run('remove', key, options),
+    list: (options) => run('list', undefined, options),
+  };
 }
 
 function demandSuccess(report: KeyReport): void {

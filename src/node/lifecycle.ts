@@ -69,10 +69,12 @@ export class Lifecycle {
    */
   demandAlive(command: string): void {
     if (this.state === 'alive' || this.state === 'restarting') return;
-    throw this.#error ?? this.refusal(command);
+    throw this.refusal(command);
   }
 
+  /** The error for a command that cannot run: the error that ended the node, or `ERR_STATE`. */
   refusal(command: string): FolkmootError {
+    if (this.#error !== undefined) return this.#error;
     const { state } = this;
     const message = `Cannot ${command}: ${stateTexts[state]}. Create a new node to come back.`;
     return new FolkmootError('ERR_STATE', message, { state });

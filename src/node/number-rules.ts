@@ -1,10 +1,13 @@
-/** The valid ranges of the protocol's numeric options, for `createNode` and for an agent's configuration. */
+/** Validates the options `profile` and `limits`. An agent's configuration uses the same ranges. */
 
 import type { ProtocolTiming } from '../core/options.ts';
+import { fieldsOf } from '../model/known-options.ts';
 import { userEventBytesHardMax } from '../model/message-bounds.ts';
 import { timerMsMax } from '../model/timer.ts';
 import type { NumberRule } from '../model/parse-option.ts';
-import type { defaultLimits } from './profiles.ts';
+import { parseBoolean, parseInteger } from '../model/parse-option.ts';
+import { optionError, parseChoice } from './option-values.ts';
+import { defaultLimits, profiles } from './profiles.ts';
 
 /** Maximum of the durations that are not used for timers, and so may exceed a timer's limit: ten years. */
 const ageMsMax = 10 * 365 * 24 * 60 * 60 * 1_000;
@@ -56,3 +59,38 @@ export const limitRules: Readonly<Record<NumericLimit, NumberRule>> = {
   broadcastQueueMax: { min: 1, max: 1_000_000 },
   membersMax: { min: 1, max: 1_000_000 },
 };
+
+export function resolveTiming(profile: unknown): ProtocolTiming {
+  if (typeof profile === 'string') {
+    return profiles[parseChoice('profile', profile, ['lan', 'wan', 'local'])];
+  }
+  if (typeof profile !== 'object' || profile === null) {
+    throw optionError('profile', profile, "Give 'lan', 'wan', 'local' or an object of timings.");
+  }
+  const timing = resolveSettings('profile', profile, profiles.lan, timingRules);
+  if (timing.probeTimeoutMs <= timing.probeIntervalMs) return timing;
+  const remedy = `Give at most probeIntervalMs (${timing.probeIntervalMs}): a probe ends with its interval.`;
+  throw optionError('profile.probeTimeoutMs', timing.probeTimeoutMs, remedy);
+}
+
+export function resolveLimits(input: unknown): Limits {
+  // These two are set by options of their own.
+  const { allowedCidrs, consults, ...defaults } = defaultLimits;
+  return { ...resolveSettings('limits', input, defaults, limitRules), allowedCidrs, consults };
+}
+
+/** Validates an object of settings, and fills in its defaults. A setting that has no rule is a boolean. */
+function resolveSettings<Settings extends object>(
+  option: string,
+  input: unknown,
+  defaults: Settings,
+  rules: Readonly<Record<string, NumberRule>>,
+): Settings {
+  const known = Object.keys(defaults);
+  const given = fieldsOf(option, input, { known, example: '{ membersMax: 1000 }' });
+  const resolved = Object.entries(defaults).map(([name, initial]: [string, unknown]) => {
+    const [path, value, rule] = [`${option}.${name}`, given[name] ?? initial, rules[name]];
+    return [name, rule === undefined ? parseBoolean(path, value) : parseInteger(path, value, rule)];
+  });
+  return Object.fromEntries(resolved) as Settings; // It has the keys and types of `defaults`.
+}

@@ -70,7 +70,7 @@ export function observingOf({ options, projection, runtime }: NodeParts): Observ
         throw new FolkmootError('ERR_OPTION', text, { option: 'recorder', value: undefined });
       }
       if (of === 'present' && lifecycle.state === 'shutdown') {
-        throw lifecycle.error ?? lifecycle.refusal('read the recording');
+        throw lifecycle.refusal('read the recording');
       }
       const bytes = await runtime.recording(of);
       if (bytes !== undefined) return bytes;

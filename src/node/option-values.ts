@@ -1,7 +1,5 @@
 /** Parses single option values; errors name what is wrong and how to correct it. */
 
-import { isIP } from 'node:net';
-
 import type { Address, Cidr } from '../model/address.ts';
 import { parseCidr, parseIp } from '../model/address.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -11,6 +9,7 @@ import { optionError } from '../model/option-error.ts';
 import { limits } from '../wire/limits.ts';
 import { encodeTags } from '../wire/tags.ts';
 import { parseHostPort } from '../model/host-port.ts';
+import { isObject } from '../model/is-object.ts';
 
 export { refuseUnknown } from '../model/known-options.ts';
 export { optionError };
@@ -79,9 +78,8 @@ export function parseTags(input: unknown): Tags {
 
 /** Copies an object or `Map` of strings into a new `Map`. It serves both for tags and for tag filters. */
 export function parseTagTexts(input: unknown): Tags {
-  const isObject = typeof input === 'object' && input !== null;
-  // The entries of an array would become tags that are named by their index.
-  if (!isObject || Array.isArray(input) || input instanceof Set) {
+  // The items of an array or a set would become wrong tags, or none.
+  if (!isObject(input) || input instanceof Set) {
     throw optionError('tags', input, "Give an object or Map of texts, such as { role: 'web' }.");
   }
   const tags = new Map<string, string>();
@@ -149,5 +147,5 @@ export function parseKey(option: string, input: unknown): Uint8Array {
 
 /** Whether an IP address is a wildcard, which stands for all addresses of the machine. */
 export function isWildcard(ip: string): boolean {
-  return isIP(ip) !== 0 && (ip === '0.0.0.0' || ip === '::');
+  return ip === '0.0.0.0' || ip === '::';
 }

@@ -19,8 +19,7 @@ import { resolveDelegates } from './delegates.ts';
 import type { Delegates } from './delegates.ts';
 import { resolveLogger } from './logger.ts';
 import type { NodeLogger } from './logger.ts';
-import { limitRules, timingRules } from './number-rules.ts';
-import type { NumberRule } from '../model/parse-option.ts';
+import { resolveLimits, resolveTiming } from './number-rules.ts';
 import type { KeyInput, TagsInput } from './option-values.ts';
 import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import {
@@ -40,7 +39,7 @@ import type { Seed, SeedPlan } from './seeding/seed-options.ts';
 import { withSharing } from './sharing-option.ts';
 import { parseSnapshot } from './snapshot-option.ts';
 import type { SnapshotInput } from './snapshot-option.ts';
-import { defaultLimits, profiles, receiveBufferBytesDefault } from './profiles.ts';
+import { receiveBufferBytesDefault } from './profiles.ts';
 import type { ProfileName } from './profiles.ts';
 import { parseRecorder } from './recorder-option.ts';
 import type { RecorderInput } from './recorder-option.ts';
@@ -322,68 +321,6 @@ const optionNames = Object.keys({
   recorder: 0,
   logger: 0,
 } satisfies Record<keyof NodeOptions, 0>);
-
-const flags = [
-  'gossipAtOnce',
-  'streamProbes',
-  'coordinates',
-  'nameConflictResolution',
-  'tethers',
-] as const;
-type Flag = (typeof flags)[number];
-
-function resolveTiming(profile: unknown): ProtocolTiming {
-  if (typeof profile === 'string') {
-    return profiles[parseChoice('profile', profile, ['lan', 'wan', 'local'])];
-  }
-  if (typeof profile !== 'object' || profile === null) {
-    throw optionError('profile', profile, "Give 'lan', 'wan', 'local' or an object of timings.");
-  }
-  refuseUnknown('profile', profile, Object.keys(timingRules));
-  const given = new Map<string, unknown>(Object.entries(profile));
-  const timing = resolveNumbers('profile', given, profiles.lan, timingRules);
-  if (timing.probeTimeoutMs <= timing.probeIntervalMs) return timing;
-  throw optionError(
-    'profile.probeTimeoutMs',
-    timing.probeTimeoutMs,
-    `Give at most probeIntervalMs (${timing.probeIntervalMs}): a probe ends with its interval.`,
-  );
-}
-
-function resolveLimits(input: unknown): typeof defaultLimits {
-  if (typeof input !== 'object' || input === null) {
-    throw optionError('limits', input, 'Give an object such as { membersMax: 1000 }.');
-  }
-  const { allowedCidrs, consults, ...defaults } = defaultLimits;
-  refuseUnknown('limits', input, [...flags, ...Object.keys(limitRules)]);
-  const given = new Map<string, unknown>(Object.entries(input));
-  const flag = (name: Flag): boolean =>
-    parseBoolean(`limits.${name}`, given.get(name) ?? defaults[name]);
-  return {
-    ...resolveNumbers('limits', given, defaults, limitRules),
-    allowedCidrs,
-    consults,
-    gossipAtOnce: flag('gossipAtOnce'),
-    streamProbes: flag('streamProbes'),
-    coordinates: flag('coordinates'),
-    tethers: flag('tethers'),
-    nameConflictResolution: flag('nameConflictResolution'),
-  };
-}
-
-function resolveNumbers<K extends string>(
-  group: string,
-  given: ReadonlyMap<string, unknown>,
-  defaults: Readonly<Record<K, number>>,
-  rules: Readonly<Record<K, NumberRule>>,
-): Record<K, number> {
-  const names = Object.keys(rules) as K[]; // `rules` is our own object, with exactly the keys K.
-  const resolved = names.map((name) => {
-    const value = given.get(name) ?? defaults[name];
-    return [name, parseInteger(`${group}.${name}`, value, rules[name])] as const;
-  });
-  return Object.fromEntries(resolved) as Record<K, number>; // One entry for each of K.
-}
 
 /** The initial keys, and the file in which they are kept. */
 function resolveKeys({

@@ -2,6 +2,7 @@
 
 import type { Command } from '../core/input.ts';
 import type { CommandValue } from '../core/output.ts';
+import { Deferred } from '../model/deferred.ts';
 import type { FolkmootError } from '../model/error.ts';
 import type { CommandListener, Runtime } from '../workers/runtime.ts';
 import { abortable, admitSignal } from './abort.ts';
@@ -48,16 +49,13 @@ export class PendingCommands {
 
   /** Runs `work`, which keeps the process alive until it is settled. Rejects if the node ends first. */
   async during<T>(work: () => Promise<T>): Promise<T> {
-    let forget = (): void => undefined;
-    const ended = new Promise<never>((_resolve, reject) => {
-      this.#rejects.add(reject);
-      forget = () => this.#rejects.delete(reject);
-    });
+    const { promise: ended, reject } = new Deferred<never>();
+    this.#rejects.add(reject);
     this.#runtime.ref();
     try {
       return await Promise.race([work(), ended]);
     } finally {
-      forget();
+      this.#rejects.delete(reject);
       this.#settle();
     }
   }

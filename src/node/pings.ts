@@ -5,8 +5,8 @@ import { abortable } from './abort.ts';
 import type { WaitOptions } from './abort.ts';
 import { packetBytesHardMax } from './number-rules.ts';
 import { parseInteger } from '../model/parse-option.ts';
-import { optionError, refuseUnknown } from './option-values.ts';
-import type { PendingCommands } from './pending-commands.ts';
+import type { NodeParts } from './node-parts.ts';
+import { optionError, parseChoice, refuseUnknown } from './option-values.ts';
 
 /** The options of `node.ping`. */
 export interface PingOptions extends WaitOptions {
@@ -47,17 +47,11 @@ export interface PingApi {
 const timeoutMsDefault = 2_000;
 const timeoutMsMax = 60 * 60 * 1_000;
 
-export class Pings implements PingApi {
-  readonly #commands: PendingCommands;
-
-  constructor(commands: PendingCommands) {
-    this.#commands = commands;
-  }
-
-  async ping(name: string, options: PingOptions = {}): Promise<PingResult> {
+export function pingsOf({ commands }: NodeParts): PingApi {
+  const ping = async (name: string, options: PingOptions = {}): Promise<PingResult> => {
     refuseUnknown('ping', options, ['over', 'bytes', 'timeoutMs', 'signal']);
     const { over = 'udp', bytes, timeoutMs = timeoutMsDefault, signal } = options;
-    if (over !== 'udp' && over !== 'tcp') throw optionError('over', over, "Give 'udp' or 'tcp'.");
+    parseChoice('over', over, ['udp', 'tcp']);
     const command = {
       kind: 'ping',
       name,
@@ -69,8 +63,9 @@ export class Pings implements PingApi {
       timeoutMs: parseInteger('timeoutMs', timeoutMs, { min: 1, max: timeoutMsMax }),
     } as const;
     if (typeof name !== 'string') throw optionError('name', name, 'Give the name of a member.');
-    await this.#commands.admit('ping', signal);
-    const { rttMs, fault } = await abortable(this.#commands.run(command), signal);
+    await commands.admit('ping', signal);
+    const { rttMs, fault } = await abortable(commands.run(command), signal);
     return { rttMs, fault };
-  }
+  };
+  return { ping };
 }

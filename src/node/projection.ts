@@ -3,6 +3,7 @@
  * lifecycle.
  */
 
+import { Subject } from 'rxjs';
 import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-protocol.ts';
 import { processNow } from '../system/process-now.ts';
 import type { DelegateRequest, Verdict } from '../core/delegate-request.ts';
@@ -10,6 +11,7 @@ import type { Checkpoint } from '../core/options.ts';
 import type { Note, ReceivedEvent, ReceivedQuery } from '../core/output.ts';
 import { Journal } from '../diagnostics/journal/journal.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
+import { Deferred } from '../model/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
@@ -18,9 +20,9 @@ import type { RuntimeListener } from '../workers/runtime.ts';
 import { judge } from './delegates.ts';
 import type { Delegates } from './delegates.ts';
 import type { Inbox } from './inbox.ts';
+import type { RegistryFeed } from './internals.ts';
 import { Lifecycle } from './lifecycle.ts';
 import type { NodeLogger } from './logger.ts';
-import { RegistryIntake } from './registry-intake.ts';
 
 export interface ProjectionOptions {
   readonly name: string;
@@ -37,41 +39,36 @@ export class Projection implements RuntimeListener {
   readonly journal: Journal;
   readonly lifecycle = new Lifecycle();
   /** The runtime's reports on services, for the registry. */
-  readonly services: RegistryIntake;
-  /** Resolves when this node is in its own member view. */
-  readonly arrived: Promise<void>;
-  readonly #name: string;
-  readonly #log: NodeLogger;
-  readonly #inbox: Inbox;
-  readonly #delegates: Delegates;
-  readonly #isShared: boolean;
-  #arrive: () => void = () => undefined;
+  readonly feed: RegistryFeed;
+  /** Resolved when this node is in its own member view. */
+  readonly arrival = new Deferred();
+  readonly #options: ProjectionOptions;
+  readonly #reports = {
+    catalogue$: new Subject<readonly OwnerDelta[]>(),
+    expired$: new Subject<Expiry>(),
+    paused$: new Subject<{ readonly forMs: number; readonly at: number }>(),
+    restored$: new Subject<void>(),
+  };
   #local: Member | undefined;
 
-  constructor({ name, journalEntriesMax, log, inbox, delegates, isShared }: ProjectionOptions) {
-    this.#isShared = isShared;
-    this.#name = name;
-    this.#log = log;
-    this.#inbox = inbox;
-    this.#delegates = delegates;
-    this.journal = new Journal({ journalEntriesMax });
+  constructor(options: ProjectionOptions) {
+    this.#options = options;
+    this.journal = new Journal({ journalEntriesMax: options.journalEntriesMax });
     this.view = new MemberView({ journal: this.journal });
-    this.services = new RegistryIntake(this.view.changed$, this.view.cause);
-    this.arrived = new Promise((resolve) => {
-      this.#arrive = resolve;
-    });
+    const { changed$: members$, cause } = this.view;
+    this.feed = { ...this.#reports, members$, cause, runCheck: undefined };
   }
 
-  /** The last known record of this node, even if it was pruned from the view. `undefined` until `arrived` resolves. */
+  /** The last known record of this node, even if it was pruned from the view. `undefined` until `arrival`. */
   get local(): Member | undefined {
-    return this.view.members.get(this.#name) ?? this.#local;
+    return this.view.members.get(this.#options.name) ?? this.#local;
   }
 
   facts(facts: readonly Fact[]): void {
     this.view.apply(facts);
     this.#rememberLocal();
     for (const fact of facts) {
-      if (fact.kind === 'name-conflicted') this.#inbox.nameConflicted(fact);
+      if (fact.kind === 'name-conflicted') this.#options.inbox.nameConflicted(fact);
     }
   }
 
@@ -81,72 +78,65 @@ export class Projection implements RuntimeListener {
   }
 
   userEvent(event: ReceivedEvent): void {
-    this.#inbox.userEvent(event);
+    this.#options.inbox.userEvent(event);
   }
 
   query(query: ReceivedQuery): void {
-    this.#inbox.query(query);
+    this.#options.inbox.query(query);
   }
 
   askDelegate(request: DelegateRequest): Promise<Verdict> {
-    return judge(this.#delegates, request, this.#log);
+    return judge(this.#options.delegates, request, this.#options.log);
   }
 
   catalogue(deltas: readonly OwnerDelta[]): void {
-    this.services.catalogue(deltas);
+    this.#reports.catalogue$.next(deltas);
   }
 
-  runCheck(run: CheckRun): Promise<CheckRunResult> {
-    return this.services.run(run);
+  async runCheck(run: CheckRun): Promise<CheckRunResult> {
+    if (this.feed.runCheck !== undefined) return this.feed.runCheck(run);
+    return { run: run.run, status: 'critical', output: 'the node has no registry to run checks' };
   }
 
   expired(expiry: Expiry): void {
-    this.services.expired(expiry);
+    this.#reports.expired$.next(expiry);
   }
 
   paused(pause: { readonly forMs: number; readonly at: number }): void {
-    this.services.paused(pause);
+    this.#reports.paused$.next(pause);
   }
 
   note({ level, fields, text }: Note): void {
-    this.#log[level](fields, text);
+    this.#options.log[level](fields, text);
   }
 
-  nameLost({
-    matching,
-    responses,
-  }: {
-    readonly matching: number;
-    readonly responses: number;
-  }): void {
-    const name = this.#name;
+  nameLost({ matching, responses }: Parameters<RuntimeListener['nameLost']>[0]): void {
+    const { name, log } = this.#options;
     const message = `Another node is called ${name}, and ${responses - matching} of ${responses} members that answered take it for the right one. Give this node another name.`;
     const error = new FolkmootError('ERR_NAME_CONFLICT', message, { name, matching, responses });
-    this.#log.error({ member: name, matching, responses }, 'lost the name to another node');
+    log.error({ member: name, matching, responses }, 'lost the name to another node');
     this.lifecycle.fail('name-lost', error);
   }
 
   supervision(event: Parameters<RuntimeListener['supervision']>[0]): void {
     const { restarts, reason } = event;
+    const { log, inbox, isShared } = this.#options;
     switch (event.kind) {
       case 'lost':
-        if (this.#isShared) this.#log.info({ reason }, 'the shared node is being taken over');
-        else this.#log.warn({ restarts, reason }, 'the worker thread died and is being restarted');
-        this.#inbox.engineLost();
+        if (isShared) log.info({ reason }, 'the shared node is being taken over');
+        else log.warn({ restarts, reason }, 'the worker thread died and is being restarted');
+        inbox.engineLost();
         this.lifecycle.send({ type: 'worker-lost' });
         return;
       case 'restored':
-        this.#log.info(
-          { restarts },
-          `the ${this.#isShared ? 'shared node' : 'worker thread'} is back`,
-        );
+        log.info({ restarts }, `the ${isShared ? 'shared node' : 'worker thread'} is back`);
         this.lifecycle.send({ type: 'worker-restored' });
         // A node that is leaving must not register its services again.
-        if (this.lifecycle.state !== 'leaving') this.services.restored();
+        if (this.lifecycle.state !== 'leaving') this.#reports.restored$.next();
         return;
       case 'given-up': {
         const message = `The worker thread of the node died after ${restarts} restarts: ${reason}. The node is shut down; create a new one.`;
-        this.#log.error({ restarts, reason }, 'the worker thread died too often');
+        log.error({ restarts, reason }, 'the worker thread died too often');
         this.lifecycle.fail(
           'worker-given-up',
           new FolkmootError('ERR_WORKER', message, { restarts }),
@@ -158,10 +148,17 @@ export class Projection implements RuntimeListener {
     }
   }
 
+  /** Completes all streams of the node. */
+  close(): void {
+    this.view.close();
+    this.#options.inbox.close();
+    for (const subject of Object.values(this.#reports)) subject.complete();
+  }
+
   #rememberLocal(): void {
-    const local = this.view.members.get(this.#name);
+    const local = this.view.members.get(this.#options.name);
     if (local === undefined) return;
     this.#local = local;
-    this.#arrive();
+    this.arrival.resolve();
   }
 }

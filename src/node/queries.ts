@@ -3,10 +3,9 @@
 import { observed } from '../system/operations.ts';
 import type { OperationInfo } from '../system/operations.ts';
 import type { CommandListener } from '../workers/runtime.ts';
-import type { Commander } from './pending-commands.ts';
 import type { QueryDefinition } from './definitions.ts';
-import type { Inbox } from './inbox.ts';
-import { optionError } from './option-values.ts';
+import { nameOf } from './definitions.ts';
+import type { NodeParts } from './node-parts.ts';
 import { encodeFor, payloadBytes } from './payload-codec.ts';
 import type { PayloadInput } from './payload-codec.ts';
 import { parseQueryOptions } from './query-options.ts';
@@ -37,107 +36,72 @@ export interface QueryApi {
 
 type AnyQuery<T> = QueryDefinition<never, unknown, never, T>;
 
-export class QuerySender {
-  readonly #commander: Commander;
-  readonly #inbox: Inbox;
-
-  constructor(commander: Commander, inbox: Inbox) {
-    this.#commander = commander;
-    this.#inbox = inbox;
-  }
-
-  /**
-   * `T` is the definition's response type, or `Uint8Array` for a plain name. The overloads of `QueryApi` ensure this.
-   */
-  query<T>(
-    query: AnyQuery<T> | string,
-    request: unknown,
+export function queriesOf(parts: NodeParts): QueryApi {
+  const { commands, inbox } = parts;
+  // `T` is the definition's response type, or `Uint8Array` for a plain name. The overloads of `QueryApi` ensure this.
+  const query = <T>(
+    target: AnyQuery<T> | string,
+    request?: unknown,
     options: QueryOptions = {},
-  ): RunningQuery<T> {
+  ): RunningQuery<T> => {
     const asked = new AskedQuery<T>({
       decode: (payload) =>
-        typeof query === 'string' ? (payload as T) : query.response.decode(payload),
+        typeof target === 'string' ? (payload as T) : target.response.decode(payload),
       undecodable: ({ from, payload }, error) => {
-        const name = nameOf(query);
-        this.#inbox.undecodable({ kind: 'query-response', name, payload, from }, error);
+        const name = nameOf('query', target);
+        inbox.undecodable({ kind: 'query-response', name, payload, from }, error);
       },
-      endQuery: (id) => void this.#end(id), // Never rejects.
+      // If this command fails, the query ends by its timeout, or with the node.
+      endQuery: (id) =>
+        void commands.run({ kind: 'end-query', command: id }).catch(() => undefined),
     });
-    void this.#ask(asked, query, request, options); // Handles all errors itself.
+    send(parts, asked, { target, request, options }).catch((error: unknown) => asked.fail(error));
     return asked;
-  }
-
-  async #ask<T>(
-    asked: AskedQuery<T>,
-    query: AnyQuery<T> | string,
-    request: unknown,
-    options: QueryOptions,
-  ): Promise<void> {
-    const { signal } = options;
-    const onAbort = (): void => asked.abort(signal?.reason);
-    let forget = (): void => undefined;
-    try {
-      const name = nameOf(query);
-      const payload =
-        typeof query === 'string'
-          ? payloadBytes(request)
-          : encodeFor<unknown>(`query ${name}`, query.request, request);
-      const parameters = await parseQueryOptions(options);
-      await this.#commander.admit('ask', signal);
-      signal?.addEventListener('abort', onAbort, { once: true });
-      forget = () => signal?.removeEventListener('abort', onAbort);
-      const command = { kind: 'query', name, payload, ...parameters } as const;
-      const listener: CommandListener = {
-        asked: (id) => {
-          asked.numbered(id);
-          // The caller has already ended the query. The engine must get the query's command before the command to end
-          // it.
-          if (asked.hasEnded) queueMicrotask(() => void this.#end(id));
-        },
-        accepted: () => asked.accepted(),
-        progress: ({ from, payload: answer }) => this.#heard(asked, name, from, answer),
-      };
-      const info = (): OperationInfo => ({
-        name: `folkmoot query ${name}`,
-        kind: 'client',
-        attributes: { 'folkmoot.query': name },
-      });
-      const { summary } = await observed(info, () => this.#commander.run(command, listener));
-      asked.finish(summary);
-    } catch (error) {
-      asked.fail(error);
-    } finally {
-      forget();
-    }
-  }
-
-  #heard(
-    asked: Pick<AskedQuery<unknown>, 'heard'>,
-    name: string,
-    from: string,
-    payload: Uint8Array | undefined,
-  ): void {
-    if (payload !== undefined) {
-      const answer = { kind: 'query-response', name, payload, from } as const;
-      if (!this.#inbox.isValid(answer)) return;
-    }
-    asked.heard(from, payload);
-  }
-
-  async #end(id: number): Promise<void> {
-    try {
-      await this.#commander.run({ kind: 'end-query', command: id });
-    } catch {
-      // The query then ends by its timeout, or with the node.
-    }
-  }
+  };
+  return { query };
 }
 
-function nameOf(query: unknown): string {
-  if (typeof query === 'string') return query;
-  const isDefinition = typeof query === 'object' && query !== null && 'kind' in query;
-  if (isDefinition && query.kind === 'query' && 'name' in query && typeof query.name === 'string') {
-    return query.name;
+interface QueryCall<T> {
+  readonly target: AnyQuery<T> | string;
+  readonly request: unknown;
+  readonly options: QueryOptions;
+}
+
+/** Sends a query, and passes its answers to `asked` until it has ended. */
+async function send<T>(
+  { commands, inbox }: NodeParts,
+  asked: AskedQuery<T>,
+  { target, request, options }: QueryCall<T>,
+): Promise<void> {
+  const name = nameOf('query', target);
+  const payload =
+    typeof target === 'string'
+      ? payloadBytes(request)
+      : encodeFor<unknown>(`query ${name}`, target.request, request);
+  const command = { kind: 'query', name, payload, ...(await parseQueryOptions(options)) } as const;
+  const { signal } = options;
+  await commands.admit('send a query', signal);
+  const listener: CommandListener = {
+    asked: (id) => asked.numbered(id),
+    accepted: () => asked.accepted(),
+    progress: ({ from, payload: answer }) => {
+      const isDelivered =
+        answer === undefined ||
+        inbox.isValid({ kind: 'query-response', name, payload: answer, from });
+      if (isDelivered) asked.heard(from, answer);
+    },
+  };
+  const info = (): OperationInfo => ({
+    name: `folkmoot query ${name}`,
+    kind: 'client',
+    attributes: { 'folkmoot.query': name },
+  });
+  const onAbort = (): void => asked.abort(signal?.reason);
+  signal?.addEventListener('abort', onAbort, { once: true });
+  try {
+    const { summary } = await observed(info, () => commands.run(command, listener));
+    asked.finish(summary);
+  } finally {
+    signal?.removeEventListener('abort', onAbort);
   }
-  throw optionError('query', query, 'Give a name, or what defineQuery made.');
 }

@@ -3,19 +3,17 @@
 import type { Observable } from 'rxjs';
 
 import type { Command } from '../core/input.ts';
-import type { Journal } from '../diagnostics/journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
 import { formatAddress } from '../model/address.ts';
 import { FolkmootError } from '../model/error.ts';
-import type { Member, Tags } from '../model/member.ts';
+import type { Member } from '../model/member.ts';
 import type { StatusChange } from '../model/status-change.ts';
 import type { MemberEvent, SuspicionEvent } from '../streams/member-events.ts';
 import type { StateObservable } from '../streams/state-observable.ts';
 import { observed } from '../system/operations.ts';
 import type { OperationInfo } from '../system/operations.ts';
 import { processNow } from '../system/process-now.ts';
-import type { Runtime } from '../workers/runtime.ts';
 import { idSuffix } from '../workers/sharing/protocol.ts';
 import { abortable, admitSignal } from './abort.ts';
 import { AddressWatch } from './address-watch.ts';
@@ -55,8 +53,8 @@ import { RequestTally } from './request-tally.ts';
 import { runJoin } from './run-join.ts';
 import { Seeder } from './seeding/seeder.ts';
 import type { StartRuntime } from './start-runtime.ts';
-import { stopTimeoutOf } from './stop-timeout.ts';
-import { stopTimeoutMsDefault, windDown } from './stopping.ts';
+
+import { stopTimeoutMsDefault, stopTimeoutOf, windDown } from './stopping.ts';
 
 type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 
@@ -80,7 +78,7 @@ export async function startNode(
   const begunAt = processNow();
   const runtime = await startRuntime(options.runtime, projection);
   try {
-    await abortable(projection.arrived, AbortSignal.timeout(arrivalTimeoutMs));
+    await abortable(projection.arrival.promise, AbortSignal.timeout(arrivalTimeoutMs));
   } catch (cause) {
     await runtime.close();
     const details = { timeoutMs: arrivalTimeoutMs };
@@ -108,9 +106,9 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   readonly #addressWatch: AddressWatch;
   readonly #options: ResolvedOptions;
   readonly #projection: Projection;
-  readonly #runtime: Runtime;
+
   readonly #commands: PendingCommands;
-  readonly #inbox: Inbox;
+
   readonly #followers: MemberFollowers;
   #leave: Promise<LeaveResult> | undefined;
   #stop: Promise<void> | undefined;
@@ -119,13 +117,13 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   readonly [internals]: NodeInternals;
 
   constructor(parts: NodeParts) {
-    const { options, projection, inbox, runtime, commands } = parts;
+    const { options, projection, runtime, commands } = parts;
     this.#parts = parts;
     this.#options = options;
     this.#projection = projection;
-    this.#inbox = inbox;
+
     this.#followers = new MemberFollowers(this, options.logger);
-    this.#runtime = runtime;
+
     this.#commands = commands;
     this[internals] = internalsOfParts(parts);
     const { interfaces } = options.host;
@@ -147,11 +145,11 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   get address(): Address {
-    return this.#runtime.advertised;
+    return this.#parts.runtime.advertised;
   }
 
   get bound(): Address {
-    return this.#runtime.bound;
+    return this.#parts.runtime.bound;
   }
 
   get members(): ReadonlyMap<string, Member> {
@@ -181,7 +179,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   get journal(): JournalView {
-    return this.#projection.journal satisfies Journal;
+    return this.#projection.journal;
   }
 
   get state(): LocalNodeState {
@@ -201,7 +199,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     admitSignal(options.signal);
     if (this.isReady) return;
     const { lifecycle } = this.#projection;
-    if (lifecycle.state === 'shutdown') throw lifecycle.error ?? lifecycle.refusal('get ready');
+    if (lifecycle.state === 'shutdown') throw lifecycle.refusal('get ready');
     await this.#commands.during(() =>
       abortable(this[internals].readiness.reached(), options.signal),
     );
@@ -262,18 +260,15 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     checkLeniently('setTags', options, ['signal'], this.#options.logger);
     const { signal } = options;
     await this.#commands.admit('set tags', signal);
-    const command = { kind: 'set-tags', tags: this.#withOwnTags(tags) } as const;
+    const all = parseTags(withConsulTags(parseTags(tags), this.#options.consul));
+    const command = { kind: 'set-tags', tags: all } as const;
     await abortable(this.#commands.run(command), signal);
-  }
-
-  #withOwnTags(tags: TagsInput): Tags {
-    return parseTags(withConsulTags(parseTags(tags), this.#options.consul));
   }
 
   async stats(): Promise<NodeStats> {
     const { lifecycle } = this.#projection;
-    if (lifecycle.state === 'shutdown') throw lifecycle.error ?? lifecycle.refusal('read stats');
-    const stats = await this.#runtime.stats();
+    if (lifecycle.state === 'shutdown') throw lifecycle.refusal('read stats');
+    const stats = await this.#parts.runtime.stats();
     const encrypted = this.#options.runtime.keys.length > 0;
     const own = {
       state: this.state,
@@ -282,7 +277,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
       isAddressGone: this.#addressWatch.isGone,
       seeds: this[internals].seeder.stats,
     };
-    return { ...stats, ...this.#inbox.stats, ...own };
+    return { ...stats, ...this.#parts.inbox.stats, ...own };
   }
 
   ref(): void {
@@ -332,17 +327,15 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async #close(): Promise<CloseReason> {
-    const { lifecycle, view, services } = this.#projection;
+    const { lifecycle } = this.#projection;
     this.#addressWatch.close();
-    this.#commands.rejectAll(lifecycle.error ?? lifecycle.refusal('go on'));
+    this.#commands.rejectAll(lifecycle.refusal('go on'));
     try {
-      await this.#runtime.close();
+      await this.#parts.runtime.close();
     } catch (error) {
       this.#options.logger.error({ err: error }, 'the runtime did not close cleanly');
     }
-    view.close();
-    this.#inbox.close();
-    services.close();
+    this.#projection.close();
     if (lifecycle.error !== undefined) return { kind: 'failed', error: lifecycle.error };
     return { kind: 'shutdown', hasLeft: lifecycle.hasLeft };
   }
@@ -364,7 +357,7 @@ function internalsOfParts(parts: NodeParts): NodeInternals {
       ref: () => commands.hold(),
       unref: () => commands.release(),
     },
-    feed: projection.services,
+    feed: projection.feed,
     timing: options.runtime.engine,
     readiness,
     seeder: new Seeder(parts, readiness),

@@ -1,6 +1,7 @@
 /** A query that this node has sent: an iterable of its answers, and their summary. */
 
 import type { QueryOutcome } from '../core/query-summary.ts';
+import { Deferred } from '../model/deferred.ts';
 import { shownRecord } from '../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
@@ -66,26 +67,13 @@ export class AskedQuery<T> implements RunningQuery<T> {
   #overflowed = 0;
   #id: number | undefined;
   #hasEnded = false;
-  #resolve: (summary: QuerySummary) => void = () => undefined;
-  #reject: (error: unknown) => void = () => undefined;
-  #resolveAsked: () => void = () => undefined;
-  #rejectAsked: (error: unknown) => void = () => undefined;
-  readonly asked: Promise<void>;
-  readonly summary: Promise<QuerySummary>;
+  readonly #asked = new Deferred();
+  readonly #summary = new Deferred<QuerySummary>();
+  readonly asked = this.#asked.promise;
+  readonly summary = this.#summary.promise;
 
   constructor(options: AskedQueryOptions<T>) {
     this.#options = options;
-    this.asked = new Promise((resolve, reject) => {
-      this.#resolveAsked = resolve;
-      this.#rejectAsked = reject;
-    });
-    this.asked.catch(() => undefined);
-    this.summary = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
-    // A caller that only iterates gets the error from the loop. It must not also be an unhandled rejection.
-    this.summary.catch(() => undefined);
   }
 
   get acks(): AsyncIterable<string> {
@@ -94,11 +82,6 @@ export class AskedQuery<T> implements RunningQuery<T> {
 
   [Symbol.asyncIterator](): AsyncIterator<QueryAnswer<T>> {
     return this.#answers;
-  }
-
-  /** Whether the query has ended, perhaps before the engine had started it. */
-  get hasEnded(): boolean {
-    return this.#hasEnded;
   }
 
   end(): void {
@@ -112,11 +95,13 @@ export class AskedQuery<T> implements RunningQuery<T> {
   /** Sets the id under which the engine runs the query. */
   numbered(id: number): void {
     this.#id = id;
+    // The caller may have ended the query already. The engine must get the query's command first.
+    if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 
   /** Called when the engine has accepted the query. */
   accepted(): void {
-    this.#resolveAsked();
+    this.#asked.resolve();
   }
 
   /** Called for each answer and each ack. For an ack, `payload` is `undefined`. */
@@ -130,24 +115,24 @@ export class AskedQuery<T> implements RunningQuery<T> {
     this.#hasEnded = true;
     this.#answers.end();
     this.#acks.end();
-    this.#resolveAsked();
-    this.#resolve({ ...summary, invalid: this.#invalid, overflowed: this.#overflowed });
+    this.#asked.resolve();
+    this.#summary.resolve({ ...summary, invalid: this.#invalid, overflowed: this.#overflowed });
   }
 
   fail(error: unknown): void {
     this.#hasEnded = true;
     this.#answers.fail(error);
     this.#acks.fail(error);
-    this.#rejectAsked(error);
-    this.#reject(error);
+    this.#asked.reject(error);
+    this.#summary.reject(error);
   }
 
   /** Ends the query because the caller's signal was aborted. */
   abort(reason: unknown): void {
     this.#answers.abort(reason);
     this.#acks.abort(reason);
-    this.#rejectAsked(reason);
-    this.#reject(reason);
+    this.#asked.reject(reason);
+    this.#summary.reject(reason);
     this.end();
   }
 

@@ -27,18 +27,13 @@ const flushRule = { min: 10, max: 60 * 60 * 1_000 };
 
 /** Parses the option; a string is the path. */
 export function parseSnapshot(input: unknown): SnapshotSettings {
-  if (typeof input !== 'object' || input === null) {
-    return parseSnapshot({ path: input });
-  }
+  if (typeof input !== 'object' || input === null) return parseSnapshot({ path: input });
   refuseUnknown('snapshot', input, ['path', 'rejoinAfterLeave', 'flushIntervalMs']);
-  const given = new Map<string, unknown>(Object.entries(input));
-  const flushIntervalMs = given.get('flushIntervalMs') ?? flushIntervalMsDefault;
+  const given: Partial<Record<keyof SnapshotInput, unknown>> = input;
+  const flushIntervalMs = given.flushIntervalMs ?? flushIntervalMsDefault;
   return {
-    path: parsePath(given.get('path')),
-    rejoinAfterLeave: parseBoolean(
-      'snapshot.rejoinAfterLeave',
-      given.get('rejoinAfterLeave') ?? false,
-    ),
+    path: parsePath(given.path),
+    rejoinAfterLeave: parseBoolean('snapshot.rejoinAfterLeave', given.rejoinAfterLeave ?? false),
     flushIntervalMs: parseInteger('snapshot.flushIntervalMs', flushIntervalMs, flushRule),
   };
 }

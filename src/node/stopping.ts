@@ -1,5 +1,8 @@
 /** Stops a node in order: first its servers and followers, then it leaves the cluster. */
 
+import { refuseMistyped } from '../model/known-options.ts';
+import { parseInteger } from '../model/parse-option.ts';
+import { timerMsMax } from '../model/timer.ts';
 import { abortable } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
@@ -11,6 +14,14 @@ export const stopTimeoutMsDefault = 25_000;
 
 /** Maximum part of the timeout that is reserved for the leave, in case the earlier steps use all their time. */
 const leaveReserveMsMax = 1_000;
+
+/** Validates the options of a stop, and returns its timeout. Throws `ERR_OPTION`. */
+export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
+  // Other names are allowed: as a signal handler, `stop` is called with the name of the signal.
+  refuseMistyped(options, ['timeoutMs'], 'stop');
+  const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
+  return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });
+}
 
 export interface StopSteps {
   readonly beforeLeave: Iterable<BeforeLeave>;

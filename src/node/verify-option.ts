@@ -1,9 +1,10 @@
 /** The options `encryptVerify` and `labelVerify`, by which a key or a label is turned on in stages. */
 
+import { fieldsOf } from '../model/known-options.ts';
 import type { Stage } from '../wire/security.ts';
 import type { RuntimeOptions } from '../workers/runtime.ts';
 import { parseBoolean } from '../model/parse-option.ts';
-import { optionError, refuseUnknown } from './option-values.ts';
+import { optionError } from './option-values.ts';
 
 /**
  * The options for adding a key or a label to a running cluster. They correspond to memberlist's `GossipVerifyIncoming`
@@ -33,12 +34,10 @@ export function parseStages(
 }
 
 function stageOf(option: string, input: VerifyInput = {}): Stage | undefined {
-  if (typeof input !== 'object' || input === null) {
-    throw optionError(option, input, 'Give an object such as { incoming: false }.');
-  }
-  refuseUnknown(option, input, ['incoming', 'outgoing']);
-  const incoming = parseBoolean(`${option}.incoming`, input.incoming ?? true);
-  const outgoing = parseBoolean(`${option}.outgoing`, input.outgoing ?? true);
+  const known = ['incoming', 'outgoing'] as const;
+  const given = fieldsOf(option, input, { known, example: '{ incoming: false }' });
+  const incoming = parseBoolean(`${option}.incoming`, given.incoming ?? true);
+  const outgoing = parseBoolean(`${option}.outgoing`, given.outgoing ?? true);
   if (!incoming) return outgoing ? 'sent' : 'accepted';
   if (outgoing) return undefined;
   const remedy = `Set ${option}.incoming to false too, or members refuse what the others send.`;

@@ -5,6 +5,7 @@ import { merge } from 'rxjs';
 import { capableEpoch } from '../catalogue/capability.ts';
 import { isAhead, noVersion } from '../catalogue/order.ts';
 import type { OwnerHead } from '../model/catalogue-message.ts';
+import { errorCode } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { abortable } from '../node/abort.ts';
 import type { WaitOptions } from '../node/abort.ts';
@@ -80,7 +81,7 @@ export class CatalogueReadiness {
       try {
         return (await commands.run({ kind: 'sync-catalogue' })).heads;
       } catch (error) {
-        if (!FolkmootError.is(error) || error.code !== 'ERR_WORKER') throw error;
+        if (errorCode(error) !== 'ERR_WORKER') throw error;
       }
     }
   }

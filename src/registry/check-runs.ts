@@ -1,13 +1,12 @@
 /** Runs check functions on the main thread, at the registrar's request. */
 
 import type { CheckRun, CheckRunResult } from '../checks/registrar-protocol.ts';
-import { judgeResult, reasonOf } from '../model/check-result.ts';
+import { judgeCall } from '../model/check-result.ts';
+import type { CheckJudgement } from '../model/check-result.ts';
 import type { CheckFunction } from './check-options.ts';
 
 /** Maximum length of a check function's output, in characters. The registrar would truncate longer output anyway. */
 export const functionOutputLengthMax = 4_096;
-
-type RunOutcome = Pick<CheckRunResult, 'status' | 'output'>;
 
 export class CheckRuns {
   readonly #find: (id: string, check: string) => CheckFunction | undefined;
@@ -30,37 +29,25 @@ export class CheckRuns {
     this.#running.set(key, probe);
     const timeout = new AbortController();
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<RunOutcome>((resolve) => {
+    const late = new Promise<CheckJudgement>((resolve) => {
       timer = setTimeout(() => {
         resolve(critical(`no answer within ${timeoutMs} ms`));
         timeout.abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError'));
       }, timeoutMs);
       timer.unref();
     });
-    const verdict = judge(probe, timeout.signal).finally(() => {
+    const verdict = judgeCall(() => probe(timeout.signal)).finally(() => {
       if (this.#running.get(key) === probe) this.#running.delete(key);
     });
     try {
-      return { run, ...(await Promise.race([verdict, late])) };
+      const { status, output } = await Promise.race([verdict, late]);
+      return { run, status, output: output.slice(0, functionOutputLengthMax) };
     } finally {
       clearTimeout(timer);
     }
   }
 }
 
-async function judge(probe: CheckFunction, signal: AbortSignal): Promise<RunOutcome> {
-  try {
-    const { status, output } = judgeResult(await probe(signal));
-    return { status, output: cut(output) };
-  } catch (error) {
-    return critical(reasonOf(error));
-  }
-}
-
-function critical(output: string): RunOutcome {
-  return { status: 'critical', output: cut(output) };
-}
-
-function cut(output: string): string {
-  return output.slice(0, functionOutputLengthMax);
+function critical(output: string): CheckJudgement {
+  return { status: 'critical', output };
 }

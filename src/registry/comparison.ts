@@ -73,7 +73,7 @@ export function compareInstances(
   for (const [key, instance] of second) {
     if (!first.has(key)) differences.push(differenceAt(instance, 'extra'));
   }
-  return differences.toSorted(byPlace);
+  return differences.toSorted(byServiceAndAddress);
 }
 
 function differenceAt(
@@ -84,7 +84,7 @@ function differenceAt(
   return { service, address, port, kind, fields };
 }
 
-function byPlace(a: Difference, b: Difference): number {
+function byServiceAndAddress(a: Difference, b: Difference): number {
   return (
     compareTexts(a.service, b.service) || compareTexts(a.address, b.address) || a.port - b.port
   );

@@ -3,6 +3,7 @@
 import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { checkStatusOf } from '../model/check-result.ts';
+import { errorCode } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { nodeRecordService } from '../model/service.ts';
 import type { CheckStatus, ServiceMode } from '../model/service.ts';
@@ -18,6 +19,7 @@ import type {
   ServiceInstance,
 } from './api.ts';
 import { timerMsMax } from '../model/timer.ts';
+import { callQueue } from '../node/call-queue.ts';
 import { checkIdOf } from './check-ids.ts';
 import type { CheckIds } from './check-ids.ts';
 import type { CheckInput } from './check-input.ts';
@@ -46,7 +48,7 @@ export interface RegistrationSetting {
   /** The instance with this id, as all nodes see it. */
   instance(id: string): ServiceInstance | undefined;
   readonly checkIds: CheckIds;
-  readonly recordBytesMax: number | undefined;
+  readonly recordBytesMax?: number;
   /** The default of a service's `restartGraceMs`. */
   readonly restartGraceMs: number | undefined;
   /** Milliseconds since the Unix epoch. */
@@ -110,8 +112,10 @@ export class LocalRegistration implements Registration {
   #wasKnown = false;
   #isKnown = false;
   #hasEnded = false;
-  #tail: Promise<unknown> = Promise.resolve();
-  #calls = 0;
+  readonly #inOrder = callQueue(registrationCallsMax, () => {
+    const message = `${registrationCallsMax} calls for ${this.service} (${this.id}) are waiting already. Await them.`;
+    return new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
+  });
   #deregistration: Promise<void> | undefined;
 
   constructor(input: ServiceInput, setting: RegistrationSetting) {
@@ -322,17 +326,10 @@ export class LocalRegistration implements Registration {
   async #remove(awaitSpread: boolean): Promise<void> {
     await this.#inOrder(async () => {
       if (this.#hasEnded) return;
-      const { id } = this;
-      try {
-        await this.#setting.ask('deregister a service', () => ({
-          kind: 'deregister',
-          id,
-          awaitSpread,
-        }));
-      } catch (error) {
+      await this.#sendDeregistration(awaitSpread).catch((error: unknown) => {
         // If the node has ended, its services have ended for all members as well.
-        if (!FolkmootError.is(error) || error.code !== 'ERR_STATE') throw error;
-      }
+        if (errorCode(error) !== 'ERR_STATE') throw error;
+      });
       this.end();
     });
   }
@@ -381,20 +378,18 @@ export class LocalRegistration implements Registration {
         if (watchesMain(resolved)) await this.#setting.watchMain();
       },
     );
-    if (this.#hasEnded) return this.#takeBack();
+    if (this.#hasEnded) {
+      // The service has expired while it was being registered again.
+      await this.#sendDeregistration(false);
+      this.#demandLive('register');
+    }
     this.#isKnown = true;
     this.#wasKnown = true;
   }
 
-  /** Deregisters a service that has expired while it was being registered again. */
-  async #takeBack(): Promise<void> {
-    const { id } = this;
-    await this.#setting.ask('deregister a service', () => ({
-      kind: 'deregister',
-      id,
-      awaitSpread: false,
-    }));
-    this.#demandLive('register');
+  async #sendDeregistration(awaitSpread: boolean): Promise<void> {
+    const request = { kind: 'deregister', id: this.id, awaitSpread } as const;
+    await this.#setting.ask('deregister a service', () => request);
   }
 
   #spec({ record, specs }: ResolvedService, starts: readonly CheckStart[]): RegistrationSpec {
@@ -435,26 +430,6 @@ export class LocalRegistration implements Registration {
     if (!this.#hasEnded) return;
     const message = `Cannot ${what} ${this.service} (${this.id}): it is deregistered. Register it again.`;
     throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
-  }
-
-  /** Runs the calls one after another, in the order in which they were made. */
-  async #inOrder<T>(call: () => Promise<T>): Promise<T> {
-    if (this.#calls >= registrationCallsMax) {
-      const message = `${this.#calls} calls for ${this.service} (${this.id}) are waiting already. Await them.`;
-      throw new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
-    }
-    this.#calls += 1;
-    const result = this.#tail.then(call);
-    const settled = result.then(
-      () => undefined,
-      () => undefined,
-    );
-    this.#tail = settled;
-    try {
-      return await result;
-    } finally {
-      this.#calls -= 1;
-    }
   }
 }
 

@@ -3,6 +3,7 @@
  */
 
 import type { RegistrarRequest } from '../checks/registrar-protocol.ts';
+import { errorCode } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { CheckOutput } from '../model/service.ts';
 import type { NodeInternals } from '../node/internals.ts';
@@ -42,8 +43,7 @@ export function registrarClient({
         await prepare?.();
         return await ask(request());
       } catch (error) {
-        const isLost = FolkmootError.is(error) && error.code === 'ERR_WORKER';
-        if (!isLost || tries >= registrarTriesMax) throw error;
+        if (errorCode(error) !== 'ERR_WORKER' || tries >= registrarTriesMax) throw error;
       }
     }
   };

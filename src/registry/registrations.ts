@@ -192,13 +192,8 @@ export class Registrations {
   }
 
   #setting(): Omit<RegistrationSetting, 'resolve'> {
-    const { ask, log, instance, pause, recordBytesMax } = this.#options;
     return {
-      ask,
-      log,
-      instance,
-      pause,
-      recordBytesMax,
+      ...this.#options,
       restartGraceMs: this.restartGraceMs,
       checkIds: this.#checkIds,
       now: () => Date.now(),

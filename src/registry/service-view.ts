@@ -9,6 +9,7 @@ import type { Observable } from 'rxjs';
 import type { FreezeOptions } from '../machines/freeze-machine.ts';
 import type { Cause } from '../model/fact.ts';
 import type { Member, MemberStatus } from '../model/member.ts';
+import { isLive } from '../model/status-change.ts';
 import type { CatalogueStore } from './catalogue-store.ts';
 import type { Clock } from './clock.ts';
 import { FreezeGuard } from './freeze.ts';
@@ -134,7 +135,7 @@ export class ServiceView {
     let held: readonly string[] = [];
     if (before === 'failed' && status !== 'failed') {
       held = this.guard.memberReturned(name);
-    } else if (status === 'failed' && isPresent(before)) {
+    } else if (status === 'failed' && isLive(before)) {
       const at = member?.goneSince ?? this.#options.clock.now();
       const proof = proofOfDeath(this.#options.cause?.(), before);
       if (proof === 'none') held = this.guard.memberFailed(name, at, presentBefore);
@@ -165,8 +166,8 @@ export class ServiceView {
   }
 
   #note(name: string, status: MemberStatus | undefined): void {
-    if (isPresent(this.#statuses.get(name))) this.#present -= 1;
-    if (isPresent(status)) this.#present += 1;
+    if (isLive(this.#statuses.get(name))) this.#present -= 1;
+    if (isLive(status)) this.#present += 1;
     if (this.#statuses.get(name) === 'suspect') this.#suspects -= 1;
     if (status === 'suspect') this.#suspects += 1;
     if (status === undefined) this.#statuses.delete(name);
@@ -194,8 +195,4 @@ function proofOfDeath(
   return cause?.kind === 'gossip' && cause.accusers === undefined && before !== 'suspect'
     ? 'hearsay'
     : 'none';
-}
-
-function isPresent(status: MemberStatus | undefined): boolean {
-  return status === 'alive' || status === 'suspect' || status === 'leaving';
 }

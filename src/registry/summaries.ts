@@ -1,8 +1,9 @@
 /** All services by name, as `services` and `services$` list them. */
 
-import { Observable } from 'rxjs';
+import type { Observable } from 'rxjs';
 
 import { shownMap } from '../streams/json.ts';
+import { stateObservable } from '../streams/state-observable.ts';
 import type { ServiceSummary } from './api.ts';
 import type { ServiceChanges, ServiceIndex } from './service-index.ts';
 
@@ -22,33 +23,14 @@ export class ServiceSummaries {
     changed$.subscribe((services) => {
       if (this.#update(services.keys())) this.#listed = undefined;
     });
-    this.services$ = new Observable((subscriber) => {
-      let emitted = this.services;
-      subscriber.next(emitted);
-      return changed$.subscribe({
-        next: () => {
-          if (emitted === this.services) return;
-          emitted = this.services;
-          subscriber.next(emitted);
-        },
-        complete: () => {
-          subscriber.complete();
-        },
-      });
-    });
+    this.services$ = stateObservable(() => this.services, changed$);
   }
 
   /** All services, sorted by name. The map is reused until a service changes. */
   get services(): Summaries {
-    this.#listed ??= shownMap(
-      new Map(
-        Array.from(this.#byName.values(), (one) => [one.service, one] as const).sort(([a], [b]) => {
-          if (a === b) return 0;
-          return a < b ? -1 : 1;
-        }),
-      ),
-    );
-    return this.#listed;
+    if (this.#listed !== undefined) return this.#listed;
+    const sorted = [...this.#byName.values()].sort((a, b) => (a.service < b.service ? -1 : 1));
+    return (this.#listed = shownMap(new Map(sorted.map((one) => [one.service, one]))));
   }
 
   #update(services: Iterable<string>): boolean {

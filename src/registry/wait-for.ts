@@ -1,9 +1,11 @@
 /** Waits for a condition that is checked whenever a stream emits. */
 
 import type { Observable } from 'rxjs';
+import { filter, map, take, throwIfEmpty } from 'rxjs';
 
+import { Deferred } from '../model/deferred.ts';
 import type { FolkmootError } from '../model/error.ts';
-import { admitSignal } from '../node/abort.ts';
+import { abortable, admitSignal } from '../node/abort.ts';
 
 export interface WaitSource<T> {
   /** Emits when the condition may have become true. If it completes, the wait fails. */
@@ -21,30 +23,18 @@ export async function waitUntil<T>(
   admitSignal(signal);
   const present = attempt();
   if (present !== undefined) return present;
-  return new Promise<T>((resolve, reject) => {
-    const onAbort = (): void => {
-      subscription.unsubscribe();
-      // oxlint-disable-next-line prefer-promise-reject-errors -- The reason is the caller's own.
-      reject(signal?.reason);
-    };
-    const finish = (settle: () => void): void => {
-      subscription.unsubscribe();
-      signal?.removeEventListener('abort', onAbort);
-      settle();
-    };
-    const subscription = changed$.subscribe({
-      next: () => {
-        const value = attempt();
-        if (value === undefined) return;
-        finish(() => {
-          resolve(value);
-        });
-      },
-      complete: () => {
-        signal?.removeEventListener('abort', onAbort);
-        reject(ended());
-      },
-    });
-    signal?.addEventListener('abort', onAbort, { once: true });
-  });
+  const { promise, resolve, reject } = new Deferred<T>();
+  const subscription = changed$
+    .pipe(
+      map(attempt),
+      filter((value) => value !== undefined),
+      take(1),
+      throwIfEmpty(ended),
+    )
+    .subscribe({ next: resolve, error: reject });
+  try {
+    return await abortable(promise, signal);
+  } finally {
+    subscription.unsubscribe();
+  }
 }

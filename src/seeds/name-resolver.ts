@@ -9,6 +9,7 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { parseIp } from '../model/address.ts';
+import { errorCode } from '../model/error-message.ts';
 import { hostsEntries, searchNames } from './resolver-files.ts';
 
 export interface NameResolver {
@@ -37,7 +38,7 @@ export const systemResolver: NameResolver = {
 
 /** Whether a look-up failed because the name does not exist. Unlike a timeout, that is a definite answer. */
 export function isAbsence(error: unknown): boolean {
-  return ['ENOTFOUND', 'ENODATA'].includes(codeOf(error));
+  return ['ENOTFOUND', 'ENODATA'].includes(errorCode(error) ?? '');
 }
 
 /**
@@ -64,7 +65,8 @@ export const openResolver: OpenResolver = (signal) => {
       try {
         return await query((dns ??= cancelledBy(signal)), fullName);
       } catch (cause) {
-        if (codeOf(cause) === 'ETIMEOUT') failure = new Error('no DNS server answers', { cause });
+        if (errorCode(cause) === 'ETIMEOUT')
+          failure = new Error('no DNS server answers', { cause });
         else if (!isAbsence(cause)) failure ??= cause as Error;
       }
     }
@@ -82,7 +84,7 @@ export const openResolver: OpenResolver = (signal) => {
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
         // If the DNS server sent an error, the system's resolver will not hang either, so falling back to it is safe.
-        if (codeOf(error) === '' || signal?.aborted === true) throw error;
+        if (errorCode(error) === undefined || signal?.aborted === true) throw error;
         return [];
       });
       return found.length > 0 ? found : systemResolver.ips(host);
@@ -115,9 +117,4 @@ async function bothFamilies(resolver: Resolver, name: string): Promise<readonly 
 /** A file that cannot be read counts as empty, as it does for the system. */
 function textOf(path: string): Promise<string> {
   return readFile(path, 'utf8').catch(() => '');
-}
-
-function codeOf(error: unknown): string {
-  const code: unknown = (error as { readonly code?: unknown } | undefined)?.code;
-  return typeof code === 'string' ? code : '';
 }

@@ -36,7 +36,7 @@ export function followService<Meta>(
       for (const instance of removed) followers.gone(keyOf(instance));
       for (const instance of [...added, ...changed]) {
         if (service.isOwn(instance) || hasFailed(instance)) followers.gone(keyOf(instance));
-        else followers.present(keyOf(instance), placeOf(instance), instance);
+        else followers.present(keyOf(instance), locationOf(instance), instance);
       }
     },
     complete: () => void followers.stop(),
@@ -59,6 +59,6 @@ function keyOf({ node, id }: ServiceInstance<unknown>): string {
 }
 
 /** Identifies where an instance runs. It includes the epoch, so that a restart at the same address counts as a move. */
-function placeOf({ address, port, epoch }: ServiceInstance<unknown>): string {
+function locationOf({ address, port, epoch }: ServiceInstance<unknown>): string {
   return `${address} ${port} ${epoch}`;
 }

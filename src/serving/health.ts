@@ -1,7 +1,7 @@
 /** The answers of a server's health route. */
 
-import { judgeResult, reasonOf, withoutCredentials } from '../model/check-result.ts';
-import type { CheckJudgement, CheckResult } from '../model/check-result.ts';
+import { judgeCall, withoutCredentials } from '../model/check-result.ts';
+import type { CheckResult } from '../model/check-result.ts';
 import type { ServiceMode } from '../model/service.ts';
 
 /** The result of the `health` function of `serve`. It has the same forms as the result of a check function. */
@@ -31,7 +31,7 @@ export interface HealthAnswer {
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;
   if (!isOwnCheck && mode !== 'serving') return { code: 503, status: mode };
-  const { status, output } = await judged(health);
+  const { status, output } = await judgeCall(() => health?.());
   const text = withoutCredentials(output);
   switch (status) {
     case 'passing':
@@ -43,13 +43,5 @@ export async function healthAnswer(question: HealthQuestion): Promise<HealthAnsw
       return { code: 503, status: text || 'not well' };
     default:
       return status satisfies never;
-  }
-}
-
-async function judged(health: HealthFunction | undefined): Promise<CheckJudgement> {
-  try {
-    return judgeResult(await health?.());
-  } catch (error) {
-    return { status: 'critical', output: reasonOf(error) };
   }
 }

@@ -5,8 +5,7 @@ import type { FolkmootNode, StopOptions } from '../node/api.ts';
 import { internalsOf } from '../node/internals.ts';
 import { silentLogger } from '../node/logger.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import { stopTimeoutOf } from '../node/stop-timeout.ts';
-import { windDown } from '../node/stopping.ts';
+import { stopTimeoutOf, windDown } from '../node/stopping.ts';
 import type { ServiceInput } from '../registry/service-options.ts';
 
 /** `ready`, or the reason why a server should not get requests. */

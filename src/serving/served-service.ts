@@ -2,12 +2,14 @@
  * The lifecycle of a server as a service. It is registered when it listens, and later drained, closed and deregistered.
  */
 
+import { Deferred } from '../model/deferred.ts';
+import { errorCode } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ServiceMode } from '../model/service.ts';
 import { abortable } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import { stopTimeoutOf } from '../node/stop-timeout.ts';
+import { stopTimeoutOf } from '../node/stopping.ts';
 import type { Registration, Served } from '../registry/api.ts';
 import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
 import type { ServeOptions } from './serve-options.ts';
@@ -29,15 +31,14 @@ export interface ServedParts {
 }
 
 export class ServedService implements Served, RunningServer {
-  readonly registered: Promise<Registration>;
+  readonly #registered = new Deferred<Registration>();
+  readonly registered = this.#registered.promise;
   readonly #parts: ServedParts;
   readonly #removals: readonly (() => void)[];
   readonly #closing = new AbortController();
   /** Aborted at the earliest deadline among all callers that wait for the stop. */
   readonly #deadline = new AbortController();
   #registration: Registration | undefined;
-  #resolve: (registration: Registration) => void = () => undefined;
-  #reject: (error: unknown) => void = () => undefined;
   #registering: Promise<void> | undefined;
   #draining: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
@@ -45,12 +46,6 @@ export class ServedService implements Served, RunningServer {
 
   constructor(parts: ServedParts) {
     this.#parts = parts;
-    this.registered = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
-    // Callers need not handle this rejection: the error is logged as well.
-    this.registered.catch(() => undefined);
     this.#removals = parts.lifetimes.map((lifetime) => lifetime.addServer(this));
     parts.traffic.services.add(this);
   }
@@ -127,9 +122,9 @@ export class ServedService implements Served, RunningServer {
   async #register(): Promise<void> {
     try {
       this.#registration = await this.#parts.register();
-      this.#resolve(this.#registration);
+      this.#registered.resolve(this.#registration);
     } catch (error) {
-      this.#reject(error);
+      this.#registered.reject(error);
       throw error;
     }
   }
@@ -147,7 +142,7 @@ export class ServedService implements Served, RunningServer {
     const { traffic, options } = this.#parts;
     const { signal } = this.#deadline;
     const message = 'The server was closed before it was registered.';
-    this.#reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
+    this.#registered.reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
     this.#isDraining = true;
     traffic.draining();
     const graceMs = options.drainGraceMs ?? (isPatient ? undefined : 0);
@@ -173,7 +168,7 @@ export class ServedService implements Served, RunningServer {
     try {
       await step();
     } catch (error) {
-      if (FolkmootError.is(error) && error.code === 'ERR_STATE') return;
+      if (errorCode(error) === 'ERR_STATE') return;
       this.#parts.log.warn({ err: error, service: this.#parts.service }, `${what} failed`);
     }
   }

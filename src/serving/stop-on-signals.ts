@@ -6,7 +6,7 @@ import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
 import type { StopOptions } from '../node/api.ts';
 import { parseBoolean } from '../model/parse-option.ts';
-import { stopTimeoutOf } from '../node/stop-timeout.ts';
+import { stopTimeoutOf } from '../node/stopping.ts';
 import { processSignals } from '../system/signals.ts';
 
 /** What `stopOnSignals` can stop: a node, or a registry on any backend. */

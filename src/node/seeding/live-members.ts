@@ -4,7 +4,8 @@ import type { Observable, Subscription } from 'rxjs';
 
 import { formatAddress } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
-import type { LifecycleState, StatusChange } from '../../model/status-change.ts';
+import type { StatusChange } from '../../model/status-change.ts';
+import { isLive } from '../../model/status-change.ts';
 
 /** If this share of the members fails, the cause may be a network partition. */
 const lostShare = 0.25;
@@ -60,8 +61,4 @@ export class LiveMembers {
   #live(): readonly Member[] {
     return [...this.#members.values()].filter(({ status }) => isLive(status));
   }
-}
-
-function isLive(state: LifecycleState): boolean {
-  return state === 'alive' || state === 'suspect' || state === 'leaving';
 }
