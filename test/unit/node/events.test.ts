@@ -140,3 +140,21 @@ describe('the events of a definition', () => {
     expect(heard).toEqual([{ version: '1' }]);
   });
 });
+
+describe('the events of a name', () => {
+  it('have their payloads as bytes', async () => {
+    const { node, runtime } = await fakeNode();
+    const heard: UserEvent[] = [];
+    node.on('greeting').subscribe((each) => heard.push(each));
+    runtime.listener.userEvent?.(event('other', 'no'));
+    runtime.listener.userEvent?.(event('greeting', 'hello'));
+    expect(heard).toEqual([event('greeting', 'hello')]);
+  });
+
+  it.each([undefined, null, 7, {}])('%s is refused as a name by on and answer', async (name) => {
+    const { node } = await fakeNode();
+    const refusal = expect.objectContaining({ code: 'ERR_OPTION' }) as Error;
+    expect(() => node.on(name as never)).toThrow(refusal);
+    expect(() => node.answer(name as never, () => undefined)).toThrow(refusal);
+  });
+});
