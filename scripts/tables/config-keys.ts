@@ -6,32 +6,27 @@ import { configKeys } from '../../src/agent/config/config-keys.ts';
 import { code, tableOf } from './markdown.ts';
 
 const kindNames: Readonly<Record<KeyKind, string>> = {
-  text: 'text',
-  bool: 'switch',
-  integer: 'number',
+  text: 'string',
+  bool: 'boolean',
+  integer: 'integer',
   duration: 'duration',
-  texts: 'list',
+  texts: 'array',
   tags: 'object',
   mdns: 'object',
-  services: 'list',
-  checks: 'list',
+  services: 'array',
+  checks: 'array',
 };
-
-/** Most flags have the name of their key, with dashes. */
-function flagText(name: string, flag: string): string {
-  return flag === name.replaceAll('_', '-') ? ' ‡' : `, ${code(`-${flag}`)}`;
-}
 
 export function configKeysTable(): string {
   const rows = Object.values<ConfigKey>(configKeys).map((key) => {
     const { name, flag, kind, help, own } = key;
     const initial = initialText(key);
-    const names = flag === undefined ? code(name) : `${code(name)}${flagText(name, flag)}`;
     return [
-      `${names}${own === true ? ' †' : ''}`,
+      `${code(name)}${own === true ? ' †' : ''}`,
+      flag === undefined ? '' : code(`-${flag}`),
       `${kindNames[kind]}${initial === undefined ? '' : ` (${initial})`}`,
       help,
     ];
   });
-  return tableOf(['key, flag', 'value (default)', ''], rows);
+  return tableOf(['key', 'flag', 'type (default)', 'meaning'], rows);
 }

@@ -20,8 +20,13 @@ export function subcommandsTable(): string {
       failure,
     ];
   });
-  rows.unshift([code('agent'), withoutStop(agentSummary), '[its own](AGENT.md#configuration)', '']);
-  return tableOf(['command', '', 'flags', 'exit code 1 if'], rows);
+  rows.unshift([
+    code('agent'),
+    withoutStop(agentSummary),
+    'see [Configuration](AGENT.md#configuration)',
+    '',
+  ]);
+  return tableOf(['command', 'purpose', 'flags', 'exit code 1 if'], rows);
 }
 
 function withoutStop(sentence: string): string {
