@@ -10,8 +10,8 @@ export function agentHelp(): string {
   return `Usage: folkmoot agent [flags]
 
 ${agentSummary}
-Files, environment (FOLKMOOT_*) and flags are read in this order; what comes later counts. One dash or
-two, -flag=value or -flag value. It ends, leaving the cluster, on SIGINT; SIGHUP makes it read all again.
+Flags override environment variables (FOLKMOOT_*), which override files. Flags take one dash or two, as
+-flag=value or -flag value. SIGINT makes the agent leave the cluster and exit. SIGHUP reloads its files.
 
 Flags:
 ${agentFlagsHelp()}

@@ -17,7 +17,7 @@ export interface AgentHost {
   /** Writes to standard output as is, without adding a newline. */
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** A hot observable. */
+  /** The signals that the process receives. Late subscribers miss earlier signals. */
   readonly signals: Observable<AgentSignal>;
   readonly environment: Environment;
   readonly hostName: string;
@@ -28,7 +28,7 @@ export interface AgentHost {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly network: HostNetwork;
   readonly parts: AgentParts;
-  /** The thread for the node, if it was started ahead. */
+  /** The worker thread for the node, if it was started early. */
   readonly pool?: ThreadPool;
 }
 
@@ -49,9 +49,8 @@ export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'po
 const signals: readonly AgentSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'];
 
 /**
- * Listens to the signals only while there are subscribers. Node.js reserves SIGUSR1 for its
- * inspector; our listener replaces that, so that an operator who requests metrics as from a Serf
- * agent does not open a debugger.
+ * Listens for signals while there are subscribers. The listener for SIGUSR1 also keeps Node.js from opening its
+ * debugger, which is that signal's default action.
  */
 const processSignals = new Observable<AgentSignal>((subscriber) => {
   const listeners = signals.map((signal) => {

@@ -12,20 +12,17 @@ import type { Mdns, MdnsOptions } from '../seeds/mdns/mdns.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Formats of log lines on the console. `serf`: like the Go agent's, with colours on a terminal. */
+/** The formats of console log lines. `serf` is the format of Serf's agent. */
 export const logFormats = ['serf', 'json', 'journald'] as const;
 export type LogFormat = (typeof logFormats)[number];
 
-/**
- * The log of an agent. A line's `component` field says what it is about (`agent`, `agent.ipc`, `serf`,
- * `memberlist`, `agent.mdns`); Go-format lines read `2024/05/01 10:00:00 [INFO] component: text`.
- */
+/** The log of an agent. The `component` field of an entry names its source, such as `agent.ipc` or `serf`. */
 export interface AgentLog {
   readonly logger: NodeLogger;
-  /** Emits the latest lines of at least this level in Go's format, then new ones as they are logged. */
+  /** Emits recent and future lines of at least this level, in Serf's format. */
   monitor(level: LogLevel): Observable<string>;
   setLevel(level: LogLevel): void;
-  /** Prints the console lines that were held back to keep them out of the banner. Idempotent. */
+  /** Prints the log lines that were buffered while the banner was shown. Idempotent. */
   release(): void;
   /** Resolves when everything is written. Never rejects. */
   close(): Promise<void>;
@@ -45,7 +42,7 @@ export interface AgentLogOptions {
 
 /** Scripts that run on events. */
 export interface EventHandlers {
-  /** Never throws and never blocks: a script that cannot run yet is queued, within a bound. */
+  /** Never throws and never blocks. If the script cannot run yet, the event waits in a bounded queue. */
   handle(event: AgentEvent): void;
   /**
    * @throws FolkmootError `ERR_OPTION` for an invalid specification; the previous handlers stay.
@@ -54,20 +51,20 @@ export interface EventHandlers {
   /** For `stats`: the script of each event filter (`*:`, `user:deploy`, `query:`). */
   byEvent(): ReadonlyMap<string, string>;
   /**
-   * Accepts no more events, and gives running scripts a moment to end. After that they are killed
-   * if there is a time limit, and otherwise left running. Never rejects.
+   * Stops accepting events, and waits briefly for running scripts. Scripts that still run are killed only if a timeout
+   * is configured. Never rejects.
    */
   close(): Promise<void>;
 }
 
 export interface EventHandlersOptions {
-  /** Each `[filter[,filter…]=]script`, in the order in which they run. */
+  /** The handlers in the order in which they run, each as `[filter[,filter…]=]script`. */
   readonly specs: readonly string[];
-  /** This node as it is when a script starts. */
+  /** Returns the current name and tags of this node. */
   readonly self: () => { readonly name: string; readonly tags: Tags };
   /** The environment variables that scripts inherit. */
   readonly environment: Environment;
-  /** The time limit of a script; 0: none. */
+  /** The timeout of a script, or 0 for none. */
   readonly timeoutMs: number;
   /** How many scripts run at once. */
   readonly concurrency: number;
@@ -75,12 +72,9 @@ export interface EventHandlersOptions {
   readonly metrics: Metrics;
 }
 
-/** Numbers for statsd or statsite, under Serf's names without the prefix: `agent.ipc.accept`. */
+/** Records metrics for statsd or statsite. Names are Serf's, without the prefix: `agent.ipc.accept`. */
 export interface Metrics {
-  /**
-   * Whether metrics are sent to a server as they come. If not, they are only kept for {@link
-   * Metrics.dump}.
-   */
+  /** Whether metrics are sent to a server. If not, they are only kept for {@link Metrics.dump}. */
   readonly isSent: boolean;
   count(name: string, value?: number): void;
   sample(name: string, value: number): void;

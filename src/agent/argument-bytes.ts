@@ -1,11 +1,8 @@
-/**
- * The original bytes of a command-line argument: Node.js decodes arguments as UTF-8, which loses
- * invalid bytes.
- */
+/** Recovers the original bytes of a command-line argument. Node.js loses bytes that are not valid UTF-8. */
 
 import { readFileSync } from 'node:fs';
 
-/** Replaces invalid UTF-8 in a decoded argument. */
+/** The character that Node.js puts in place of invalid UTF-8. */
 const replacement = '\uFFFD';
 
 export function argumentBytes(argument: string): Uint8Array {
@@ -13,10 +10,7 @@ export function argumentBytes(argument: string): Uint8Array {
   return argument.includes(replacement) ? (asGiven(argument) ?? asRead) : asRead;
 }
 
-/**
- * Finds the original bytes, on Linux only. If several arguments decode to the same text, the last
- * one is taken, because payloads follow names.
- */
+/** Finds the original bytes, on Linux only. If several arguments match, takes the last: the payload comes last. */
 function asGiven(argument: string): Uint8Array | undefined {
   let all: string;
   try {

@@ -34,7 +34,7 @@ export class CommandLine {
   readonly #root: Command;
   #exitCode = 0;
 
-  /** Loads the subcommand of this name; all of them if they may have to be listed. */
+  /** Loads only the named subcommand. If the name is unknown, loads all subcommands for the help. */
   static async load(host: ProgramHost, name: string | undefined): Promise<CommandLine> {
     const line = new CommandLine(host);
     const only = name === 'start' ? startSubcommand(host.start) : await loadSubcommand(name ?? '');
@@ -48,12 +48,12 @@ export class CommandLine {
     this.#root = new Command('folkmoot')
       .description('Servers discovering servers, speaking the gossip protocol of HashiCorp Serf.')
       .usage('<command> [flags] [arguments]')
-      .helpOption('-h, --help', 'show this, or the flags and examples of a command')
+      .helpOption('-h, --help', 'show this help')
       .helpCommand(false)
       .exitOverride()
       .configureOutput({ writeOut: host.out, writeErr: host.err })
       .configureHelp(helpForm)
-      .showHelpAfterError('Those that there are: folkmoot --help')
+      .showHelpAfterError('For a list of commands, run: folkmoot --help')
       .addHelpText('after', '\nfolkmoot <command> --help shows more. Flags have one dash or two.');
   }
 
@@ -100,11 +100,11 @@ export class CommandLine {
   #command(subcommand: Subcommand): Command {
     const command = new Command(subcommand.name)
       .copyInheritedSettings(this.#root)
-      .showHelpAfterError('Add --help for the flags there are.')
+      .showHelpAfterError('Add --help to see the valid flags.')
       .description(descriptionOf(subcommand))
       .summary(subcommand.summary)
       .usage(subcommand.usage)
-      .helpOption('-h, --help', 'show this')
+      .helpOption('-h, --help', 'show this help')
       .addHelpText('after', `\n${examplesText(subcommand)}`);
     const isStart = subcommand.name === 'start';
     if (isStart) command.allowExcessArguments(false);
@@ -128,7 +128,7 @@ export class CommandLine {
 
   #context({ rpcAddr, rpcAuth }: RemoteFlags, { isRemote }: Subcommand): CommandContext {
     const { environment, connect, out, err, terminal, isErrTerminal } = this.#host;
-    // A subcommand without an agent ends soon, or handles signals itself.
+    // A subcommand that uses no agent either ends quickly or handles signals itself.
     const signal = isRemote ? this.#host.interrupts() : new AbortController().signal;
     const address = rpcAddr ?? firstSet(environment, ['FOLKMOOT_RPC_ADDR', 'SERF_RPC_ADDR']);
     const authKey = rpcAuth ?? firstSet(environment, ['FOLKMOOT_RPC_AUTH', 'SERF_RPC_AUTH']);
@@ -154,10 +154,7 @@ export class CommandLine {
   }
 }
 
-/**
- * Time limit for an answer. An agent takes this long to join through many addresses that do not
- * respond.
- */
+/** Timeout for an RPC response. A join through many unresponsive addresses can take this long. */
 const responseTimeoutMs = 600_000;
 
 interface RemoteFlags {
@@ -173,7 +170,7 @@ function remoteOptions(): Option[] {
     ),
     new Option(
       '--rpc-auth <key>',
-      'its auth key (default: $FOLKMOOT_RPC_AUTH, $SERF_RPC_AUTH or none)',
+      'auth key of the agent (default: $FOLKMOOT_RPC_AUTH, $SERF_RPC_AUTH or none)',
     ),
   ];
 }
@@ -186,10 +183,7 @@ function firstSet(
   return names.map((name) => valueOf(environment, name)).find((value) => value !== undefined);
 }
 
-/**
- * Warns about misspelt variables, which would make the subcommand ask another agent than the
- * intended one.
- */
+/** Warns about misspelt variables, because the subcommand would then connect to the wrong agent. */
 function unknownRpcVariables(environment: ProgramHost['environment']): readonly string[] {
   const prefix = 'FOLKMOOT_RPC_';
   const known = [`${prefix}ADDR`, `${prefix}AUTH`];

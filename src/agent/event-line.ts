@@ -1,4 +1,4 @@
-/** Formats an event about one member as a line, for people or for programs. */
+/** Formats an event about one member as a line of text or JSON. */
 
 import { styleText } from 'node:util';
 
@@ -6,11 +6,9 @@ import { formatAddress } from '../model/address.ts';
 import type { Member } from '../model/member.ts';
 import { printable } from './commands/printable.ts';
 
-/** The kind of event that a line reports. */
 export type LineKind =
   'member' | 'join' | 'leave' | 'failed' | 'update' | 'reap' | 'suspect' | 'refuted';
 
-/** The contents of a line. */
 export interface EventLine {
   readonly kind: LineKind;
   readonly member: Member;

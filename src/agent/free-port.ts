@@ -8,9 +8,8 @@ import { createServer } from 'node:net';
 const attemptsMax = 10;
 
 /**
- * A port of `ip` that is free at the moment. Another process may take it before the caller binds
- * it: then binding fails as for any port in use, and the caller tries again. 0 if no port can be bound: binding it
- * then says why.
+ * Returns a port that is free right now, or 0 if `ip` cannot be bound at all. Another process may take the port before
+ * the caller binds it, so the caller must retry.
  */
 export async function freePort(ip: string): Promise<number> {
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {

@@ -1,14 +1,14 @@
-/** Translates flags in Serf's syntax into commander's: `-x=v`, `--x v`, switches with `=false`. */
+/** Translates flags from Go's syntax (`-x=v`, `-x v`, `-flag=false`) into the syntax of commander. */
 
 import type { Option } from 'commander';
 
 import { FolkmootError } from '../model/error.ts';
 
 /**
- * Returns the flags, then `--`, then the positional arguments. A flag may also follow a positional
- * argument. Unknown flags there count as positional arguments, as in Serf, where all flags do.
+ * Returns the flags, then `--`, then the positional arguments. After the first positional argument, an unknown flag
+ * counts as positional too.
  *
- * @throws FolkmootError `ERR_OPTION` for a switch that is neither true nor false
+ * @throws FolkmootError `ERR_OPTION` for a boolean flag whose value is neither true nor false.
  */
 export function goFlags(args: readonly string[], options: readonly Option[]): string[] {
   const flags: string[] = [];
@@ -25,7 +25,7 @@ export function goFlags(args: readonly string[], options: readonly Option[]): st
     if (name === undefined || (option === undefined && positionals.length > 0 && !isHelp)) {
       positionals.push(arg);
     } else if (isHelp) flags.push('--help');
-    // Given two dashes, commander suggests similar flags.
+    // Pass an unknown flag with two dashes, so that commander suggests similar flags.
     else if (option === undefined) flags.push(`--${name}`);
     else if (isSwitch(option)) flags.push(switched(option, name, value));
     else flags.push(...valued(name, value ?? rest.shift()));
@@ -53,7 +53,7 @@ export function isSwitch({ required, optional }: Option): boolean {
   return !required && !optional;
 }
 
-/** The flag with the opposite meaning. Commander has such a pair for each switch. */
+/** Returns the negated form of a boolean flag: `--no-x` for `--x`, and `--x` for `--no-x`. */
 export function opposite({ long, negate }: Option): string {
   const name = (long ?? '').replace(/^--(?:no-)?/, '');
   return negate ? `--${name}` : `--no-${name}`;

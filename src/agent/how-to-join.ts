@@ -1,11 +1,11 @@
-/** The commands with which another node can join this one, ready to be copied. */
+/** Builds the commands with which another node can join this node. */
 
 import { formatAddress, isLoopback, unmapIp } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 import { gossipPort } from '../model/default-ports.ts';
 import type { StartFlags } from './start-flags.ts';
 
-/** Lines for people. They contain a variable instead of the key, because output ends up in logs. */
+/** Returns the lines to print. They show `$KEY` instead of the key, because output often ends up in logs. */
 export function howToJoin(node: { readonly address: Address }, flags: StartFlags): string[] {
   const address = formatAddress(node.address);
   const ours = ['npm start --', `--join ${address}`];

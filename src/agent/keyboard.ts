@@ -6,8 +6,8 @@ const interruptKey = '\u0003';
 const endSignals = ['SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Takes each key as it is pressed, Ctrl-C too, while there is a subscriber; then the terminal is as it was. A signal
- * to end counts as Ctrl-C, because it would leave the terminal like this.
+ * Emits each pressed key, including Ctrl-C. The terminal is in raw mode while there is a subscriber. SIGTERM and SIGHUP
+ * are emitted as Ctrl-C, so that the terminal is restored before the process exits.
  */
 export const key$ = new Observable<string>((subscriber) => {
   const { stdin } = process;
@@ -22,7 +22,7 @@ export const key$ = new Observable<string>((subscriber) => {
     for (const signal of endSignals) process.off(signal, ended);
     stdin.off('data', typed);
     stdin.setRawMode(false);
-    // Else it would keep the process alive.
+    // A flowing stdin would keep the process alive.
     stdin.pause();
   };
 });

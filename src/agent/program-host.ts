@@ -19,6 +19,6 @@ export interface ProgramHost {
   readonly interrupts: () => AbortSignal;
   readonly connect: (options: RpcClientOptions) => Promise<RpcClient>;
   readonly start: (flags: StartFlags) => Promise<number>;
-  /** Parses its flags itself. */
+  /** Runs `folkmoot agent`, which parses its own flags. */
   readonly agent: (args: readonly string[]) => Promise<number>;
 }

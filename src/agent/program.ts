@@ -1,4 +1,4 @@
-/** Finds the subcommand of `folkmoot`, and loads only that one, because loading takes longer than most of them run. */
+/** Finds the subcommand of `folkmoot`, and loads only its code. Loading takes longer than most subcommands run. */
 
 import { FolkmootError } from '../model/error.ts';
 import { versionText } from './commands/version.ts';

@@ -26,7 +26,7 @@ export type AgentCommandLine = Pick<AgentFlags, 'files' | 'flags'> &
 /** Time limit for leaving the cluster after a signal, as in Serf. */
 export const gracefulLeaveMsMax = 3_000;
 
-/** Resolves to the exit code. Rejects only for a fault of this program. */
+/** Resolves to the exit code. Rejects only if there is a bug. */
 export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promise<number> {
   const console = new AgentConsole(host);
   const signals = new Subject<AgentSignal>();
@@ -36,7 +36,7 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
     const [stray] = flags.ignored ?? [];
     if (stray !== undefined) {
       console.complain(
-        `'${stray}' is no flag: it is not looked at, nor is what follows it, as in Serf.`,
+        `'${stray}' is not a flag. It and all later arguments are ignored, as in Serf.`,
       );
     }
     const resolved = await loadConfig(flags, host);
@@ -114,7 +114,7 @@ type End =
 class RunningAgent {
   readonly #parts: RunningParts;
   #settings: Reloaded;
-  /** Those of the last configuration. A reload shows only new ones. */
+  /** The warnings about the current configuration. A reload prints only new warnings. */
   #warnings: readonly string[];
   #reloaded: Promise<void> = Promise.resolve();
 
@@ -203,13 +203,13 @@ class RunningAgent {
 
   async #leave(): Promise<number> {
     const { agent, host, signals, stop, console } = this.#parts;
-    const patience = new AbortController();
-    const again = signals.pipe(filter(isStop)).subscribe(() => patience.abort());
-    const timeUp = host.pause(gracefulLeaveMsMax, patience.signal).then(
+    const waiting = new AbortController();
+    const again = signals.pipe(filter(isStop)).subscribe(() => waiting.abort());
+    const timeUp = host.pause(gracefulLeaveMsMax, waiting.signal).then(
       () => 'late' as const,
       () => 'again' as const,
     );
-    // Announce the leave only after its timer has started, because scripts react to this output.
+    // Announce the leave only after the timer has started, because a script may send the next signal at once.
     console.announce('Gracefully shutting down agent...');
     stop.abort();
     componentLogger(agent.log.logger, 'agent').info({}, 'requesting graceful leave from Serf');
@@ -223,7 +223,7 @@ class RunningAgent {
       return 1;
     } finally {
       again.unsubscribe();
-      patience.abort();
+      waiting.abort();
     }
   }
 
@@ -231,7 +231,7 @@ class RunningAgent {
     const { agent, host } = this.#parts;
     switch (signal) {
       case 'SIGHUP':
-        // A rejection is a fault of this program, and is deliberately not caught.
+        // A rejection would be a bug, and is deliberately not caught.
         void this.#reloadOnSignal();
         return;
       case 'SIGUSR1':

@@ -1,4 +1,4 @@
-/** Standard output or standard error, with the handling of write errors. */
+/** Wraps standard output or standard error, and handles write errors. */
 
 import { closeSync, writeSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -17,17 +17,14 @@ export class StandardStream {
     stream.on('error', (error) => this.#fail(error));
   }
 
-  /**
-   * For a process that does more than write this output: if the disk is full, or its terminal
-   * closed, it continues and the text is lost.
-   */
+  /** Makes write errors non-fatal. An agent must keep running when its disk is full or its terminal is closed. */
   mayLoseText(): void {
     this.#isAllThatCounts = false;
   }
 
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
-    // The stream of a file accepts nothing more after an error, even when the disk has space again.
+    // Write to files directly. Node's stream stays broken after an error, even when the disk has space again.
     if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));
   };
@@ -42,8 +39,7 @@ export class StandardStream {
   }
 
   #fail({ code, message }: NodeJS.ErrnoException): void {
-    // The reader may have closed the pipe (`| head`). Other programs are ended by the system in
-    // this case.
+    // The reader has closed the pipe, as `| head` does. Exit, as other programs do on SIGPIPE.
     if (code === 'EPIPE') process.exit(1);
     if (this.#isAllThatCounts) {
       process.stderr.write(`The output cannot be written: ${message}\n`);
@@ -55,7 +51,7 @@ export class StandardStream {
   }
 }
 
-/** Closes the terminal, because Node.js restores its settings at exit, and aborts if that fails. */
+/** Closes a lost terminal. Otherwise Node.js would try to restore its settings at exit, and abort. */
 function letGoOfTerminal(): void {
   for (const fd of [0, 1, 2]) {
     try {

@@ -2,9 +2,9 @@
 
 import { InvalidArgumentError, Option } from 'commander';
 
+import { repeated } from './commands/flags.ts';
 import type { SubcommandSpec } from './commands/subcommand.ts';
 
-/** The parsed flags of `folkmoot start`. */
 export interface StartFlags {
   readonly join: readonly string[];
   readonly ignoreOld: boolean;
@@ -31,7 +31,7 @@ export function startSubcommand(
     usage: '[flags]',
     examples: [
       ['folkmoot start', 'a first node, on a free port of this machine'],
-      ['folkmoot start -join 127.0.0.1:7946 -tag role=web', 'another one, with a tag'],
+      ['folkmoot start -join 127.0.0.1:7946 -tag role=web', 'a second node, with a tag'],
     ],
     options: options(),
     isRemote: false,
@@ -41,23 +41,25 @@ export function startSubcommand(
 
 function options(): Option[] {
   return [
-    new Option('--join <address>', 'a member of the cluster to join (repeatable)')
-      .argParser(collect)
-      .default([]),
-    new Option('--ignore-old', 'do not take user events from before the join').default(false),
-    new Option('--bind <address>', 'IP address and port to listen on; port 0: a free one').default(
-      '127.0.0.1:0',
-    ),
+    repeated('--join <address>', 'address of a member to join through').default([]),
+    new Option('--ignore-old', 'ignore user events from before the join').default(false),
+    new Option(
+      '--bind <address>',
+      'IP address and port to listen on; port 0 picks a free port',
+    ).default('127.0.0.1:0'),
     new Option('--advertise <address>', 'IP address and port where others reach this node'),
-    new Option('--name <name>', 'name of the node (default: host name, and the port unless 7946)'),
+    new Option(
+      '--name <name>',
+      'name of the node (default: the host name, plus the port if that is not 7946)',
+    ),
     new Option('--tag <key=value>', 'a tag that all members see (repeatable)')
       .argParser(collectTag)
       .default(new Map()),
-    new Option('--encrypt <key>', 'base64 of 16, 24 or 32 bytes, as `folkmoot keygen` prints it'),
-    new Option('--label <label>', 'separates clusters that share a network'),
-    choice('--profile <profile>', 'timing', ['lan', 'wan', 'local'], 'lan'),
-    choice('--log-level <level>', 'what to log on standard error', logLevels, 'warn'),
-    new Option('--json', 'one JSON object a line instead of text').default(false),
+    new Option('--encrypt <key>', 'encryption key, as printed by `folkmoot keygen`'),
+    new Option('--label <label>', 'label that separates clusters on the same network'),
+    choice('--profile <profile>', 'timing profile', ['lan', 'wan', 'local'], 'lan'),
+    choice('--log-level <level>', 'log level for standard error', logLevels, 'warn'),
+    new Option('--json', 'print one JSON object per line').default(false),
   ];
 }
 
@@ -65,10 +67,6 @@ const logLevels: readonly StartLogLevel[] = ['debug', 'info', 'warn', 'error', '
 
 function choice(flags: string, text: string, choices: readonly string[], initial: string): Option {
   return new Option(flags, text).choices(choices).default(initial);
-}
-
-function collect(value: string, previous: readonly string[]): readonly string[] {
-  return [...previous, value];
 }
 
 function collectTag(value: string, previous: ReadonlyMap<string, string>): Map<string, string> {

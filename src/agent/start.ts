@@ -52,7 +52,7 @@ export async function start(flags: StartFlags, surroundings: Surroundings): Prom
   try {
     if (flags.join.length > 0) await join(node, flags, surroundings);
   } catch (error) {
-    // A node that is already going down was stopped by a signal, which also aborted the join.
+    // If the node is no longer alive, a signal stopped it and aborted the join. That is not an error.
     if (node.state === 'alive') {
       complain(error, surroundings);
       await node.shutdown();
@@ -63,7 +63,7 @@ export async function start(flags: StartFlags, surroundings: Surroundings): Prom
   return exitCode;
 }
 
-/** Maximum number of ports tried, because another process may take a free port before we bind it. */
+/** Maximum number of ports tried. Another process may take a free port before the node binds it. */
 const openAttemptsMax = 5;
 
 async function open(flags: StartFlags): Promise<FolkmootNode> {
@@ -185,7 +185,7 @@ async function stopOnSignal(node: FolkmootNode, { signals, err }: Surroundings):
   return 1;
 }
 
-/** Reports an error, whose message contains a remedy. Rethrows faults of this program, with their stack. */
+/** Prints an error and returns the exit code. Rethrows unexpected errors, so that their stack is shown. */
 function complain(error: unknown, { err }: Surroundings): number {
   if (!FolkmootError.is(error)) throw error;
   err(`error: ${inFlags(error.message)}`);

@@ -1,7 +1,4 @@
-/**
- * Compiles the regular expressions that HTTP checks search for: RE2, which takes linear time, and of limited
- * size.
- */
+/** Compiles the `match` expression of an HTTP check with RE2, which matches in linear time. */
 
 import type { RE2JS } from 're2js';
 
@@ -9,8 +6,8 @@ import { expressionSize } from '../wire/expression-size.ts';
 import { compileRe2 } from '../wire/re2.ts';
 
 /**
- * Maximum number of steps of an expression's compiled program. It runs in the engine's thread: one of this
- * size takes some 30 ms for a body of `checkBodyBytesMax`, and less than a second at worst.
+ * Maximum size of a compiled expression, in instructions. Matching runs in the engine's thread. At this size it
+ * typically takes 30 ms for the largest body, and less than a second at worst.
  */
 export const matchProgramMax = 500;
 
@@ -18,7 +15,7 @@ export const matchProgramMax = 500;
 export function compileMatch(expression: string): RE2JS {
   if (expressionSize(expression) <= matchProgramMax) {
     const compiled = compileRe2(expression);
-    // The estimate may be too low.
+    // The estimate may be too low, so check the real size too.
     if (compiled.programSize() <= 2 * matchProgramMax) return compiled;
   }
   throw new Error(`the expression ${expression.slice(0, 100)} is too large`);

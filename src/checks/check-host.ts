@@ -1,7 +1,4 @@
-/**
- * Creates the checks of all services, and holds what they share: the slots for runs, the function checks on
- * the main thread, and the monitor of its event loop.
- */
+/** Creates checks, and holds what they share: concurrency limits, calls to the main thread, and its delay monitor. */
 
 import { checkRetryMs } from '../machines/check-machine.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -19,10 +16,10 @@ import { RunningCheck } from './running-check.ts';
 import type { TimerFunctions } from './running-check.ts';
 import { checksRunningMax, Semaphore } from './semaphore.ts';
 
-/** A check that has not passed yet is retried quickly so many times: for two minutes. */
+/** Maximum number of quick retries of a check that has never passed. They last about two minutes. */
 export const checkStartRunsMax = 480;
 
-/** Maximum number of such retries of all checks in a second, since they run in the thread that gossips. */
+/** Maximum number of quick retries per second for all checks together, because they run in the engine's thread. */
 export const checkRetriesPerSecondMax = 100;
 
 export interface CheckHostOptions {
@@ -35,7 +32,7 @@ export interface CheckHostOptions {
   readonly clock: TimerFunctions;
 }
 
-/** The service instance of a check: its id, the check's initial status, and callbacks. */
+/** What a check needs from its service instance: the id, the initial state and callbacks. */
 export interface CheckContext {
   readonly id: string;
   readonly resumed: CheckStatus | undefined;
@@ -86,7 +83,7 @@ export class CheckHost {
       spec,
       resumed,
       start,
-      // A script costs a process and may have effects, so it keeps to its interval.
+      // Scripts get no quick retries, because each run starts a process and may have side effects.
       startRuns: isFrom(spec.probe, 'process') ? 0 : checkStartRunsMax,
       retryMs: () => this.#retryMs(spec),
       run,
@@ -101,7 +98,7 @@ export class CheckHost {
     });
   }
 
-  /** Books the next free time for a quick retry, unless the check's interval is over before. */
+  /** Returns the delay until the next quick retry. Reserves that time, unless the regular interval ends sooner. */
   #retryMs({ intervalMs }: CheckSpec): number {
     const now = this.#options.now();
     const delayMs = Math.max(checkRetryMs, this.#retryAt - now);

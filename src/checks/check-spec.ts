@@ -1,11 +1,8 @@
-/**
- * Defines health checks as plain data, validated and with all defaults filled in, to be sent to the thread
- * that runs them.
- */
+/** The types of validated health checks: plain data that can be sent to the thread that runs them. */
 
 import type { CheckStatus, CheckSummary, ServiceRecord } from '../model/service.ts';
 
-/** The longest time that a check takes as an option: 100 years. */
+/** Maximum value of any duration in a check's options: 100 years. */
 export const checkTimeMsMax = 100 * 365 * 24 * 3_600_000;
 
 /** Settings common to all kinds of checks. */
@@ -28,7 +25,7 @@ export interface CheckTiming {
   readonly deregisterCriticalAfterMs: number | undefined;
 }
 
-/** TLS settings of a check. Certificates and keys are PEM texts. */
+/** TLS settings of a check. Certificates and keys are PEM strings. */
 export interface CheckTls {
   readonly ca?: string;
   readonly cert?: string;
@@ -51,7 +48,7 @@ export type CheckProbe =
       readonly headers: Readonly<Record<string, string>>;
       /** The body of the request. */
       readonly body?: string;
-      /** Status codes that pass; empty: Consul's rule. */
+      /** The status codes that pass. If empty, 2xx passes and 429 warns. */
       readonly statuses: readonly number[];
       /** A regular expression (RE2) that must match within the first `checkBodyBytesMax` of the body. */
       readonly match?: string;
@@ -67,7 +64,7 @@ export type CheckProbe =
       readonly kind: 'grpc';
       readonly host: string;
       readonly port: number;
-      /** The service whose health is requested; empty: the server as a whole. */
+      /** The gRPC service to ask about. If empty, the check asks about the whole server. */
       readonly service: string;
       readonly tls?: CheckTls;
     }
@@ -80,7 +77,7 @@ export type CheckProbe =
     }
   /** Becomes critical if the service does not report within `ttlMs`. */
   | { readonly kind: 'ttl'; readonly ttlMs: number }
-  /** Has the status of another service or node, which the main thread reports. Empty: the node itself; this node. */
+  /** Copies the status of another service or node. Empty `service` means the node; empty `node` means this node. */
   | { readonly kind: 'alias'; readonly service: string; readonly node: string }
   /** Calls a function on the main thread, requested through `runCheck`. */
   | { readonly kind: 'function' }
@@ -90,11 +87,11 @@ export type CheckProbe =
 export interface CheckSpec extends CheckTiming {
   /** Unique among the checks of one service instance. */
   readonly name: string;
-  /** Unique among the checks of the node; absent: the name. */
+  /** Unique among the checks of the node. Defaults to the name. */
   readonly id?: string;
   readonly title?: string;
   readonly notes?: string;
-  /** Bytes of its output that are kept; absent: as many as can be. */
+  /** How many bytes of the output are kept. Defaults to the maximum. */
   readonly outputBytesMax?: number;
   readonly probe: CheckProbe;
 }
@@ -102,29 +99,29 @@ export interface CheckSpec extends CheckTiming {
 /** What a check shows until its first result, in place of its initial status. */
 export interface CheckStart {
   readonly name: string;
-  /** Absent: the present status and output of the check with that name. */
+  /** If absent, the check keeps the current status and output of the check with this name. */
   readonly status?: CheckStatus;
   readonly output?: string;
-  /** The time for the first report of a TTL check; absent: its whole TTL. */
+  /** The time that a TTL check has for its first report. Defaults to the whole TTL. */
   readonly ttlLeftMs?: number;
 }
 
-/** Whether an instance is to be used, and why not. */
+/** The mode of an instance, and the reasons for a maintenance. */
 export type ModeState = Pick<ServiceRecord, 'mode' | 'maintenanceReason' | 'nodeMaintenanceReason'>;
 
 /** A service instance to register. */
 export interface RegistrationSpec {
   readonly record: Omit<ServiceRecord, 'checks'>;
   readonly checks: readonly CheckSpec[];
-  /** The size to which its encoded record must keep in any state. */
+  /** Maximum size of the encoded record, whatever the statuses of its checks are. */
   readonly recordBytesMax?: number;
   /** The last statuses of its checks, to continue from after a restart of the engine's thread. */
   readonly resumed?: readonly CheckSummary[];
-  /** Checks that start anew even if they have not changed, so that a TTL begins again. */
+  /** Checks that restart even if they have not changed, for example to restart a TTL. */
   readonly starts?: readonly CheckStart[];
 }
 
-/** What all nodes know of a check. */
+/** Returns the part of a check that is gossiped to all nodes. */
 export function summaryOf(spec: CheckSpec, status: CheckStatus): CheckSummary {
   const { name, id = name, title = '', notes = '', probe } = spec;
   return {

@@ -1,7 +1,6 @@
 /**
- * Encodes the request and decodes the response of `grpc.health.v1.Health/Check`. Implements the little of
- * protocol buffers and gRPC framing that they need: two tiny messages do not justify a client library of
- * several megabytes in the thread that must not be late.
+ * Encodes and decodes the messages of `grpc.health.v1.Health/Check`. These two tiny messages do not justify loading a
+ * gRPC library of several megabytes into the engine's thread.
  */
 
 import { Buffer } from 'node:buffer';
@@ -38,7 +37,7 @@ export function readHealthResponse(body: Uint8Array): ServingStatus | undefined 
   return status === undefined ? undefined : (servingStatuses[status] ?? 'UNKNOWN');
 }
 
-/** Reads field 1, of which the last occurrence counts, and skips other fields. */
+/** Reads field 1, and skips all other fields. If field 1 occurs several times, the last value wins. */
 function readStatus(cursor: Cursor): number | undefined {
   let status = 0;
   while (!cursor.isAtEnd) {

@@ -3,7 +3,7 @@
 import { timerMsMax } from '../model/timer.ts';
 import type { TimerFunctions } from './running-check.ts';
 
-/** One timer of Node.js after the other, since each waits 24 days at most, and a TTL can be a year. */
+/** A chain of timers. A single timer of Node.js waits at most 24 days, but a TTL can be a year. */
 interface LongTimer {
   current?: NodeJS.Timeout;
 }

@@ -17,9 +17,9 @@ export interface HttpAnswer {
   readonly status: number;
   /** The text after the status code, which many servers omit. */
   readonly reason: string;
-  /** Where a redirect leads, as the server wrote it. */
+  /** The raw `Location` header. */
   readonly location?: string | undefined;
-  /** The start of the body: {@link checkBodyBytesMax}, plus what remains of the last chunk received. */
+  /** The start of the body. It may exceed {@link checkBodyBytesMax} by the rest of the last chunk. */
   readonly body: Buffer;
 }
 
@@ -50,7 +50,7 @@ export class AnswerReader {
   #line: Buffer[] = [];
   #lineBytes = 0;
 
-  /** `method` is that of the request, because the response to HEAD has no body. */
+  /** The request's `method` is needed because the response to HEAD has no body. */
   constructor(method: string) {
     this.#hasBody = method !== 'HEAD';
   }
@@ -60,7 +60,7 @@ export class AnswerReader {
     return this.#part === 'nothing' || this.#bodyBytes >= checkBodyBytesMax;
   }
 
-  /** Whether the status and all headers of the final response are there. */
+  /** Whether the status line and all headers of the final response have arrived. */
   get hasHead(): boolean {
     return this.#part !== 'status' && this.#part !== 'headers';
   }
@@ -73,7 +73,7 @@ export class AnswerReader {
     }
   }
 
-  /** Returns the response with as much of its body as has come. Throws if its head is truncated. */
+  /** Returns the response, with the part of the body that has arrived. Throws if the headers are incomplete. */
   answer(): HttpAnswer {
     if (!this.hasHead) {
       const hasStatus = this.#part !== 'status';
@@ -99,7 +99,7 @@ export class AnswerReader {
     this.#line.push(part);
     this.#lineBytes += part.length;
     if (this.#lineBytes > checkHeadBytesMax) {
-      throw new Error(`no answer of HTTP: headers of more than ${checkHeadBytesMax} bytes`);
+      throw new Error(`not a valid HTTP response: headers of more than ${checkHeadBytesMax} bytes`);
     }
     if (end === -1) return piece.length;
     const line = Buffer.concat(this.#line).toString('latin1');
@@ -120,7 +120,7 @@ export class AnswerReader {
   #takeStatus(line: string): void {
     if (line === '') return;
     const [, status, reason = ''] = /^HTTP\/\d(?:\.\d)?\s+(\d{3})(?:\s+(.*))?$/i.exec(line) ?? [];
-    if (status === undefined) throw new Error(`no answer of HTTP: ${line.slice(0, 80)}`);
+    if (status === undefined) throw new Error(`not a valid HTTP response: ${line.slice(0, 80)}`);
     this.#status = Number(status);
     this.#reason = reason.trim();
     this.#part = 'headers';

@@ -17,7 +17,7 @@ import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-/** How long a check waits for the rest of a body that it needs only for its output. */
+/** How long a check without `match` waits for the rest of the body. */
 const checkBodyWaitMs = 100;
 
 /**

@@ -1,4 +1,4 @@
-/** Follows the redirects that an HTTP check gets, if its options say so. */
+/** Follows redirects for HTTP checks that have `redirects: true`. */
 
 import type { CheckProbe } from './check-spec.ts';
 import type { HttpAnswer } from './http-answer.ts';
@@ -6,17 +6,17 @@ import { exchange } from './http-exchange.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-/** As many as Go's client follows. */
+/** Maximum number of redirects, as in Go's HTTP client. */
 const redirectsMax = 10;
 
-/** After these, the new address is requested with GET and without a body, as browsers do. */
+/** After these status codes, the next request is a GET without a body, as in browsers. */
 const changingMethod = new Set([301, 302, 303]);
 const keepingMethod = new Set([307, 308]);
 
-/** Headers that are meant for one host only. */
+/** Headers that must not be sent to another host. */
 const ofOneHost = new Set(['authorization', 'cookie', 'host']);
 
-/** Sends the request, and those to which it is redirected. Rejects as {@link exchange} does. */
+/** Sends the request, and follows its redirects. Rejects as {@link exchange} does. */
 export async function followed(probe: HttpProbe, signal: AbortSignal): Promise<HttpAnswer> {
   let asked = probe;
   for (let count = 0; ; count += 1) {
@@ -28,7 +28,7 @@ export async function followed(probe: HttpProbe, signal: AbortSignal): Promise<H
   }
 }
 
-/** The request to which this answer leads; `undefined` if the answer itself is to be judged. */
+/** Returns the next request, or `undefined` if this response is the final one. */
 function redirected(probe: HttpProbe, { status, location }: HttpAnswer): HttpProbe | undefined {
   const isRedirect = changingMethod.has(status) || keepingMethod.has(status);
   if (probe.redirects !== true || !isRedirect || location === undefined) return undefined;

@@ -1,7 +1,7 @@
 /** Runs steps with the same key one after the other, and those with different keys side by side. */
 
 export class InOrder {
-  /** For each key, resolves when its last step has ended. */
+  /** For each key, a promise that resolves when its last step has ended. */
   readonly #tails = new Map<string, Promise<void>>();
 
   /** Runs the step at once if no other step of this key is under way. */

@@ -1,4 +1,4 @@
-/** Looks up the host of a check so that a silent DNS server delays no other check, and the timeout ends the wait. */
+/** Resolves the host name of a check. A hanging DNS server delays no other check, and the timeout aborts the wait. */
 
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';

@@ -6,14 +6,14 @@
 /** The interval at which the main thread writes to the shared memory. */
 export const mainBeatIntervalMs = 100;
 
-/** Index of the time at which the main thread last ran: monotonic nanoseconds of the process (`process.hrtime`). */
+/** Index of the cell that holds when the main thread last ran, in nanoseconds of `process.hrtime`. */
 const beatAt = 0;
-/** Index of its longest delay since a reader last reset it, in nanoseconds. */
+/** Index of the cell that holds the longest delay since a reader last reset it, in nanoseconds. */
 const worstLate = 1;
 
 const nsPerMs = 1_000_000n;
 
-/** Writes to the shared memory when the main thread has run, which it should do every `intervalMs`. */
+/** Records heartbeats in the shared memory. The main thread should call `beat` every `intervalMs`. */
 export class BeatWriter {
   readonly buffer = new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT);
   readonly intervalMs: number;
@@ -34,7 +34,7 @@ export class BeatWriter {
   }
 }
 
-/** The main thread's side: beats until it is stopped. Does not keep the process alive. */
+/** Writes a heartbeat from a timer until it is stopped. Does not keep the process alive. */
 export class MainBeat extends BeatWriter {
   readonly #timer: NodeJS.Timeout;
 
@@ -49,7 +49,7 @@ export class MainBeat extends BeatWriter {
   }
 }
 
-/** Reads the longest delay since its own previous call. */
+/** Lets one check read the delays of the main thread. */
 export interface BeatReader {
   /**
    * The longest delay since the last call, including one still in progress; `undefined` if the main thread is
@@ -77,7 +77,7 @@ export class BeatWatch {
   }
 
   reader(): BeatReader {
-    // Collect the delays so far, which do not concern the new reader.
+    // Hand earlier delays to the existing readers, so that the new reader does not see them.
     this.#collect();
     const reader: BeatReader = {
       delayMs: () => this.#read(reader),

@@ -1,12 +1,9 @@
-/** Runs function checks on the main thread, where the functions are. */
+/** Asks the main thread to run function checks, because functions cannot be sent to another thread. */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 
-/**
- * Keeps at most one run per check in progress, so that a blocked main thread accumulates at most one request
- * per check.
- */
+/** Allows one unanswered request per check, so that requests do not pile up while the main thread is blocked. */
 export class MainRuns {
   readonly #post: (run: CheckRun) => void;
   readonly #unanswered = new Map<number, (outcome: CheckOutcome) => void>();

@@ -8,19 +8,23 @@ import { runHttpProbe } from './http-probe.ts';
 import { runScriptProbe } from './script-probe.ts';
 import { runTcpProbe } from './tcp-probe.ts';
 
-/** The kinds of checks that run independently. The others need the main thread, or are not run at all. */
+/** The checks that need nothing from the main thread: those that use the network or a child process. */
 export type FreeProbe = Extract<CheckProbe, { kind: KindFrom<'network' | 'process'> }>;
 
-/**
- * Runs a check once. Never rejects. After the signal is aborted the result is ignored, but the promise
- * resolves only when the run has completely ended.
- */
+/** Runs a check once, and never rejects. After an abort, the promise still resolves only when the run has ended. */
 export type RunProbe = (probe: FreeProbe, signal: AbortSignal) => Promise<CheckOutcome>;
 
-const runners: {
-  readonly [P in FreeProbe as P['kind']]: (probe: P, signal: AbortSignal) => Promise<CheckOutcome>;
-} = { http: runHttpProbe, tcp: runTcpProbe, grpc: runGrpcProbe, script: runScriptProbe };
-
-// The compiler cannot see that a probe fits the runner of its own kind.
-export const runProbe: RunProbe = (probe, signal) =>
-  (runners[probe.kind] as RunProbe)(probe, signal);
+export const runProbe: RunProbe = (probe, signal) => {
+  switch (probe.kind) {
+    case 'http':
+      return runHttpProbe(probe, signal);
+    case 'tcp':
+      return runTcpProbe(probe, signal);
+    case 'grpc':
+      return runGrpcProbe(probe, signal);
+    case 'script':
+      return runScriptProbe(probe, signal);
+    default:
+      return probe satisfies never;
+  }
+};

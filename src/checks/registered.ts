@@ -6,10 +6,7 @@ import type { ModeState, RegistrationSpec } from './check-spec.ts';
 import type { RunningCheck } from './running-check.ts';
 
 export class Registered {
-  /**
-   * The result of the last update of the catalogue; resolves when the catalogue contains all changes so far.
-   * Never rejects.
-   */
+  /** Resolves when the catalogue contains all changes of this instance so far. Never rejects. */
   announced: Promise<unknown> = Promise.resolve();
   state: ModeState;
   readonly recordBytesMax: number | undefined;
@@ -32,7 +29,7 @@ export class Registered {
     return this.#record.id;
   }
 
-  /** Whether this is the record of the node itself, and no service. */
+  /** Whether this record holds the checks of the node itself, rather than a service. */
   get isOfNode(): boolean {
     return this.#record.service === nodeRecordService;
   }

@@ -10,7 +10,7 @@ export type RegistrarRequest =
    * continue, and changed ones keep their status until their first result.
    */
   | { readonly kind: 'register'; readonly registration: RegistrationSpec }
-  /** With `awaitSpread`, the reply comes after the update has been broadcast as often as planned. */
+  /** With `awaitSpread`, the reply waits until the change has been gossiped. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)
   /** The status that a service reports for its TTL check, or the status of an alias's target. */
@@ -23,10 +23,7 @@ export type RegistrarRequest =
     }
   /** Asks for the latest outputs of the checks of a local instance. */
   | { readonly kind: 'outputs'; readonly id: string }
-  /**
-   * Passes the shared memory to which the main thread writes, every `beatIntervalMs`, the time at which it
-   * last ran: monotonic nanoseconds of the process (`process.hrtime.bigint()`).
-   */
+  /** Passes the shared memory to which the main thread writes a heartbeat every `beatIntervalMs`. */
   | {
       readonly kind: 'watch-main';
       readonly beat: SharedArrayBuffer;

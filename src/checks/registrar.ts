@@ -1,16 +1,9 @@
 /**
- * Manages the services of this node and their checks. Runs in the engine's thread, so that a
- * blocked main thread neither delays checks nor hides their results. Only changed verdicts are
- * written to the catalogue.
+ * Manages the services of this node and their checks. It runs in the engine's thread, so a blocked main thread neither
+ * delays checks nor hides their results. Only status changes are written to the catalogue.
  *
- * A check on the main thread would say that all is well late, or not at all, exactly when the main
- * thread is the problem. It is watched instead: it writes a monotonic time into shared memory, and
- * the event-loop check reads how old that is.
- *
- * Rejected: A third thread: 10 to 17 MB more and a second supervision, for work that mostly waits.
- *
- * Reconsider if probe replies are measurably late under checks: moving the registrar to a thread of
- * its own changes one file.
+ * A separate thread for checks would cost 10 to 17 MB more, for work that mostly waits. Reconsider that if checks
+ * measurably delay the replies to probes.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -75,7 +68,7 @@ export class Registrar {
   /** Registrations that are being replaced, until the catalogue has accepted the new ones. */
   readonly #replaced = new Set<Registered>();
   readonly #order = new InOrder();
-  /** The worst status of the node's own checks, as the records of its services have it. */
+  /** The worst status among the node's own checks, as published in the records of its services. */
   #nodeHealth: CheckStatus = 'passing';
   /** Stopped checks whose last run has not ended yet, such as scripts that are being killed. */
   readonly #ending = new Set<Promise<void>>();
@@ -93,7 +86,7 @@ export class Registrar {
     });
   }
 
-  /** Handles a request. Those for the same id are handled one after the other. Never rejects. */
+  /** Handles a request. Requests for the same id are handled in order. Never rejects. */
   async request(request: RegistrarRequest): Promise<RegistrarReply> {
     if (this.#isClosed) return closed;
     switch (request.kind) {
@@ -143,7 +136,7 @@ export class Registrar {
     const { id } = registration.record;
     const before = this.#registered.get(id);
     const now = this.#prepare(registration, before);
-    // From here on, checks that continue publish their verdicts with the new record.
+    // From here on, unchanged checks publish their status in the new record.
     this.#registered.set(id, now);
     if (before !== undefined) this.#replaced.add(before);
     const result = await this.#announce(now, false);
@@ -161,8 +154,8 @@ export class Registrar {
   }
 
   /**
-   * Creates a registration, which takes over the unchanged checks of the previous one. A changed check keeps
-   * its status until its first result, so that an update takes no healthy service out.
+   * Creates a registration that takes over the unchanged checks of the previous one. A changed check keeps its status
+   * until its first result, so an update never makes a healthy service critical.
    */
   #prepare(registration: RegistrationSpec, before: Registered | undefined): Registered {
     const { record, checks, resumed, starts } = registration;
@@ -272,7 +265,7 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // The services come first, so that they have changed when a report to the node's check is answered.
+    // Update the services first. They must show the new node health before a report to a node check is answered.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;
@@ -288,7 +281,7 @@ export class Registrar {
     return answer;
   }
 
-  /** Publishes all services again if the checks of the node have another status. */
+  /** Publishes all services again if the status of the node's own checks has changed. */
   #followNodeHealth(): void {
     const all = [...this.#registered.values()];
     const health = serviceStatus(all.flatMap((one) => (one.isOfNode ? one.record.checks : [])));

@@ -23,9 +23,9 @@ export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
-  /** The number of its first results after which it is retried quickly, as long as it has not passed. */
+  /** Maximum number of quick retries while the check has never passed. */
   readonly startRuns: number;
-  /** The time until such a retry. */
+  /** Returns the delay before the next quick retry. */
   readonly retryMs: () => number;
   /** Runs the check once; not used by a TTL check. A rejection counts as critical. */
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
@@ -37,7 +37,7 @@ export interface RunningCheckOptions {
   readonly now: () => number;
   /** Called when the status has changed. */
   readonly changed: () => void;
-  /** Called at the first verdict and at each changed one, with the result that caused it. */
+  /** Called for the first status and for each change, with the result that caused it. */
   readonly judged: (outcome: CheckOutcome) => void;
   /** Called when the check has been critical for too long, and has stopped. */
   readonly expired: (criticalForMs: number) => void;
@@ -46,10 +46,7 @@ export interface RunningCheckOptions {
 }
 
 export class RunningCheck {
-  /**
-   * Shared by all checks, because providing a machine with its actors takes longer than creating an actor
-   * from it.
-   */
+  /** All checks share one machine, because `provide` is slower than creating an actor. */
   static readonly #machine = checkMachine.provide({
     actors: {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
@@ -111,12 +108,12 @@ export class RunningCheck {
     return this.#actor.getSnapshot().value === 'expired';
   }
 
-  /** Idempotent. */
+  /** Starts the check. Idempotent. */
   start(): void {
     this.#actor.start();
   }
 
-  /** Takes a result that the service reports itself. Has no effect on a check that runs. */
+  /** Takes a reported result. Has an effect only on TTL and alias checks. */
   report(outcome: CheckOutcome): void {
     this.#actor.send({ type: 'report', ...outcome, output: clipped(outcome.output) });
   }
@@ -140,8 +137,8 @@ export class RunningCheck {
   }
 
   /**
-   * Waits for the previous run to end, and rejects after the timeout. So a run that cannot be ended, such as
-   * a process that hangs in the kernel, causes a failure each time.
+   * Waits for the previous run to end, and rejects after the timeout. A check whose process cannot be killed therefore
+   * keeps failing.
    */
   #endInTime(signal: AbortSignal): Promise<void> {
     const { clock, spec } = this.#options;
@@ -152,7 +149,7 @@ export class RunningCheck {
         if (error === undefined) resolve();
         else reject(error);
       };
-      const late = new Error('the run before was aborted and has not ended yet');
+      const late = new Error('the previous run was aborted and has not ended yet');
       const abort = (): void => finish(late);
       const timer = clock.setTimeout(abort, spec.timeoutMs);
       signal.addEventListener('abort', abort, { once: true });
@@ -221,7 +218,7 @@ function inputOf({
   };
 }
 
-/** An alias is reported to like a TTL check, but its reports do not expire. */
+/** An alias gets reports like a TTL check, but its reports never expire. */
 function ttlOf({ probe }: CheckSpec): number | undefined {
   if (probe.kind === 'ttl') return probe.ttlMs;
   return isFrom(probe, 'report') ? Infinity : undefined;

@@ -1,4 +1,4 @@
-/** Runs script checks: each one in its own process group, judged by its exit code. */
+/** Runs script checks. Each script gets its own process group, and its exit code decides the status. */
 
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -11,6 +11,7 @@ import { errorCode } from '../model/error-message.ts';
 import { killGroup, ownGroup } from '../system/process-group.ts';
 import { scriptFault } from '../system/script-fault.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
+import { within } from '../system/within.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { Tail } from './clipped.ts';
 import { critical } from './outcome.ts';
@@ -66,7 +67,7 @@ async function whyNotStarted(
 ): Promise<unknown> {
   const [error]: unknown[] = await once(child, 'error');
   if (errorCode(error) !== 'ENOENT') return error;
-  // The error names the command even if the folder or the script's interpreter is missing.
+  // `ENOENT` names the command, even when what is missing is the folder or the script's interpreter.
   if (cwd !== '' && !existsSync(cwd)) return new Error(`there is no folder ${cwd} (cwd)`);
   const fault = file.includes('/') ? scriptFault(resolvePath(cwd, file)) : undefined;
   return fault === undefined ? error : new Error(fault);
@@ -87,9 +88,10 @@ async function exitOf(child: ChildProcess, signal: AbortSignal): Promise<Exit> {
   signal.addEventListener('abort', abort, { once: true });
   try {
     const exit = await exited;
-    // Otherwise processes that the script leaves behind would accumulate with each run.
+    // Kill what the script has left behind. Otherwise such processes would accumulate with each run.
     killGroup(child, 'SIGKILL');
-    await drained(closed);
+    // A process that has left the group may keep the pipes open for ever.
+    await within(scriptDrainMs, closed);
     return exit;
   } finally {
     signal.removeEventListener('abort', abort);
@@ -97,18 +99,6 @@ async function exitOf(child: ChildProcess, signal: AbortSignal): Promise<Exit> {
     child.stdout?.destroy();
     child.stderr?.destroy();
   }
-}
-
-/** Waits for the rest of the output, but not forever: a process that left the group may keep the pipes open. */
-function drained(closed: Promise<void>): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, scriptDrainMs);
-    timer.unref();
-    void closed.then(() => {
-      clearTimeout(timer);
-      resolve();
-    });
-  });
 }
 
 function statusOf(code: number | null): CheckOutcome['status'] {
@@ -120,7 +110,7 @@ function statusOf(code: number | null): CheckOutcome['status'] {
 function unref(child: ChildProcess): void {
   child.unref();
   for (const stream of [child.stdout, child.stderr]) {
-    // A pipe is a socket at run time, but not by its type.
+    // A pipe is a socket, though its type does not say so.
     if (stream instanceof Socket) stream.unref();
   }
 }

@@ -1,9 +1,9 @@
 /** Limits how many checks start at once; the others wait in order of arrival. */
 
-/** Maximum number of runs that start at once: over the network, as processes and as functions each. */
+/** Maximum number of runs that start at once. Network, script and function checks each have this limit. */
 export const checksRunningMax = 32;
 
-/** A run that takes longer goes on without its slot, so that checks that hang delay no others. */
+/** A run gives up its slot after this time, so that hanging checks do not delay others. */
 export const checkSlotMsMax = 20;
 
 /** Maximum number of checks that wait for a slot; further ones become critical immediately. */

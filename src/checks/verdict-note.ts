@@ -6,17 +6,14 @@ import type { CheckOutcome } from '../machines/check-machine.ts';
 /** The longest part of an output's first line to log. `outputs` returns the whole output. */
 export const loggedOutputLengthMax = 256;
 
-/** The check that a verdict is about. */
+/** Identifies a check in a log entry. */
 export interface Judged {
   readonly service: string;
   readonly id: string;
   readonly check: string;
 }
 
-/**
- * Creates a note. A critical verdict is a warning, because the service gets no more traffic, and its owner
- * should know why.
- */
+/** A critical status is logged as a warning, because the service stops getting traffic. */
 export function verdictNote(judged: Judged, { status, output }: CheckOutcome): Note {
   const [line = ''] = output.split('\n', 1);
   return {

@@ -12,7 +12,7 @@ type CheckSource = 'network' | 'process' | 'main' | 'engine' | 'report';
 interface CheckKindRow {
   /** The option that selects this kind. */
   readonly key: string;
-  /** Further options that it takes, besides those of all checks. */
+  /** The options that only this kind takes, apart from `key`. */
   readonly options: readonly string[];
   readonly source: CheckSource;
 }

@@ -9,35 +9,29 @@ export interface CheckOptions {
   /** Unique among the checks of the service. Default: the kind, numbered if there are several. */
   readonly name?: string;
   /**
-   * Unique among the checks of the node: Consul's `CheckID`. Default: the given name if it is free, else
-   * `service:` and the id of the service, followed by the name if that has several checks.
+   * Unique among the checks of the node. This is Consul's `CheckID`. Default: the given `name` if no other check has
+   * that id, otherwise `service:ID`, or `service:ID:NAME` if the service has several checks.
    */
   readonly id?: string;
   /** A name for people, which all nodes see. */
   readonly title?: string;
   /** A description for people, which all nodes see. */
   readonly notes?: string;
-  /** The number of bytes of its output that are kept. Default and maximum 4,096. */
+  /** How many bytes of the check's output are kept. Default and maximum 4,096. */
   readonly outputBytesMax?: number;
   /** The time between two runs. Default 10,000; for `eventLoop` 1,000. At least 100. */
   readonly intervalMs?: number;
-  /** The longest that a run may take. Default 5,000 or the interval, if that is shorter. */
+  /** The timeout of one run. Default 5,000, or the interval if that is shorter. */
   readonly timeoutMs?: number;
-  /**
-   * The share of the interval by which runs are shifted at random, so that checks do not run all at once.
-   * Default 0.1.
-   */
+  /** The fraction of the interval by which runs are shifted at random, to spread the load. Default 0.1. */
   readonly jitter?: number;
-  /**
-   * The number of good results in a row after which a critical check is no longer critical. Default 2; for
-   * `ttl` 1.
-   */
+  /** How many good results in a row make a critical check recover. Default 2; for `ttl` 1. */
   readonly rise?: number;
-  /** The number of bad results in a row after which a check is critical. Default 3; for `ttl` 1. */
+  /** How many bad results in a row make a check critical. Default 3; for `ttl` 1. */
   readonly fall?: number;
   /** The number of bad results in a row after which a passing check warns, until `fall` is reached. Default: never. */
   readonly fallToWarning?: number;
-  /** The status until the first result, which takes effect regardless of `rise` and `fall`. Default `critical`. */
+  /** The status before the first result. That result ignores `rise` and `fall`. Default `critical`. */
   readonly initialStatus?: CheckStatus;
   /**
    * Deregisters the service when the check has been critical for this long. The time counts from a critical
@@ -46,7 +40,7 @@ export interface CheckOptions {
   readonly deregisterCriticalAfterMs?: number;
 }
 
-/** The text of a file in PEM, or its bytes as `readFileSync` gives them. */
+/** PEM data as a string, or as the bytes that `readFileSync` returns. */
 export type Pem = string | Uint8Array;
 
 /** Certificates for a check over TLS. */
@@ -61,8 +55,8 @@ export type CheckInput = CheckOptions &
   (
     | {
         /**
-         * A URL with `http://` or `https://`, or a path such as `/health`, which is requested at the
-         * service's own address and port, by https if `tls` is given.
+         * An `http://` or `https://` URL, or a path such as `/health`. A path is requested at the service's own address
+         * and port, with HTTPS if `tls` is given.
          */
         readonly http: string;
         readonly method?: string;
@@ -72,9 +66,9 @@ export type CheckInput = CheckOptions &
         readonly statuses?: readonly number[];
         /** A regular expression in RE2 syntax that must match some part of the body. */
         readonly match?: string;
-        /** Use HTTP/2 even without TLS, which is needed to negotiate the version. Default false. */
+        /** Use HTTP/2 without TLS. With TLS, the version is negotiated. Default false. */
         readonly http2?: boolean;
-        /** Follow redirects, at most 10. Default false: their status is judged like any other. */
+        /** Follow up to 10 redirects. Default false: a redirect is treated like any other status code. */
         readonly redirects?: boolean;
         readonly tls?: CheckTlsInput;
       }
@@ -94,8 +88,8 @@ export type CheckInput = CheckOptions &
      */
     | { readonly ttlMs: number }
     /**
-     * Has the status of another service, by its id, or without `service` of a node itself. `node` is this
-     * node by default. Has no interval, timeout or jitter.
+     * Copies the status of the service with the id `service`, or of a node if `service` is omitted. `node` defaults to
+     * this node. Has no interval, timeout or jitter.
      */
     | { readonly alias: { readonly service?: string; readonly node?: string } }
     /**
@@ -118,7 +112,7 @@ export const checkDefaults: CheckTiming = Object.freeze({
   deregisterCriticalAfterMs: undefined,
 });
 
-/** The defaults of `ttl` checks and aliases: a report takes effect at once, and so does a missing one. */
+/** The defaults of `ttl` and alias checks: a single report, or a single missed report, changes the status. */
 export const ttlDefaults = Object.freeze({ rise: 1, fall: 1 });
 
 export const eventLoopDefaults = Object.freeze({

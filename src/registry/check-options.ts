@@ -107,7 +107,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   const { intervalMs = defaults.intervalMs, jitter = jitterDefault } = given;
   parseInteger(`${option}.intervalMs`, intervalMs, { min: intervalMsMin, max: checkTimeMsMax });
   const { timeoutMs = Math.min(timeoutDefault, intervalMs) } = given;
-  // The main thread waits for a function with a single timer.
+  // The timeout of a function check must fit into one timer of Node.js.
   const max = 'run' in given ? timerMsMax : checkTimeMsMax;
   parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max });
   if (!(typeof jitter === 'number' && jitter >= 0 && jitter <= 1)) {
@@ -116,7 +116,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
-/** The timing of a check that runs nothing: its interval is the time within which a report must arrive. */
+/** The timing of a TTL or alias check. Its interval is the time within which a report must arrive. */
 function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
   const remedy =

@@ -1,4 +1,4 @@
-/** Parses what a health check does, and which address it asks. */
+/** Parses the options that are specific to each kind of health check. */
 
 import { timerMsMax } from '../model/timer.ts';
 import { compileMatch } from '../checks/body-match.ts';
@@ -23,7 +23,7 @@ export interface OwnAddress {
 
 type Row<K extends CheckKind> = (typeof checkKinds)[K];
 
-/** The options that the table lists for a kind, so that its parser cannot read an unlisted one. */
+/** The input of a parser. It has only the options that `checkKinds` lists for this kind. */
 type Input<K extends CheckKind> = {
   readonly [Option in Row<K>['key'] | Row<K>['options'][number]]: ValueOf<
     Extract<CheckInput, Record<Row<K>['key'], unknown>>,
@@ -85,7 +85,7 @@ function httpProbe(option: string, input: Input<'http'>, own: OwnAddress): Probe
     throw optionError(`${option}.method`, method, "Give a method, such as 'HEAD'.");
   }
   if (body !== undefined && !isText(body)) {
-    throw optionError(`${option}.body`, '(hidden)', 'Give a text.');
+    throw optionError(`${option}.body`, '(hidden)', 'Give a string.');
   }
   return {
     kind: 'http',
@@ -190,7 +190,7 @@ function parseHeaders(option: string, input: unknown): Readonly<Record<string, s
     if (/^[!#$%&'*+.^_`|~\w-]+$/.test(name) && !/[^\t\u0020-\u007e\u0080-\u00ff]/.test(value)) {
       continue;
     }
-    throw optionError(`${option}.${name}`, '(hidden)', 'This is no header that HTTP can carry.');
+    throw optionError(`${option}.${name}`, '(hidden)', 'This is not a valid HTTP header.');
   }
   return headers;
 }

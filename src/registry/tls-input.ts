@@ -32,7 +32,7 @@ export function parseTls(option: string, input: unknown): CheckTls {
   };
 }
 
-/** The client's certificate and its private key, neither of which is of use without the other. */
+/** Parses the client certificate and its private key. Either both or neither must be given. */
 function parseOwn(option: string, certInput: unknown, keyInput: unknown): Own | undefined {
   const cert = certInput === undefined ? undefined : parseCertificates(`${option}.cert`, certInput);
   const key = keyInput === undefined ? undefined : pemOf(`${option}.key`, keyInput, 'PRIVATE KEY');
@@ -75,9 +75,8 @@ function parseCertificates(option: string, input: unknown): string {
 const leftOfUtf16 = /[\0\uFFFD]/g;
 
 /**
- * The text in the form that OpenSSL reads, in which each line starts at the first column: without a
- * byte-order mark, without indentation, and with line breaks instead of the literal `\n` of environment
- * variables. Accepts the bytes of a file, too.
+ * Normalises PEM data, given as a string or bytes, for OpenSSL. Removes a byte-order mark and indentation, and turns
+ * the literal `\n` of environment variables into line breaks.
  */
 function pemOf(option: string, input: unknown, label: string): string {
   const given = input instanceof Uint8Array ? new TextDecoder().decode(input) : input;
@@ -87,6 +86,9 @@ function pemOf(option: string, input: unknown, label: string): string {
   const lines = plain.replaceAll(String.raw`\n`, '\n').split(/\r\n?|\n/);
   const text = lines.map((line) => line.trim()).join('\n');
   if (new RegExp(`^-----BEGIN [^-]*${label}-----$`, 'm').test(text)) return text;
-  const remedy = `Give the text of the file in PEM (-----BEGIN ${label}-----), not its path.`;
+  const remedy =
+    input instanceof Uint8Array
+      ? `The file must be in PEM (-----BEGIN ${label}-----).`
+      : `Give the text of the file in PEM (-----BEGIN ${label}-----), not its path.`;
   throw optionError(option, '(hidden)', remedy);
 }

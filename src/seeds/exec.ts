@@ -4,10 +4,10 @@ import { spawn } from 'node:child_process';
 
 import { killGroup, ownGroup } from '../system/process-group.ts';
 
-/** Output of the command; 40,000 addresses fit. */
+/** Maximum size of the command's output. That is enough for 40,000 addresses. */
 export const execOutputBytesMax = 1024 * 1024;
 
-/** How much of the end of standard error an error message shows. */
+/** How many of the last characters of standard error an error message shows. */
 const errorCharactersMax = 300;
 
 /** Runs the command with `/bin/sh` (on Windows `cmd`), and resolves to the words of its output. */

@@ -8,16 +8,16 @@ import { errorCode, errorMessage } from '../model/error-message.ts';
 import { readTextFile } from '../system/read-text.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
-/** Pods that one request to the Kubernetes API server asks for. A page is parsed in one go, on the main thread. */
+/** Maximum number of pods in one page. Parsing a page blocks the main thread. */
 const pagePodsMax = 250;
 
-/** Pages of one list of pods; a longer list fails the look-up. */
+/** Maximum number of pages in one list of pods. A longer list fails the look-up. */
 const pagesMax = 200;
 
-/** Bytes of one page of pods; a larger one fails the look-up. */
+/** Maximum size of one page of pods. A larger page fails the look-up. */
 const pageBytesMax = 64 * 1024 * 1024;
 
-/** What the kubelet gives to every container. */
+/** The environment variables and files that the kubelet gives to every container. */
 export interface PodEnvironment {
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** The folder with the service account's `token`, `ca.crt` and `namespace`. */
@@ -58,9 +58,9 @@ export async function* listPods(
   // The kubelet replaces the token before it expires, so every look-up reads it anew.
   const access = accessOf(environment);
   const namespace = query.namespace ?? accountFile(environment, 'namespace');
-  // Loading TLS takes time that programs outside Kubernetes need not spend.
+  // Loaded on demand, so that programs outside Kubernetes do not pay for loading TLS.
   const https = await import('node:https');
-  // With an agent of its own, all pages share one connection, and no proxy of the program gets the token.
+  // A private agent lets all pages share one connection, and keeps the token away from any global proxy agent.
   const agent = new https.Agent({ ca: access.ca, keepAlive: true });
   const headers = {
     Accept: 'application/json',
@@ -137,7 +137,7 @@ async function answerOf(
   }
 }
 
-/** `undefined` if the answer is no JSON, as the error page of a load balancer is. */
+/** Parses the response. Resolves to `undefined` if it is not JSON, such as a load balancer's error page. */
 async function bodyOf(response: IncomingMessage): Promise<Body | undefined> {
   const chunks: Buffer[] = [];
   let bytes = 0;

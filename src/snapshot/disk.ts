@@ -5,10 +5,7 @@
 
 /** An open file. Its path may refer to another file by now. */
 export interface DiskFile {
-  /**
-   * Reads at `position` and returns the number of bytes, which may be fewer than requested, and is 0 only at
-   * the end.
-   */
+  /** Reads at `position`, and returns the number of bytes read. Returns 0 only at the end of the file. */
   read(buffer: Uint8Array, position: number): Promise<number>;
   /** Appends all bytes. After a failure, a part of them may have been written. */
   append(bytes: Uint8Array): Promise<void>;

@@ -1,7 +1,6 @@
 /**
- * A file of lines that never contains a torn line except at its end: lines are appended, or the whole file is
- * replaced atomically. A torn last line is truncated before the next append, since otherwise the following
- * newline would make it count.
+ * An append-only file of lines that can also be replaced atomically. A last line that was cut short ("torn") is removed
+ * before the next append, so that it never becomes a complete line.
  */
 
 import { errorCode } from '../model/error-message.ts';
@@ -13,7 +12,7 @@ const chunkBytes = 64 * 1024;
 export interface FileEnd {
   /** The size of the file up to the end of its last complete line. */
   readonly wholeBytes: number;
-  /** The size of the incomplete line after that, which was torn when the writer died. It is not replayed. */
+  /** The size of the torn line that a crash left at the end. That line is not replayed. */
   readonly tornBytes: number;
   /** Whether the last line is complete but has no line break, as some editors save it. */
   readonly lacksLineBreak: boolean;
@@ -69,7 +68,7 @@ export class LogFile {
     }
   }
 
-  /** Takes the result of reading: where the complete lines end, and whether a torn one follows. */
+  /** Records how the file ends, after it has been read. */
   found(end: FileEnd): void {
     this.#bytes = end.wholeBytes;
     this.#isTorn = end.tornBytes > 0;
@@ -110,11 +109,11 @@ export class LogFile {
       await quietly(this.#disk.remove(path));
       throw error;
     }
-    // Not every file system supports this. Then a power failure may bring the old file back.
+    // Some file systems cannot sync a folder. On those, a power failure may bring the old file back.
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 
-  /** Gives the file at `path` the name of this file, and closes this one. */
+  /** Renames the file at `path` over this file, and closes the replaced file. */
   async #renameOver(path: string): Promise<void> {
     try {
       await this.#disk.rename(path, this.#path);
@@ -144,7 +143,7 @@ export class LogFile {
   }
 }
 
-/** Ignores errors of a cleanup step: either another error is reported already, or none matters. */
+/** Ignores the error of a cleanup step, so that it does not hide an earlier error. */
 async function quietly(attempt: Promise<unknown>): Promise<void> {
   try {
     await attempt;

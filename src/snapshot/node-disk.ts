@@ -45,7 +45,7 @@ export const nodeDisk: Disk = {
       throw error;
     }
   },
-  // A call, so that the bundle loads `node:fs/promises` only when a snapshot is kept.
+  // Wrapped in a function, so that the bundle loads `node:fs/promises` only when a snapshot is used.
   rename: (from, to) => rename(from, to),
   remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {

@@ -7,9 +7,8 @@ import type { Random } from '../model/random.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
 
 /**
- * The members of a snapshot except `self`, in the order in which to try them. The live ones come first, shuffled
- * so that the nodes of a restarting cluster do not all contact the same member. The failed ones follow, the most
- * recent first.
+ * Lists the members to try, except `self`. Live members come first, shuffled so that restarting nodes do not all
+ * contact the same member. Failed members follow, the most recent first.
  */
 export function rejoinTargets(
   { nodes, failed }: Pick<SnapshotState, 'nodes' | 'failed'>,

@@ -1,7 +1,6 @@
 /**
- * Maintains the snapshot file: replays it, appends new lines, compacts it when it has grown, and recovers
- * after disk errors. No method blocks the caller, and a disk error only causes a note and increases a
- * counter.
+ * Maintains the snapshot file: replays, appends, compacts, and recovers from disk errors. No method blocks the caller.
+ * A disk error is only logged and counted.
  */
 
 import type { Note } from '../core/output.ts';
@@ -34,20 +33,17 @@ const bytesPerNode = 128;
  */
 export const recoveryIntervalMs = 30_000;
 
-/** Nothing is appended beyond this size, which no real snapshot reaches, and a larger file is refused. */
+/** Maximum size of a snapshot. A larger file is refused, and nothing is appended beyond this size. */
 export const snapshotBytesMax = 1024 * 1024 * 1024;
 
-/**
- * The permissions of a new file, as in Serf. Serf makes a compacted file executable (0755) for no reason;
- * here it keeps its permissions.
- */
+/** The permissions of a new file, as in Serf. Unlike in Serf, a compaction does not change them. */
 const fileMode = 0o644;
 
 export interface SnapshotFileOptions extends FoldOptions {
   readonly path: string;
   readonly disk: Disk;
   readonly text: TextCodec;
-  /** A clock in milliseconds that never goes backwards; {@link SnapshotFile.expire} gets its time. */
+  /** A clock in milliseconds that never goes backwards. Pass its time to {@link SnapshotFile.expire}. */
   now(): number;
   note(note: Note): void;
   /** The newest Lamport times seen so far; `undefined` while there is no engine. */
@@ -64,9 +60,9 @@ export interface SnapshotStats {
   readonly compactions: number;
   /** Failed operations on the file. */
   readonly errors: number;
-  /** Members that were not recorded because of their names or their number. */
+  /** How many members were not recorded, because of an unsafe name or because there are too many. */
   readonly refused: number;
-  /** Whether lines are missing in the file that cannot be written at the moment. */
+  /** Whether there are changes that cannot be written at the moment. */
   readonly isBehind: boolean;
   /** Durations of successful writes and compactions, in ms. */
   readonly appendMs: Samples;
@@ -85,7 +81,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
   const readError = await read(log, replay);
   if (!isForeign(replay)) return new SnapshotFile(options, { log, replay, readError });
   await log.close();
-  const message = `the file ${path} is no snapshot, and was left as it is: a snapshot has lines such as 'alive: NAME ADDRESS', in UTF-8 and with LF or CR LF, and less than 1 GiB. Give another path, or remove the file`;
+  const message = `the file ${path} is no snapshot, and was left as it is. A snapshot is a UTF-8 file of at most 1 GiB, with lines such as 'alive: NAME ADDRESS' that end in LF or CR LF. Give another path, or remove the file`;
   throw new FolkmootError('ERR_OPTION', message, details);
 }
 
@@ -164,7 +160,7 @@ export class SnapshotFile {
     this.#writer.fact(fact);
   }
 
-  /** Takes the members known to an engine that replaces a crashed one. */
+  /** Brings the file up to date with the members of a restarted engine. */
   resume(members: Iterable<Member>): void {
     this.#writer.resume(members);
   }
@@ -318,7 +314,7 @@ export class SnapshotFile {
     this.#refusedNoted = true;
     this.#note(
       'warn',
-      'a member is not recorded in the snapshot file, for its name or because there are too many',
+      'a member is not recorded in the snapshot file, because its name is unsafe or there are too many members',
       {},
     );
   }
@@ -353,7 +349,7 @@ export class SnapshotFile {
   }
 }
 
-/** How much of a file is read before it may be taken for something else. */
+/** How many bytes are read before a file can be rejected early as not being a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
 /** Reads the file. After a read error, the part read before counts, as in Serf. */

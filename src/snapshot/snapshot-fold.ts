@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The newest Lamport times seen; 0: none. Serf writes the times seen, which are one below its clocks. */
+/** The newest Lamport times seen, or 0 if none. Each is one less than the value of Serf's clock. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;
@@ -19,13 +19,13 @@ export interface FoldOptions {
   readonly nodesMax: number;
 }
 
-/** Failed members that are remembered; the one that failed first is forgotten first. */
+/** Maximum number of failed members that are remembered. The oldest is forgotten first. */
 export const failedMax = 64;
 
 /** The state after the records applied so far. */
 export class SnapshotFold implements SnapshotClocks {
   readonly nodes = new Map<string, Address>();
-  /** In the order in which they failed. */
+  /** The failed members, in the order in which they failed. */
   readonly failed = new Map<string, Address>();
   memberTime: LamportTime = 0;
   eventTime: LamportTime = 0;
@@ -102,7 +102,7 @@ export class SnapshotFold implements SnapshotClocks {
         const meant = known.filter((name) => name.startsWith(record.name));
         return meant.length === 1 && meant[0] === record.name;
       }
-      // A cut time is too low, which does harm only if it sets the clock back.
+      // A truncated number is too low. That does harm only if it sets the clock back.
       case 'clock':
         return record.time >= this.memberTime;
       case 'event-clock':

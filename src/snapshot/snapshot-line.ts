@@ -11,7 +11,7 @@ import { portMax } from '../model/default-ports.ts';
 
 export type ClockKind = 'clock' | 'event-clock' | 'query-clock';
 
-/** What one line says. */
+/** The content of one line. */
 export type SnapshotRecord =
   /** The member is alive at this address. The last such line for a member counts. */
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
@@ -50,13 +50,12 @@ export const nameUnitsMax = 4_096;
 /** The longest line that is read, without its line break. Every line that is written is shorter. */
 export const lineBytesMax = 3 * nameUnitsMax + 128;
 
-/** Later times are rejected, because a clock could not advance further within the safe integers. */
+/** Maximum Lamport time. A clock could not advance beyond it within the safe integers. */
 export const snapshotTimeMax = lastLamportTime;
 
 /**
- * Formats a record as a line with its line break; returns `undefined` if the name cannot be written. Names
- * come from the network, and one with a line break could forge lines. It cannot be escaped, since Go knows no
- * escapes.
+ * Formats a record as a line with its line break. Returns `undefined` for an unsafe name, such as one with a line
+ * break, which could forge other lines. Serf's format has no escapes.
  */
 export function formatLine(record: SnapshotRecord): string | undefined {
   switch (record.kind) {
@@ -114,8 +113,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a name can be written to a line. A name that contains `alive: ` is refused, because a Go agent may
- * have appended its next line to a torn one, and the two together would look like a member with such a name.
+ * Whether a name is safe to write. A name that contains `alive: ` is refused, because it results when Serf appends a
+ * line to a torn line.
  */
 export function isRecordable(name: string): boolean {
   return (

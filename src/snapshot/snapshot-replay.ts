@@ -51,7 +51,7 @@ export class SnapshotReplay {
   #records = 0;
   #faults = 0;
   #hasComments = false;
-  /** Whether an editor has left CR or blanks at the ends of lines. */
+  /** Whether an editor has left CR or spaces at the ends of lines. */
   #isPadded = false;
 
   constructor(options: SnapshotReplayOptions) {
@@ -75,12 +75,12 @@ export class SnapshotReplay {
     };
   }
 
-  /** Whether what was pushed is something else than a snapshot, even a damaged one. */
+  /** Whether the data is not a snapshot at all. A damaged snapshot does not count as foreign. */
   get isForeign(): boolean {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
     if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
     if (this.#wholeBytes > 0) return false;
-    // A crash may leave a part of the first line, or zeros.
+    // After a crash, a snapshot may consist of a partial first line, or of zeros.
     const head = this.#head.replace(/\0+$/, '');
     const isLineStart = lineStarts.some(
       (start) => start.startsWith(head) || head.startsWith(start),
@@ -140,7 +140,10 @@ export class SnapshotReplay {
     }
   }
 
-  /** Forgives what editors add, such as CR LF. A name may end with white space, so that counts unless other lines have it too. */
+  /**
+   * Parses a line, and tolerates what editors add, such as CR LF. Since a name may end with a space, a valid line is
+   * trimmed only if an earlier line needed trimming.
+   */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
     if (exact.kind !== 'faulty' && !this.#isPadded) return exact;
@@ -162,10 +165,10 @@ export class SnapshotReplay {
   }
 }
 
-/** A file with more unreadable lines than this for each readable one is no snapshot. */
+/** A file with more invalid lines than this per valid line is not a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** A file that has no line at all is no snapshot if it is larger: a crash leaves less. */
+/** Maximum size of a snapshot that has no valid line. A crash leaves less than this. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

@@ -26,7 +26,7 @@ const linesPerChunk = 512;
 export interface Compaction {
   /** The text of the file, in parts. */
   readonly text: Iterable<string>;
-  /** Call this if writing failed: the lines that the compaction replaced have to be appended after all. */
+  /** Call this if the compaction failed. It puts the pending lines back, so that they are appended instead. */
   undo(): void;
 }
 
@@ -38,7 +38,7 @@ export class SnapshotWriter {
   readonly #addresses = new Map<string, Address>();
   #pending = '';
   #isIncomplete = false;
-  /** The clock times recorded last. Unlike those of the file, a leave does not reset them. */
+  /** The clock times that were recorded last. A leave resets the clocks in `#file`, but not these. */
   #seen: SnapshotClocks;
   #hasLeft = false;
   #refused = 0;
@@ -56,7 +56,7 @@ export class SnapshotWriter {
     return this.#pending !== '';
   }
 
-  /** Whether too much was pending, so that lines are missing: only a compaction makes the file correct again. */
+  /** Whether lines were dropped because too many were pending. Only a compaction can then correct the file. */
   get isIncomplete(): boolean {
     return this.#isIncomplete;
   }
@@ -124,7 +124,7 @@ export class SnapshotWriter {
     };
   }
 
-  /** Adds what the file missed, from the members of an engine that replaces a crashed one. */
+  /** Records the changes that the file missed while the engine was restarting. */
   resume(members: Iterable<Member>): void {
     for (const { name, memberState, ip, port } of members) {
       this.#addresses.set(name, { ip, port });
@@ -146,7 +146,7 @@ export class SnapshotWriter {
     this.#hasLeft = true;
   }
 
-  /** Returns all pending text and removes it here. */
+  /** Returns all pending text, and clears it. */
   take(): string {
     const text = this.#pending;
     this.#pending = '';
@@ -181,7 +181,7 @@ export class SnapshotWriter {
     if (address !== undefined) this.#record({ kind: 'alive', name, address });
   }
 
-  /** A failed member may be back before this node is, and the only one left to rejoin. */
+  /** Remembers a failed member. When this node restarts, that member may be back and be the only one reachable. */
   #failed(name: string): void {
     const address = this.#file.nodes.get(name);
     this.#record({ kind: 'not-alive', name });

@@ -6,8 +6,7 @@ import { errorMessage } from '../model/error-message.ts';
 import { TextFault } from './read-text.ts';
 
 /**
- * Parses a text. With `mayHaveMore`, ignores everything after the first value, as Go's decoder does: some
- * people keep notes there.
+ * Parses JSON. With `mayHaveMore`, ignores everything after the first value, as Go's decoder does.
  *
  * @throws TextFault with the line and the reason. It quotes nothing, because the text may contain keys.
  */
@@ -16,11 +15,18 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
     demandShallow(text);
     return JSON.parse(text);
   } catch {
-    // Comments are replaced by spaces, so that positions do not change.
-    const plain = stripJsonComments(text, { trailingCommas: true }).replace(textOrBlank, blanked);
+    const plain = text.length > lenientLengthMax ? text : strictJson(text);
     demandShallow(plain);
     return parsePlain(plain, mayHaveMore);
   }
+}
+
+/** Maximum length of JSON that may have comments. Removing them takes many times the memory of the text. */
+const lenientLengthMax = 4 * 1024 * 1024;
+
+/** Replaces comments, trailing commas and odd whitespace with spaces, so that positions do not change. */
+function strictJson(text: string): string {
+  return stripJsonComments(text, { trailingCommas: true }).replace(textOrBlank, blanked);
 }
 
 /** Maximum nesting of arrays and objects. Code that walks a deeper value could overflow the stack. */
@@ -44,10 +50,7 @@ function demandShallow(text: string): void {
   }
 }
 
-/**
- * Matches strings, which are kept, and whitespace that JSON does not allow; texts copied from web pages and
- * word processors contain it.
- */
+/** Matches strings, which are kept, and whitespace that JSON forbids, such as no-break spaces from web pages. */
 const textOrBlank = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\S\t\n\r ]/gs;
 
 function blanked(found: string): string {
@@ -60,13 +63,13 @@ function parsePlain(text: string, mayHaveMore: boolean): unknown {
   } catch (cause) {
     const message = errorMessage(cause);
     const end = /after JSON at position (?<at>\d+)/.exec(message)?.groups?.['at'];
-    // Parsing once more is enough, because the text now ends where the parser found the value complete.
+    // Parse again without the text that follows the first value.
     if (mayHaveMore && end !== undefined) return JSON.parse(text.slice(0, Number(end)));
     throw faultOf(message, text);
   }
 }
 
-/** The parser's error message without its quotations, and with a line instead of a position. */
+/** Rewords the parser's error: removes quoted input, and gives a line number instead of a position. */
 function faultOf(message: string, text: string): TextFault {
   if (text.trim() === '') return new TextFault('it is empty');
   const reason = message
@@ -76,7 +79,7 @@ function faultOf(message: string, text: string): TextFault {
   return new TextFault(at === undefined ? reason : `${reason} in line ${lineAt(text, at)}`);
 }
 
-/** The position of an error. V8 either names it, or quotes the text around it: ten characters on each side. */
+/** Finds the position of an error. V8 either gives the position, or quotes ten characters on each side of it. */
 function positionOf(message: string, text: string): number | undefined {
   const position = /at position (?<at>\d+)/.exec(message)?.groups?.['at'];
   if (position !== undefined) return Number(position);

@@ -22,7 +22,7 @@ export function killGroup(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/** Windows has no signals, so the processes end at once. */
+/** Kills a process tree on Windows. There are no signals, so the processes end at once. */
 function killTree(child: ChildProcess): void {
   // After the exit, the id may belong to another process.
   if (child.exitCode !== null || child.signalCode !== null) return;

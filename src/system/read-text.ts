@@ -46,7 +46,7 @@ export function readBytes(path: string, bytesMax: number): Buffer {
     const { size } = stats;
     if (stats.isDirectory()) throw new TextFault('it is a directory, not a file');
     if (size > bytesMax) throw new TextFault(`it has ${size} bytes, at most ${bytesMax} are read`);
-    // The size of a pipe is 0, whatever comes through it.
+    // A pipe reports the size 0, so the bytes must also be counted while reading.
     const chunk = Buffer.allocUnsafe(chunkBytes);
     const chunks: Buffer[] = [];
     const startedAt = performance.now();
@@ -72,7 +72,7 @@ export function readBytes(path: string, bytesMax: number): Buffer {
   }
 }
 
-/** Returns the number of bytes read: 0 if there is no writer (any more), `undefined` if it is silent. */
+/** Returns the number of bytes read. That is 0 at the end, and `undefined` if a pipe's writer has sent nothing new. */
 function readAvailable(file: number, buffer: Buffer): number | undefined {
   try {
     return readSync(file, buffer);
@@ -93,7 +93,8 @@ export function decodeText(bytes: Uint8Array): string {
     // `TextDecoder` removes the byte-order mark.
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    if (encoding !== 'utf-8') throw new TextFault(`it is cut off, or no ${encoding.toUpperCase()}`);
+    if (encoding !== 'utf-8')
+      throw new TextFault(`it is cut off, or not valid ${encoding.toUpperCase()}`);
     const line = lineOfFault(bytes);
     throw new TextFault(`it is not saved as UTF-8: line ${line} has other characters`);
   }

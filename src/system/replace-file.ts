@@ -17,17 +17,16 @@ import { dirname } from 'node:path';
 import { errorCode } from '../model/error-message.ts';
 
 /**
- * Writes the content, and returns when it is on the disk. A new file is accessible only to its owner (0600),
- * an existing one keeps its permissions, and a symbolic link is preserved. Throws the errors of the file
- * system, and an error if something else than a file is there.
+ * Writes the content, and returns when it is on the disk. A new file gets the mode 0600. An existing file keeps its
+ * permissions, and a symbolic link stays a link. Throws if the path is not a regular file.
  */
 export function replaceFile(path: string, content: string): void {
   const target = existing(() => realpathSync(path)) ?? path; // Preserve a symbolic link.
   const before = existing(() => statSync(target));
-  // As root, the rename would replace even /dev/null, for the whole machine.
+  // Refuse devices: run as root, the rename would replace even /dev/null for the whole machine.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
-  // A file named `PATH.new` may well be the user's.
+  // The name is unusual on purpose: a file named `PATH.new` may belong to the user.
   const temporary = `${target}.folkmoot.new`;
   rmSync(temporary, { force: true });
   try {
@@ -38,7 +37,7 @@ export function replaceFile(path: string, content: string): void {
     rmSync(temporary, { force: true });
     throw error;
   }
-  // Not every file system supports this. Then a power failure may bring the old file back.
+  // Some file systems cannot sync a folder. On those, a power failure may bring the old file back.
   quietly(() => syncFolder(dirname(target)));
 }
 

@@ -6,7 +6,7 @@ import { parseJson } from '../system/parse-json.ts';
 import { readTextFile, TextFault } from '../system/read-text.ts';
 import { replaceFile } from '../system/replace-file.ts';
 
-/** Larger files are rejected. */
+/** Maximum size of a keyring file. */
 export const keyringBytesMax = 1024 * 1024;
 
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
@@ -81,7 +81,8 @@ function parsed(path: string, json: string): unknown {
 }
 
 function keyOf(path: string, entry: unknown, index: number): Uint8Array {
-  if (typeof entry !== 'string') throw bad(path, `has no text as key ${index}`, { index });
+  if (typeof entry !== 'string')
+    throw bad(path, `has a key ${index} that is not a string`, { index });
   const digits = entry.replaceAll(/[\r\n]/g, '');
   if (!base64.test(digits)) {
     const remedy = 'standard base64 with its padding (=) is needed';

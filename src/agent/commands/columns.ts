@@ -1,14 +1,11 @@
-/**
- * Text in columns, laid out as by Serf's command line: separated by two blanks, the last one not
- * padded.
- */
+/** Lays out text in columns as Serf does: with two spaces between columns, and no padding after the last. */
 
 const gap = '  ';
 
 /** Styles a cell without changing its visible width. */
 export type Paint = (cell: string, column: number, row: number) => string;
 
-/** The rows as lines without a final newline. Widths count characters; the whole text is trimmed. */
+/** Joins the rows into lines, without a final newline. Widths are counted in characters. */
 export function columns(
   rows: readonly (readonly string[])[],
   paint: Paint = (cell) => cell,

@@ -1,4 +1,4 @@
-/** What a subcommand is given: where it writes, when it is aborted, and how it connects to its agent. */
+/** The context of a subcommand: its output, its abort signal and its connection to the agent. */
 
 import type { Observable } from 'rxjs';
 
@@ -11,9 +11,9 @@ export interface Terminal {
   readonly rows: () => number;
   readonly columns: () => number;
   readonly colour: boolean;
-  /** Each key that is pressed while there is a subscriber; `undefined` if the input is no terminal. */
+  /** Emits each key that is pressed; `undefined` if the input is not a terminal. */
   readonly key$?: Observable<string> | undefined;
-  /** Emits when the window has got another size. */
+  /** Emits when the window is resized. */
   readonly resized$?: Observable<unknown>;
 }
 
@@ -22,7 +22,7 @@ export interface CommandContext {
   readonly out: (text: string | Uint8Array) => void;
   /** Writes errors, warnings and progress. */
   readonly err: (text: string) => void;
-  /** `undefined`: the output goes to a file or a program, and equals Serf's byte for byte. */
+  /** `undefined` if the output is a file or a pipe. Such output is identical to Serf's. */
   readonly terminal: Terminal | undefined;
   /** Whether standard error is a terminal. */
   readonly isErrTerminal: boolean;
@@ -33,9 +33,6 @@ export interface CommandContext {
   /** Version of this package. */
   readonly version: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /**
-   * Connects to the agent that the flags and the environment select. The caller closes the client. With
-   * `reconnect`, it outlives lost connections.
-   */
+  /** Connects to the agent that the flags and the environment select. The caller must close the client. */
   connect(options?: Pick<RpcClientOptions, 'reconnect'>): Promise<RpcClient>;
 }

@@ -7,10 +7,10 @@ import { endpointOf } from '../../model/endpoint.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 
-/** `names`: the two sides, as the user has written them. */
+/** `names` holds the two registries as the user wrote them. */
 export function compareText(report: Report, names: Both<string>, now: number): string {
   const { differences, instances } = report;
-  // A mistyped name must not look like an agreement.
+  // If neither registry has the service, its name may be mistyped. Do not report that they agree.
   if (instances.from + instances.to === 0) {
     return `Neither ${names.from} nor ${names.to} has any of these services.`;
   }

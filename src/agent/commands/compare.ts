@@ -1,6 +1,5 @@
-/** `folkmoot compare`: in what two registries differ. */
+/** `folkmoot compare`: shows the differences between two registries. */
 
-import { Option } from 'commander';
 import {
   combineLatest,
   distinctUntilChanged,
@@ -17,8 +16,14 @@ import type { Observable } from 'rxjs';
 import type { Both, Report } from '../../backends/mirror/follow-differences.ts';
 import type { CommandContext } from './command-context.ts';
 import { compareText } from './compare-view.ts';
-import { formatOption } from './flags.ts';
-import { demandFormat, durationMs, json, ownFailure } from './own.ts';
+import {
+  booleanOption,
+  demandFormat,
+  durationMs,
+  formatOption,
+  optionWithDefault,
+} from './flags.ts';
+import { json, ownFailure } from './own.ts';
 import { printable } from './printable.ts';
 import { enterScreen, leaveScreen, screen } from './screen.ts';
 import { demandSides, openSides, sideOptions } from './sides.ts';
@@ -36,25 +41,22 @@ export const compareSubcommand: SubcommandSpec<CompareFlags> = {
   name: 'compare',
   summary: 'Compare the services of two registries, such as the cluster and Consul.',
   usage: '[flags]',
-  failure: 'the registries differ; with -watch, Ctrl-C gives 0',
+  failure: 'the registries differ (without -watch)',
   details:
-    'Instances correspond by address and port. A line for each that is in one registry only, or differs in ' +
-    'health, mode, tags, metadata, weight or zone, with how long it has. Secrets are read from the variables of ' +
-    'the server’s own command line, such as $CONSUL_HTTP_TOKEN.',
+    'Instances are matched by address and port. Each line shows an instance that only one registry has, or whose ' +
+    'health, mode, tags, metadata, weight or zone differ. Secrets are read from the usual environment variables ' +
+    'of each server, such as $CONSUL_HTTP_TOKEN.',
   examples: [
-    ['folkmoot compare -from=gossip -to=consul://127.0.0.1:8500', 'all services, once'],
+    ['folkmoot compare -from=gossip -to=consul://127.0.0.1:8500', 'compare all services once'],
     [
       'folkmoot compare -from=gossip -to=consul:// -service=api -watch -format=json',
-      'one of them, a line of JSON for each change',
+      'follow one service, with a line of JSON for each change',
     ],
   ],
   options: [
     ...sideOptions(),
-    new Option('--watch', 'go on, and show each change').default(false),
-    new Option('--settle <duration>', 'how long a difference has to last to count').default(
-      '2s',
-      '2s',
-    ),
+    booleanOption('--watch', 'keep running, and show each change'),
+    optionWithDefault('--settle <duration>', 'ignore differences that last less than this', '2s'),
     formatOption(),
   ],
   isRemote: true,
@@ -83,7 +85,7 @@ interface Shown {
   readonly settleMs: number;
 }
 
-/** Where changes never end, younger differences are waited for this many times `-settle`. */
+/** If the registries keep changing, the command waits at most this many times `-settle`. */
 const settleTimesMax = 10;
 
 async function once(
@@ -100,7 +102,7 @@ async function once(
   return report.differences.length === 0 ? 0 : 1;
 }
 
-/** Runs until Ctrl-C: draws in place on a terminal, and writes again after each change elsewhere. */
+/** Runs until Ctrl-C. Redraws in place on a terminal, and otherwise prints the report after each change. */
 async function follow(
   { terminal, out, err, signal }: CommandContext,
   report$: Observable<Report>,

@@ -1,4 +1,4 @@
-/** `folkmoot deregister`: ends a service that the agent offers. */
+/** `folkmoot deregister`: removes a service from the agent. */
 
 import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import { askOwn } from './own.ts';
@@ -8,11 +8,13 @@ import type { SubcommandSpec } from './subcommand.ts';
 
 export const deregisterSubcommand: SubcommandSpec<object> = {
   name: 'deregister',
-  summary: 'End a service that the agent offers.',
+  summary: 'Deregister a service from the agent.',
   usage: '<id>',
   failure: 'the agent has no service with that id',
-  details: 'A service of the configuration comes back when that is reloaded.',
-  examples: [['folkmoot deregister api-2', 'the service with this id; by default its name']],
+  details: 'A service from a configuration file comes back at the next reload.',
+  examples: [
+    ['folkmoot deregister api-2', "deregister the id api-2 (the default id is the service's name)"],
+  ],
   options: [],
   isRemote: true,
   run: async (context, { positionals }) => {
@@ -20,7 +22,7 @@ export const deregisterSubcommand: SubcommandSpec<object> = {
     if (id === undefined) return misuse(context, 'deregister', 'An id must be given.');
     if (more.length > 0) return misuse(context, 'deregister', 'One id at a time.');
     return askOwn(context, ['folkmoot-deregister', { id }], (answer) => {
-      const { service } = answer as RegisteredAnswer; // Agents of this package send this type.
+      const { service } = answer as RegisteredAnswer; // Folkmoot agents send this type.
       context.out(`${printable(`Deregistered '${id}' of service '${service}'.`)}\n`);
       return 0;
     });

@@ -1,14 +1,12 @@
-/** `folkmoot doctor`: whether the agent is well connected, and what to do if it is not. */
+/** `folkmoot doctor`: diagnoses the agent's connectivity, and suggests fixes. */
 
 import { styleText } from 'node:util';
-
-import { Option } from 'commander';
 
 import type { Examination, Finding } from '../../diagnostics/doctor/examination.ts';
 import { inKeys } from '../config/in-keys.ts';
 import type { CommandContext } from './command-context.ts';
-import { formatOption } from './flags.ts';
-import { askOwn, demandFormat, json, wholeNumber } from './own.ts';
+import { demandFormat, formatOption, optionWithDefault, wholeNumber } from './flags.ts';
+import { askOwn, json } from './own.ts';
 import { printable } from './printable.ts';
 import { showProgress } from './progress.ts';
 import type { SubcommandSpec } from './subcommand.ts';
@@ -20,18 +18,20 @@ interface DoctorFlags {
 
 export const doctorSubcommand: SubcommandSpec<DoctorFlags> = {
   name: 'doctor',
-  summary: 'Look for what is wrong with the network, the keys, the names and the machine.',
+  summary: 'Diagnose problems with the network, keys, node names and the machine.',
   usage: '[flags]',
   failure: 'a test fails; warnings do not count',
   details:
-    'Tries TCP and UDP with packets of real size, from the agent to others and back, and reads its ' +
-    'counters.',
+    'Tests TCP and UDP between the agent and other members, in both directions, and reads the counters of the agent.',
   examples: [
-    ['folkmoot doctor', 'with 8 members, chosen at random'],
-    ['folkmoot doctor -peers 64 -format=json | jq .findings', 'with more of them, for a script'],
+    ['folkmoot doctor', 'test against 8 random members'],
+    [
+      'folkmoot doctor -peers 64 -format=json | jq .findings',
+      'test against 64 members, and print JSON',
+    ],
   ],
   options: [
-    new Option('--peers <number>', 'how many members are tried, at most 64').default('8', '8'),
+    optionWithDefault('--peers <number>', 'how many members to test against, at most 64', '8'),
     formatOption(),
   ],
   isRemote: true,
@@ -40,7 +40,7 @@ export const doctorSubcommand: SubcommandSpec<DoctorFlags> = {
     const body = { peers: wholeNumber('peers', flags.peers) };
     using progress = showProgress(context, 'asking members to dial back');
     return await askOwn(context, ['folkmoot-doctor', body], (answer) => {
-      const examination = answer as Examination; // Agents of this package send this type.
+      const examination = answer as Examination; // Folkmoot agents send this type.
       const { verdict, findings } = examination;
       const text = findings.map((finding) => lines(context, finding)).join('');
       progress.print(format === 'json' ? json(examination) : text);
@@ -50,7 +50,7 @@ export const doctorSubcommand: SubcommandSpec<DoctorFlags> = {
 };
 
 const styles = { ok: 'green', warn: 'yellow', fail: 'red' } as const;
-/** The longest name of a check. */
+/** The length of the longest check name. */
 const checkWidth = 'receive-buffer'.length;
 
 function lines({ terminal }: CommandContext, { check, verdict, text, remedy }: Finding): string {

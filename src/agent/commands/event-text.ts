@@ -1,4 +1,4 @@
-/** Formats an event of the cluster for `monitor`: for people, or for programs as Serf does. */
+/** Formats a cluster event for `monitor`, either readably for a terminal or exactly as Serf does. */
 
 import { formatAddress, ipToBytes } from '../../model/address.ts';
 import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';

@@ -4,23 +4,26 @@ import { Option } from 'commander';
 
 import type { CommandContext } from './command-context.ts';
 import { shownOn } from './printable.ts';
-import { fail, misuse } from './subcommand.ts';
+import { misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { reasonOf, withAgent } from './with-agent.ts';
+import { withAgent } from './with-agent.ts';
 
 export const eventSubcommand: SubcommandSpec<{ readonly coalesce: boolean }> = {
   name: 'event',
   summary: 'Send a user event through the cluster.',
   usage: '[flags] <name> [payload]',
-  failure: 'the event is refused, for example for its size',
+  failure: 'the agent refuses the event, for example because it is too large',
   examples: [
     ['folkmoot event deploy 4f2a', 'tell all members to deploy 4f2a'],
-    ['folkmoot event -coalesce=false scale-up', 'deliver each one, even soon after another'],
+    [
+      'folkmoot event -coalesce=false scale-up',
+      'deliver every such event, even in quick succession',
+    ],
   ],
   options: [
     new Option(
       '--coalesce',
-      'of several with this name in a short time, only the last is delivered',
+      'let members skip this event if a newer one with the same name follows quickly',
     ).default(true),
   ],
   isRemote: true,
@@ -28,15 +31,10 @@ export const eventSubcommand: SubcommandSpec<{ readonly coalesce: boolean }> = {
     const [name, payload, ...more] = positionals;
     if (name === undefined) return misuse(context, 'event', 'An event name must be specified.');
     if (more.length > 0) return misuse(context, 'event', tooMany);
-    return withAgent(context, async (client) => {
-      try {
-        await client.emit(name, payloadOf(context, payload), { coalesce: flags.coalesce });
-      } catch (error) {
-        return fail(context, `Error sending event: ${reasonOf(error)}`);
-      }
-      context.out(
-        `Event '${shownOn(context.terminal, name)}' dispatched! Coalescing enabled: ${flags.coalesce}\n`,
-      );
+    return withAgent(context, { failure: 'Error sending event' }, async (client) => {
+      await client.emit(name, payloadOf(context, payload), { coalesce: flags.coalesce });
+      const shown = shownOn(context.terminal, name);
+      context.out(`Event '${shown}' dispatched! Coalescing enabled: ${flags.coalesce}\n`);
       return 0;
     });
   },

@@ -7,20 +7,46 @@ import type * as Re2 from 're2js';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { parseGoDuration } from '../../model/go-duration.ts';
 
 const load = (name: string): unknown => createRequire(import.meta.url)(name);
 
-/** The flag `-format`. Each subcommand checks the value itself, with Serf's error message. */
+/** A boolean flag that is `false` unless it is given. */
+export function booleanOption(flags: string, description: string): Option {
+  return new Option(flags, description).default(false);
+}
+
+/** A flag with a default, which the help shows without quotes. */
+export function optionWithDefault(flags: string, description: string, initial: string): Option {
+  return new Option(flags, description).default(initial, initial);
+}
+
+/** The flag `-format`. Subcommands validate its value with {@link demandFormat}. */
 export function formatOption(): Option {
-  return new Option('--format <format>', 'text or json').default('text', 'text');
+  return optionWithDefault('--format <format>', 'output format: text or json', 'text');
 }
 
-/** Serf's error message, with a remedy. */
-export function badFormat(format: string): string {
-  return `Encoding error: Invalid output format ${JSON.stringify(format)}: give text or json`;
+/** Throws `ERR_OPTION` with Serf's message for an unknown format. */
+export function demandFormat(format: string): 'text' | 'json' {
+  if (format === 'text' || format === 'json') return format;
+  const text = `Encoding error: Invalid output format ${JSON.stringify(format)}: give text or json`;
+  throw badFlag(text, format);
 }
 
-/** An option that can be repeated. Without it, its value is `undefined`. */
+/** Parses a duration flag into whole milliseconds. Throws `ERR_OPTION`. */
+export function durationMs(flag: string, text: string): number {
+  const milliseconds = parseGoDuration(text);
+  if (milliseconds !== undefined && milliseconds >= 0) return Math.ceil(milliseconds);
+  throw badValue(flag, text, 'a duration, such as 500ms or 15s');
+}
+
+/** Parses an integer flag that cannot be negative. Throws `ERR_OPTION`. */
+export function wholeNumber(flag: string, text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw badValue(flag, text, 'a whole number');
+}
+
+/** A flag that can be repeated. Its value is `undefined` if the flag is not given. */
 export function repeated(flags: string, description: string): Option {
   const collect = (value: string, previous: readonly string[] = []): readonly string[] => [
     ...previous,
@@ -29,10 +55,7 @@ export function repeated(flags: string, description: string): Option {
   return new Option(flags, `${description} (repeatable)`).argParser(collect);
 }
 
-/**
- * Parses `key=value` pairs; a value may be empty and may contain `=`. @throws FolkmootError
- * `ERR_OPTION`
- */
+/** Parses `key=value` pairs. A value may be empty or contain `=`. Throws `ERR_OPTION`. */
 export function tagsOf(pairs: readonly string[]): Record<string, string> {
   const entries = pairs.map((pair) => {
     const equals = pair.indexOf('=');
@@ -42,10 +65,7 @@ export function tagsOf(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(entries);
 }
 
-/**
- * Rejects invalid regular expressions, because an agent closes the connection on them without an
- * error message. @throws FolkmootError `ERR_OPTION`
- */
+/** Throws `ERR_OPTION` for an invalid regular expression. An agent would close the connection without a reason. */
 export function checkExpressions(expressions: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, expression = ''] of Object.entries(expressions)) {
     if (expression === '') continue;
@@ -54,20 +74,29 @@ export function checkExpressions(expressions: Readonly<Record<string, string | u
     } catch (error) {
       const reason = errorMessage(error);
       throw badFlag(
-        `-${flag}: '${expression}' is no regular expression (RE2): ${reason}`,
+        `-${flag}: '${expression}' is not a valid regular expression (RE2): ${reason}`,
         expression,
       );
     }
   }
 }
 
-/** Whether a valid expression matches one of the texts completely. */
+/** Parses `-tag key=regexp` flags. Throws `ERR_OPTION`. */
+export function tagFilters(pairs: readonly string[]): Record<string, string> {
+  const tags = tagsOf(pairs);
+  for (const [key, expression] of Object.entries(tags)) {
+    checkExpressions({ [`tag ${key}`]: expression });
+  }
+  return tags;
+}
+
+/** Whether a valid expression matches the whole of one of the strings. */
 export function matchesAny(expression: string, texts: readonly string[]): boolean {
   const compiled = compile(expression);
   return texts.some((text) => compiled.matches(text));
 }
 
-/** Loads RE2 only when needed, because that takes longer than most subcommands run. */
+/** Loads RE2 only when needed, because loading it takes longer than most subcommands do. */
 function compile(expression: string): Re2.RE2JS {
   const { RE2JS } = load('re2js') as typeof Re2;
   return RE2JS.compile(expression);
@@ -76,4 +105,9 @@ function compile(expression: string): Re2.RE2JS {
 /** An error for an invalid flag value. The user sees only its message. */
 export function badFlag(text: string, value: string): FolkmootError {
   return new FolkmootError('ERR_OPTION', text, { value });
+}
+
+/** Go's error message for an invalid flag value, followed by what to give instead. */
+export function badValue(flag: string, value: string, wanted: string): FolkmootError {
+  return badFlag(`invalid value "${value}" for flag -${flag}: give ${wanted}`, value);
 }

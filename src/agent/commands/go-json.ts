@@ -1,17 +1,16 @@
 /**
- * JSON as Go's encoder writes it with an indent of two: keys in insertion order (even those that
- * look like numbers), `<`, `>` and `&` escaped, invalid UTF-8 replaced.
+ * Writes JSON exactly as Go's encoder does with an indent of two. It keeps the order of keys, escapes `<`, `>` and `&`,
+ * and replaces invalid UTF-8.
  */
 
-import { TextDecoder } from 'node:util';
+import { isUtf8 } from 'node:buffer';
+
+import { unicodeEscape } from './printable.ts';
 
 export type GoJson =
   string | number | boolean | null | Uint8Array | readonly GoJson[] | ReadonlyMap<string, GoJson>;
 
-/**
- * The JSON without a final newline. Maps keep their order: callers sort those that are maps in Go,
- * and not those that are structs.
- */
+/** Encodes without a final newline. Go sorts the keys of maps but not of structs, so callers sort where needed. */
 export function goJson(value: GoJson, indent = ''): string {
   const inner = `${indent}  `;
   if (typeof value === 'string') return quoted(value);
@@ -42,37 +41,20 @@ export function byBytes(a: string, b: string): number {
 }
 
 function quoted(text: string): string {
-  return JSON.stringify(text).replaceAll(/[<>&\u2028\u2029]/g, escaped);
-}
-
-function escaped(char: string): string {
-  return `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return JSON.stringify(text).replaceAll(/[<>&\u2028\u2029]/g, unicodeEscape);
 }
 
 /** Writes each byte of invalid UTF-8 as `\ufffd`. */
 function quotedBytes(bytes: Uint8Array): string {
-  const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  try {
-    return quoted(decoder.decode(bytes));
-  } catch {
-    // Not valid as a whole: decoded below, character by character.
-  }
+  const decoded = (part: Uint8Array): string => quoted(Buffer.from(part).toString());
+  if (isUtf8(bytes)) return decoded(bytes);
   let text = '';
   for (let at = 0; at < bytes.length;) {
     const character = [1, 2, 3, 4]
       .map((size) => bytes.subarray(at, at + size))
-      .find((part) => isUtf8(decoder, part));
-    text += character === undefined ? '\\ufffd' : quoted(decoder.decode(character)).slice(1, -1);
+      .find((part) => isUtf8(part));
+    text += character === undefined ? '\\ufffd' : decoded(character).slice(1, -1);
     at += character?.length ?? 1;
   }
   return `"${text}"`;
-}
-
-function isUtf8(decoder: TextDecoder, bytes: Uint8Array): boolean {
-  try {
-    decoder.decode(bytes);
-    return true;
-  } catch {
-    return false;
-  }
 }

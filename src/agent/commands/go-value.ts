@@ -1,4 +1,4 @@
-/** Values as Go prints them with `%#v`, because programs parse the output of `serf monitor`. */
+/** Formats values like Go's `%#v`, because existing programs parse the output of `serf monitor`. */
 
 /** A value as Go's RPC client decodes it if it does not know the type. */
 export type GoValue =
@@ -10,7 +10,7 @@ export type GoValue =
   | readonly GoValue[]
   | ReadonlyMap<string, GoValue>;
 
-/** `isInner`: within a list or map, where Go prints `[]uint8` instead of `[]byte`. */
+/** `isInner` marks a value inside an array or map, where Go prints `[]uint8` instead of `[]byte`. */
 export function goValue(value: GoValue, isInner = false): string {
   if (typeof value === 'string') return goQuoted(value);
   if (typeof value === 'boolean') return String(value);
@@ -28,8 +28,8 @@ export function goValue(value: GoValue, isInner = false): string {
 }
 
 /**
- * MessagePack encodes numbers up to 127 without a type, and Go decodes those as signed, which it
- * prints in decimal. Larger numbers are unsigned, which it prints in hexadecimal.
+ * Go decodes MessagePack numbers below 128 as signed, and prints them in decimal. It decodes larger numbers as
+ * unsigned, and prints them in hexadecimal.
  */
 function goNumber(value: number | bigint): string {
   return value < 128 ? String(value) : `0x${value.toString(16)}`;

@@ -1,11 +1,8 @@
-/** Rewords errors of nodes and registries for the command line, because they name options of the API. */
+/** Rewords errors of the library for the command line, so that they name flags instead of API options. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 
-/**
- * If the error is about an invalid option, names the flag instead, and writes durations as flags
- * take them.
- */
+/** Replaces the option in an error by its flag, and milliseconds by durations such as `5s`. */
 export function inFlags(reason: string): string {
   const { name = '', rest = '' } =
     /^Option (?:checks\[\d+\]\.)?(?<name>\w+)(?:\[\d+\]|\.[^ ]+)? is not valid: (?<rest>.*)$/s.exec(
@@ -25,7 +22,7 @@ export function inFlags(reason: string): string {
 const sameNames =
   'advertise bind label name id port address meta zone weight service http tcp grpc strategy near key status check';
 
-/** Names of flags by the names of the API's options. */
+/** Maps API options to their flags. */
 const flagNames: Readonly<Record<string, string | undefined>> = {
   ...Object.fromEntries(sameNames.split(' ').map((name) => [name, name])),
   addresses: 'join',

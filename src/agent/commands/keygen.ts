@@ -8,11 +8,11 @@ const keyBytes = 32;
 
 export const keygenSubcommand: SubcommandSpec<object> = {
   name: 'keygen',
-  summary: 'Make a new encryption key.',
+  summary: 'Generate an encryption key.',
   usage: '[flags]',
   examples: [
-    ['folkmoot keygen > cluster.key', 'a key for -encrypt, the same on all members'],
-    ['folkmoot keys -install "$(folkmoot keygen)"', 'hand a new key to all members'],
+    ['folkmoot keygen > cluster.key', 'a key for -encrypt; use the same key on all members'],
+    ['folkmoot keys -install "$(folkmoot keygen)"', 'install a new key on all members'],
   ],
   options: [],
   isRemote: false,

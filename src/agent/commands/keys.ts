@@ -7,7 +7,8 @@ import type { RpcKeyReport } from '../../ports/rpc/answers.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { columns } from './columns.ts';
 import type { CommandContext } from './command-context.ts';
-import { byBytes } from './go-json.ts';
+import { booleanOption } from './flags.ts';
+import { sorted } from './go-json.ts';
 import { printable } from './printable.ts';
 import { showProgress } from './progress.ts';
 import { fail, misuse } from './subcommand.ts';
@@ -25,20 +26,20 @@ export const keysSubcommand: SubcommandSpec<KeysFlags> = {
   name: 'keys',
   summary: 'List, install, change or remove the encryption keys of all members.',
   usage: '[flags]',
-  failure: 'any member failed to do it',
+  failure: 'the operation failed on any member',
   details:
-    'Exactly one of the four. To change the key: -install the new one, -use it, then -remove the ' +
-    'old one. Fails unless every member did it; to try again does no harm.',
+    'Give exactly one of the four flags. To rotate keys: -install the new key, -use it, then -remove the ' +
+    'old key. It is safe to repeat an operation that has failed.',
   examples: [
-    ['folkmoot keys -list', 'each key, and how many members have it'],
-    ['folkmoot keys -install "$KEY"', 'let all members read what it encrypts'],
-    ['folkmoot keys -use "$KEY"', 'encrypt with it from now on'],
+    ['folkmoot keys -list', 'list each key, and how many members have it'],
+    ['folkmoot keys -install "$KEY"', 'let all members decrypt with this key'],
+    ['folkmoot keys -use "$KEY"', 'let all members encrypt with this key'],
   ],
   options: [
-    new Option('--install <key>', 'add a key, to read with'),
-    new Option('--use <key>', 'encrypt with a key that all members have'),
+    new Option('--install <key>', 'add a key for decryption'),
+    new Option('--use <key>', 'encrypt with this key; install it first'),
     new Option('--remove <key>', 'remove a key that is not in use'),
-    new Option('--list', 'show which keys there are, and on how many members').default(false),
+    booleanOption('--list', 'list the keys, and how many members have each'),
   ],
   isRemote: true,
   run: async (context, { flags }) => {
@@ -50,7 +51,7 @@ export const keysSubcommand: SubcommandSpec<KeysFlags> = {
     if (others.length > 0) {
       return fail(context, 'Only one of -install, -use, -remove, or -list allowed');
     }
-    return withAgent(context, (client) => run(context, client, operation));
+    return withAgent(context, {}, (client) => run(context, client, operation));
   },
 };
 
@@ -121,22 +122,27 @@ async function run(
   if (report.keys.size > 0) context.out(`\n${keyTable(report)}\n`);
   // Serf counts a truncated list of keys as a success; the members' messages mention the
   // truncation.
-  for (const [name, message] of byName(report.messages)) {
+  for (const [name, message] of sorted(report.messages)) {
     context.err(`${printable(name)}: ${printable(message)}\n`);
   }
   return 0;
 }
 
-/** Remedies for errors that members report, found by the wording of Serf's versions and ours. */
+/** Advice for errors that members report. The patterns match the messages of both Serf and Folkmoot. */
 const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
   [/not enabled/i, 'Start all members with a key first: -encrypt or -keyring-file.'],
   [/primary key is not allowed/i, 'Have all members use another one first: folkmoot keys -use KEY'],
   [/not in the keyring/i, 'Give it to all members first: folkmoot keys -install KEY'],
-  [/reported success/, 'The others did not answer: try again. Who they are: folkmoot reachability'],
+  [
+    /reported success/,
+    'The other members did not answer: try again. To find them, run: folkmoot reachability',
+  ],
 ];
 
 function keyTable({ keys, nodes }: RpcKeyReport): string {
-  return columns(byName(keys).map(([key, count]) => [printable(key), `[${count}/${nodes}]`]));
+  return columns(
+    Array.from(sorted(keys), ([key, count]) => [printable(key), `[${count}/${nodes}]`]),
+  );
 }
 
 /** The message of each member, from the body of an error response. */
@@ -144,7 +150,7 @@ function failures(error: unknown): string[][] {
   if (!FolkmootError.is(error)) return [];
   const body = error.details['body'];
   const messages = isReport(body) ? body.Messages : undefined;
-  return byName(messages ?? new Map()).map(([name, message]) => [
+  return Array.from(sorted(messages ?? []), ([name, message]) => [
     'failed:',
     printable(name),
     printable(message),
@@ -153,8 +159,4 @@ function failures(error: unknown): string[][] {
 
 function isReport(body: unknown): body is { Messages: ReadonlyMap<string, string> | null } {
   return typeof body === 'object' && body !== null && 'Messages' in body;
-}
-
-function byName<T>(entries: Iterable<readonly [string, T]>): (readonly [string, T])[] {
-  return Array.from(entries).sort(([a], [b]) => byBytes(a, b));
 }

@@ -1,4 +1,4 @@
-/** The list of members, printed again after each change: in place on a terminal, appended elsewhere. */
+/** Prints the member list again after each change. On a terminal, the list is redrawn in place. */
 
 import {
   asyncScheduler,
@@ -14,6 +14,7 @@ import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import { enterScreen, leaveScreen, screen } from './screen.ts';
+import { untilOver } from './with-agent.ts';
 
 export interface MembersShown {
   readonly ask: () => Promise<readonly AgentMember[]>;
@@ -22,7 +23,7 @@ export interface MembersShown {
 
 /** The events that change the list. */
 const memberEvents = 'member-join,member-leave,member-failed,member-update,member-reap';
-/** Interval between two requests for the list, because there is no event when a member begins to leave. */
+/** How often the list is polled. Polling is needed because no event reports that a member starts to leave. */
 const pollMs = 2_000;
 /** Minimum time between two requests, for a large cluster with many changes. */
 const askEveryMs = 200;
@@ -42,18 +43,10 @@ export async function followMembers(
   );
   if (terminal !== undefined) out(enterScreen);
   try {
-    return await new Promise<number>((resolve, reject) => {
-      const shown = text$.subscribe({
-        next: (text) => out(terminal === undefined ? `${text}\n` : screen(text, terminal)),
-        error: reject,
-      });
-      const stop = (): void => {
-        shown.unsubscribe();
-        resolve(0);
-      };
-      if (signal.aborted) stop();
-      signal.addEventListener('abort', stop, { once: true });
+    await untilOver(text$, signal, (text) => {
+      out(terminal === undefined ? `${text}\n` : screen(text, terminal));
     });
+    return 0;
   } finally {
     if (terminal !== undefined) out(leaveScreen);
   }

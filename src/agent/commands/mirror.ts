@@ -6,15 +6,15 @@ import { Option } from 'commander';
 import { fromEvent, of } from 'rxjs';
 
 import type { MirrorState } from '../../backends/mirror/run-mirror.ts';
-import { badFlag } from './flags.ts';
-import { durationMs, ownFailure } from './own.ts';
+import { badFlag, durationMs, optionWithDefault } from './flags.ts';
+import { ownFailure } from './own.ts';
 import { printable } from './printable.ts';
 import { demandSides, openSides, sideOptions } from './sides.ts';
 import type { SideFlags } from './sides.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
 
-/** Other mirrors need a third of the TTL to notice that one has died, and registries take a second at least. */
+/** A standby mirror notices a dead mirror within a third of the TTL, and backends need at least a second. */
 const ttlMsMin = 3_000;
 
 interface MirrorFlags extends SideFlags {
@@ -24,28 +24,32 @@ interface MirrorFlags extends SideFlags {
 
 export const mirrorSubcommand: SubcommandSpec<MirrorFlags> = {
   name: 'mirror',
-  summary: 'Keep the services of one registry in another, health included, until Ctrl-C.',
+  summary: 'Copy services and their health from one registry to another, until Ctrl-C.',
   usage: '[flags]',
-  failure: 'a registry cannot be reached at first; Ctrl-C gives 0',
+  failure: 'a registry cannot be reached at the start',
   details:
-    'Copies carry the mark mirrored-from in their metadata and are never copied again, so two mirrors can run in ' +
-    'opposite directions. If several mirrors do the same, one works and the others stand by.',
+    'Copies have the metadata key mirrored-from and are never copied again, so two mirrors can run in ' +
+    'opposite directions. If several mirrors have the same job, one is active and the others stand by.',
   examples: [
     [
       'folkmoot mirror -from=gossip -to=consul://127.0.0.1:8500',
-      'the cluster’s services in Consul',
+      'copy the cluster’s services to Consul',
     ],
-    ['folkmoot mirror -from=consul:// -to=gossip -service=api', 'one service, the other way round'],
+    [
+      'folkmoot mirror -from=consul:// -to=gossip -service=api',
+      'copy one service from Consul to the cluster',
+    ],
   ],
   options: [
     ...sideOptions(),
-    new Option('--ttl <duration>', 'how long the copies stay if the mirror is killed').default(
-      '15s',
+    optionWithDefault(
+      '--ttl <duration>',
+      'how long the copies stay if the mirror is killed',
       '15s',
     ),
     new Option(
       '--group <name>',
-      'mirrors of one group take turns; default: those from the same kind of registry with the same -service',
+      'only one mirror of a group is active; default: derived from -from and -service',
     ),
   ],
   isRemote: true,

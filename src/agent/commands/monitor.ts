@@ -3,7 +3,6 @@
 import { styleText } from 'node:util';
 
 import { Option } from 'commander';
-import type { Observable, Subscription } from 'rxjs';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
@@ -14,15 +13,17 @@ import { eventText, goEventText } from './event-text.ts';
 import { printable } from './printable.ts';
 import { fail } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { reasonOf, withAgent } from './with-agent.ts';
+import { reasonOf, untilOver, withAgent } from './with-agent.ts';
 
 export const monitorSubcommand: SubcommandSpec<{ readonly logLevel: string }> = {
   name: 'monitor',
-  summary: "Show the agent's log and the cluster's events as they come.",
+  summary: "Stream the agent's log and the cluster's events.",
   usage: '[flags]',
-  failure: 'the agent ends; Ctrl-C gives 0',
+  failure: 'the agent stops',
   details: 'Begins with the latest lines of the log. Ctrl-C ends it.',
-  examples: [['folkmoot monitor -log-level=debug', 'also what the agent itself does not log']],
+  examples: [
+    ['folkmoot monitor -log-level=debug', "include debug lines, whatever the agent's log level is"],
+  ],
   options: [new Option('--log-level <level>', 'trace, debug, info, warn or err').default('info')],
   isRemote: true,
   run: async (context, { flags }) => {
@@ -32,53 +33,36 @@ export const monitorSubcommand: SubcommandSpec<{ readonly logLevel: string }> = 
       const remedy = 'give trace, debug, info, warn or err';
       return fail(context, `Error starting monitor: Unknown log level: ${unknown}: ${remedy}`);
     }
-    return withAgent(context, (client) => monitor(context, client, level), {
-      handlesInterrupt: true,
-    });
+    return withAgent(context, { handlesInterrupt: true }, (client) =>
+      monitor(context, client, level),
+    );
   },
 };
 
-function monitor(context: CommandContext, client: RpcClient, level: LogLevel): Promise<number> {
+async function monitor(
+  context: CommandContext,
+  client: RpcClient,
+  level: LogLevel,
+): Promise<number> {
   const { signal, out, terminal } = context;
-  return new Promise((resolve, reject) => {
-    const shown: Subscription[] = [];
-    const end = (exitCode: number): void => {
-      for (const subscription of shown) subscription.unsubscribe();
-      resolve(exitCode);
-    };
-    const follow = <T>(what: Observable<T>, text: (value: T) => string): void => {
-      const subscription = what.subscribe({
-        next: (value) => out(text(value)),
-        error: (error: unknown) => {
-          if (signal.aborted) return;
-          try {
-            end(complain(context, error));
-          } catch (fault) {
-            reject(fault);
-          }
-        },
-      });
-      shown.push(subscription);
-    };
-    signal.addEventListener('abort', () => end(0), { once: true });
-    if (signal.aborted) return end(0);
-    follow(client.monitor(level), (line) => `${logLine(context, line)}\n`);
-    follow(client.stream(), terminal === undefined ? goEventText : eventText);
-    return undefined;
-  });
-}
-
-function complain(context: CommandContext, error: unknown): number {
-  if (FolkmootError.is(error) && error.code === 'ERR_RPC') {
-    return fail(context, `Error starting monitor: ${reasonOf(error)}`);
+  const textOf = terminal === undefined ? goEventText : eventText;
+  try {
+    await Promise.all([
+      untilOver(client.monitor(level), signal, (line) => out(`${logLine(context, line)}\n`)),
+      untilOver(client.stream(), signal, (event) => out(textOf(event))),
+    ]);
+    return 0;
+  } catch (error) {
+    const reason = reasonOf(error);
+    return FolkmootError.is(error) && error.code === 'ERR_RPC'
+      ? fail(context, `Error starting monitor: ${reason}`)
+      : fail(context, `\nThe agent ended the monitor: it has left, ended or crashed. ${reason}`);
   }
-  const reason = reasonOf(error);
-  return fail(context, `\nThe agent ended the monitor: it has left, ended or crashed. ${reason}`);
 }
 
 const levelStyles = { ERR: 'red', WARN: 'yellow', DEBUG: 'gray', TRACE: 'gray' } as const;
 
-/** The line as received; on a terminal, without control characters and with its level in colour. */
+/** On a terminal, removes control characters and colours the line by its level. Otherwise changes nothing. */
 function logLine({ terminal }: CommandContext, line: string): string {
   if (terminal === undefined) return line;
   const harmless = line.split('\n').map(printable).join('\n');

@@ -1,26 +1,25 @@
-/** What is shared by the subcommands that need a Folkmoot agent. */
+/** Shared code of the subcommands that work only with a Folkmoot agent. */
 
 import { Option } from 'commander';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { rpcErrors } from '../../ports/rpc/protocol.ts';
-import { parseGoDuration } from '../../model/go-duration.ts';
 import type { CommandContext } from './command-context.ts';
-import { badFlag, badFormat, repeated } from './flags.ts';
+import { booleanOption, repeated } from './flags.ts';
 import { inFlags } from './in-flags.ts';
 import { fail } from './subcommand.ts';
 import { reasonOf, withAgent } from './with-agent.ts';
 
 type Ask = Parameters<RpcClient['ask']>;
 
-/** Sends an RPC command and shows the answer. @returns the exit code */
+/** Sends an RPC command and shows the response. Resolves to the exit code. */
 export async function askOwn(
   context: CommandContext,
   [command, body]: Ask,
   show: (answer: unknown) => number,
 ): Promise<number> {
-  return withAgent(context, async (client) => {
+  return withAgent(context, {}, async (client) => {
     let answer: unknown;
     try {
       answer = await client.ask(command, body);
@@ -31,10 +30,7 @@ export async function askOwn(
   });
 }
 
-/**
- * Reports an error. Serf's own agents know none of these commands, so the message says if the agent
- * is one. @returns the exit code
- */
+/** Reports an error, and resolves to the exit code. If the agent does not know the command, explains why. */
 export async function ownFailure(context: CommandContext, error: unknown): Promise<number> {
   const isUnknown =
     FolkmootError.is(error) && error.details['error'] === rpcErrors.unsupportedCommand;
@@ -59,28 +55,6 @@ async function isGoAgent(context: CommandContext): Promise<boolean> {
   }
 }
 
-/** @throws FolkmootError `ERR_OPTION` */
-export function demandFormat(format: string): 'text' | 'json' {
-  if (format === 'text' || format === 'json') return format;
-  throw badFlag(badFormat(format), format);
-}
-
-/** @throws FolkmootError `ERR_OPTION` */
-export function durationMs(flag: string, text: string): number {
-  const milliseconds = parseGoDuration(text);
-  if (milliseconds !== undefined && milliseconds >= 0) return Math.ceil(milliseconds);
-  throw badFlag(
-    `invalid value "${text}" for flag -${flag}: give a duration, such as 500ms or 15s`,
-    text,
-  );
-}
-
-/** @throws FolkmootError `ERR_OPTION` */
-export function wholeNumber(flag: string, text: string): number {
-  if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw badFlag(`invalid value "${text}" for flag -${flag}: give a whole number`, text);
-}
-
 export function json(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
@@ -94,9 +68,9 @@ export interface SelectionFlags {
 
 export function selectionOptions(): Option[] {
   return [
-    repeated('--tag <tag>', 'only instances with this tag, with all of them'),
+    repeated('--tag <tag>', 'only instances that have this tag'),
     new Option('--zone <zone>', 'only instances in this zone'),
-    new Option('--all', 'also critical, draining and failed instances').default(false),
+    booleanOption('--all', 'include critical, draining and failed instances'),
   ];
 }
 

@@ -4,32 +4,33 @@ import { stripVTControlCharacters } from 'node:util';
 
 import type { Terminal } from './command-context.ts';
 
-/** Control characters, and those that reverse the direction of what follows, also of the next column. */
+/** Control characters, and the characters that change the direction of text. */
 // oxlint-disable-next-line no-control-regex -- They are what is looked for.
 const disturbing = /[\u0000-\u001f\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
-/** The text without them. */
+/** Removes escape sequences, and replaces unsafe characters with `?`. */
 export function printable(text: string): string {
   return stripVTControlCharacters(text).replaceAll(disturbing, '?');
 }
 
-/** The same for a text of several lines, which keeps its line breaks and tabs. */
+/** Like {@link printable}, but keeps line breaks and tabs. */
 export function printableLines(text: string): string {
   return text.replaceAll(/[^\n\t]+/g, printable);
 }
 
-/** The disturbing characters that `JSON.stringify` leaves as they are. */
+/** The unsafe characters that `JSON.stringify` does not escape. */
 const leftInJson = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
-/** Writes them as JSON's escapes. No output for a terminal has one of them on purpose. */
+/** Replaces these characters with JSON escapes. Folkmoot's own output never contains them. */
 export function escapedAsJson(text: string): string {
-  return text.replaceAll(
-    leftInJson,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return text.replaceAll(leftInJson, unicodeEscape);
 }
 
-/** The text as it is for a file or a program, and {@link printable} for a terminal. */
+export function unicodeEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+/** Makes the text {@link printable} if it goes to a terminal. */
 export function shownOn(terminal: Terminal | undefined, text: string): string {
   return terminal === undefined ? text : printable(text);
 }

@@ -15,7 +15,7 @@ export interface Progress extends Disposable {
   print(text: string | Uint8Array): void;
 }
 
-/** Starts the spinner; disposing of it ends it. Without a terminal, nothing is shown. */
+/** Starts a spinner, which runs until it is disposed. Without a terminal, nothing is shown. */
 export function showProgress(context: CommandContext, text: string): Progress {
   if (!context.isErrTerminal) {
     return { say: () => undefined, print: context.out, [Symbol.dispose]: () => undefined };

@@ -4,7 +4,7 @@ import type { RpcAnswer } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import type { GoJson } from './go-json.ts';
 import { byBytes, goJson, sorted } from './go-json.ts';
-import { printable } from './printable.ts';
+import { printable, shownOn } from './printable.ts';
 import { showProgress } from './progress.ts';
 import type { Progress } from './progress.ts';
 
@@ -21,7 +21,7 @@ export interface QueryShown {
   readonly hasAcks: boolean;
 }
 
-/** Prints what Serf prints. */
+/** Prints each answer as it arrives, in Serf's text format. */
 export class QueryText implements QueryView {
   readonly #context: CommandContext;
   readonly #query: QueryShown;
@@ -45,7 +45,7 @@ export class QueryText implements QueryView {
 
   show(answer: RpcAnswer): void {
     this.dispatched();
-    const from = this.#shown(answer.from);
+    const from = shownOn(this.#context.terminal, answer.from);
     if (answer.kind === 'ack') {
       this.#acks += 1;
       this.#progress.print(`Ack from '${from}'\n`);
@@ -74,15 +74,11 @@ export class QueryText implements QueryView {
     const lines = body.toString().split('\n').map(printable);
     return Buffer.from(`${lines.join('\n')}\n`);
   }
-
-  #shown(text: string): string {
-    return this.#context.terminal === undefined ? text : printable(text);
-  }
 }
 
 const newline = 0x0a;
 
-/** Serf's JSON, with the names sorted. */
+/** Prints all answers at the end, in Serf's JSON format with sorted names. */
 export class QueryJson implements QueryView {
   readonly #context: CommandContext;
   readonly #progress: Progress;

@@ -1,18 +1,22 @@
 /** `folkmoot query`: sends a query to members, and shows their acknowledgements and responses. */
 
 import { Option } from 'commander';
-import type { Observable } from 'rxjs';
 
-import type { RpcAnswer, RpcClient, RpcQueryOptions } from '../../ports/rpc/client/rpc-client.ts';
-import { parseGoDuration } from '../../model/go-duration.ts';
-import type { CommandContext } from './command-context.ts';
+import type { RpcQueryOptions } from '../../ports/rpc/client/rpc-client.ts';
 import { payloadOf, tooMany } from './event.ts';
-import { badFlag, checkExpressions, formatOption, repeated, tagsOf } from './flags.ts';
+import {
+  badFlag,
+  badValue,
+  durationMs,
+  formatOption,
+  optionWithDefault,
+  repeated,
+  tagFilters,
+} from './flags.ts';
 import { QueryJson, QueryText } from './query-view.ts';
-import type { QueryView } from './query-view.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { reasonOf, withAgent } from './with-agent.ts';
+import { untilOver, withAgent } from './with-agent.ts';
 import { relayFactorMax } from '../../model/message-bounds.ts';
 
 interface QueryFlags {
@@ -26,25 +30,32 @@ interface QueryFlags {
 
 export const querySubcommand: SubcommandSpec<QueryFlags> = {
   name: 'query',
-  summary: 'Ask members something, and show their answers.',
+  summary: 'Send a query to members, and show their responses.',
   usage: '[flags] <name> [payload]',
-  failure: 'the query is refused or interrupted; no answers give 0',
-  details: 'Text is shown as it comes, JSON when the query is over.',
+  failure: 'the query is refused or interrupted (getting no response is not an error)',
+  details: 'Text output appears as responses arrive. JSON is printed when the query ends.',
   examples: [
     ['folkmoot query -tag role=web load', 'ask all web servers'],
-    ['folkmoot query -node db-1 -node db-2 -timeout 2s uptime', 'ask two, for two seconds'],
-    ['folkmoot query -format=json load | jq .Responses', 'the answers by name'],
+    [
+      'folkmoot query -node db-1 -node db-2 -timeout 2s uptime',
+      'ask two members, and wait two seconds',
+    ],
+    ['folkmoot query -format=json load | jq .Responses', 'the responses by member name'],
   ],
   options: [
     formatOption(),
     repeated('--node <name>', 'ask only this member'),
     repeated('--tag <key=regexp>', 'ask only members whose tag matches'),
-    new Option('--timeout <duration>', "such as 500ms or 15s; default: the agent's"),
-    new Option('--no-ack', 'do not ask members to acknowledge it'),
     new Option(
+      '--timeout <duration>',
+      'how long to wait, such as 500ms or 15s; default: chosen by the agent',
+    ),
+    new Option('--no-ack', 'do not request acks'),
+    optionWithDefault(
       '--relay-factor <number>',
-      'how many other members relay a copy of each answer',
-    ).default('0', '0'),
+      'how many other members relay a copy of each response',
+      '0',
+    ),
   ],
   isRemote: true,
   run: async (context, { positionals, flags }) => {
@@ -56,82 +67,28 @@ export const querySubcommand: SubcommandSpec<QueryFlags> = {
       return fail(context, `Invalid format: ${flags.format}: give text or json`);
     }
     const View = flags.format === 'json' ? QueryJson : QueryText;
-    return withAgent(
-      context,
-      async (client) => {
-        using view = new View(context, { name, hasAcks: flags.ack });
-        return await ask(context, view, client, { name, payload, options });
-      },
-      { handlesInterrupt: true },
-    );
+    const handling = { handlesInterrupt: true, failure: 'Error sending query' };
+    return withAgent(context, handling, async (client) => {
+      using view = new View(context, { name, hasAcks: flags.ack });
+      const dispatched = (): void => view.dispatched();
+      const answer$ = client.query(name, payloadOf(context, payload), { ...options, dispatched });
+      const isOver = await untilOver(answer$, context.signal, (answer) => view.show(answer));
+      if (isOver) view.end();
+      return isOver ? 0 : 1;
+    });
   },
 };
 
 /** @throws FolkmootError `ERR_OPTION` */
 function queryOptions(flags: QueryFlags): RpcQueryOptions {
-  const { timeout = '0' } = flags;
-  const timeoutMs = parseGoDuration(timeout);
-  if (timeoutMs === undefined || timeoutMs < 0) {
-    const text = `invalid value "${timeout}" for flag -timeout: give a duration, such as 500ms or 15s`;
-    throw badFlag(text, timeout);
-  }
+  const timeoutMs = durationMs('timeout', flags.timeout ?? '0');
   if (!/^[+-]?\d+$/.test(flags.relayFactor)) {
-    const text = `invalid value "${flags.relayFactor}" for flag -relay-factor: give a number`;
-    throw badFlag(text, flags.relayFactor);
+    throw badValue('relay-factor', flags.relayFactor, 'a number');
   }
   const relayFactor = Number(flags.relayFactor);
   if (relayFactor < 0 || relayFactor > relayFactorMax) {
     throw badFlag(`Relay factor must be between 0 and ${relayFactorMax}`, flags.relayFactor);
   }
-  const tags = tagsOf(flags.tag ?? []);
-  for (const [key, expression] of Object.entries(tags)) {
-    checkExpressions({ [`tag ${key}`]: expression });
-  }
+  const tags = tagFilters(flags.tag ?? []);
   return { nodes: flags.node ?? [], tags, requestAck: flags.ack, relayFactor, timeoutMs };
-}
-
-interface QueryToSend {
-  readonly name: string;
-  readonly payload: string | undefined;
-  readonly options: RpcQueryOptions;
-}
-
-/** Runs until the query is over, or until Ctrl-C (exit code 1). */
-async function ask(
-  context: CommandContext,
-  view: QueryView,
-  client: RpcClient,
-  { name, payload, options }: QueryToSend,
-): Promise<number> {
-  const dispatched = (): void => view.dispatched();
-  const answer$ = client.query(name, payloadOf(context, payload), { ...options, dispatched });
-  try {
-    const isOver = await untilOver(answer$, context.signal, (answer) => view.show(answer));
-    if (!isOver) return 1;
-    view.end();
-    return 0;
-  } catch (error) {
-    return fail(context, `Error sending query: ${reasonOf(error)}`);
-  }
-}
-
-/** Resolves to `true` when all answers have arrived, or to `false` when aborted before. */
-export function untilOver(
-  answer$: Observable<RpcAnswer>,
-  signal: AbortSignal,
-  take: (answer: RpcAnswer) => void,
-): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const asked = answer$.subscribe({
-      next: take,
-      error: reject,
-      complete: () => resolve(true),
-    });
-    const stop = (): void => {
-      asked.unsubscribe();
-      resolve(false);
-    };
-    if (signal.aborted) stop();
-    signal.addEventListener('abort', stop, { once: true });
-  });
 }

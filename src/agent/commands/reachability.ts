@@ -1,32 +1,28 @@
 /** `folkmoot reachability`: checks that every live member acknowledges a query. */
 
-import { Option } from 'commander';
-
 import type { RpcAnswer, RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
+import { booleanOption } from './flags.ts';
 import { byBytes } from './go-json.ts';
 import { printable } from './printable.ts';
 import { showProgress } from './progress.ts';
-import { untilOver } from './query.ts';
 import { fail } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { reasonOf, withAgent } from './with-agent.ts';
+import { reasonOf, untilOver, withAgent } from './with-agent.ts';
 
 export const reachabilitySubcommand: SubcommandSpec<{ readonly verbose: boolean }> = {
   name: 'reachability',
   summary: 'Test whether all live members can be reached.',
   usage: '[flags]',
-  failure: 'a live member did not answer, a dead one did, or it is interrupted',
+  failure: 'a live member sent no ack, another member sent one, or the test is interrupted',
   details: 'Asks all members to acknowledge a query, and names those that did not answer.',
-  examples: [['folkmoot reachability -verbose', 'with each member as it answers']],
-  options: [
-    new Option('--verbose', 'show each member as it answers, and the times').default(false),
-  ],
+  examples: [['folkmoot reachability -verbose', 'also list each ack']],
+  options: [booleanOption('--verbose', 'list each ack, and show the timing')],
   isRemote: true,
   run: (context, { flags }) =>
-    withAgent(context, (client) => test(context, client, flags.verbose), {
-      handlesInterrupt: true,
-    }),
+    withAgent(context, { handlesInterrupt: true }, (client) =>
+      test(context, client, flags.verbose),
+    ),
 };
 
 /** An internal query of Serf, which agents acknowledge and otherwise ignore. */
@@ -80,11 +76,12 @@ function seconds(milliseconds: number): string {
 }
 
 function verdict(context: CommandContext, live: ReadonlySet<string>, acks: readonly Ack[]): number {
-  const heard = new Set(acks.map(({ from }) => from));
+  const heard = new Set<string>();
+  const doubled = new Set<string>();
+  for (const { from } of acks) (heard.has(from) ? doubled : heard).add(from);
   const missing = Array.from(live).filter((name) => !heard.has(name));
   const unexpected = Array.from(heard).filter((name) => !live.has(name));
-  const doubled = acks.map(({ from }) => from).filter((name, at, all) => all.indexOf(name) < at);
-  for (const name of new Set(doubled)) {
+  for (const name of doubled) {
     fail(context, `Duplicate response from '${printable(name)}': ${whyDoubled}`);
   }
   if (missing.length > 0) {
@@ -95,7 +92,7 @@ function verdict(context: CommandContext, live: ReadonlySet<string>, acks: reado
     fail(context, 'Received more acks than live nodes! Acks from non-live nodes:');
     fail(context, `${names(unexpected)}\n${whyUnexpected}`);
   }
-  if (missing.length + unexpected.length + doubled.length > 0) return 1;
+  if (missing.length + unexpected.length + doubled.size > 0) return 1;
   context.out('Successfully contacted all live nodes\n');
   return 0;
 }

@@ -2,14 +2,12 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { Option } from 'commander';
-
 import { FolkmootError } from '../../model/error.ts';
 import type { ReadyAnswer } from '../../ports/rpc/extensions/readiness.ts';
 import { rpcErrors } from '../../ports/rpc/protocol.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { CommandContext } from './command-context.ts';
-import { durationMs } from './own.ts';
+import { durationMs, optionWithDefault } from './flags.ts';
 import { fail } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted, reasonOf } from './with-agent.ts';
@@ -21,14 +19,13 @@ export const readySubcommand: SubcommandSpec<{ readonly wait: string }> = {
   name: 'ready',
   summary: 'Tell whether the agent knows the members and services of its cluster.',
   usage: '[flags]',
-  failure: 'it does not yet, or is leaving',
-  details:
-    "Serf's agents and those before Folkmoot 0.3.0 cannot tell: they count as ready once they answer.",
+  failure: 'the agent is not ready yet, or is leaving',
+  details: 'Serf agents and Folkmoot agents before 0.3.0 count as ready as soon as they answer.',
   examples: [
     ['folkmoot ready', 'as a readiness probe'],
-    ['folkmoot ready -wait 30s && ./start-app', 'waits for an agent that is starting'],
+    ['folkmoot ready -wait 30s && ./start-app', 'wait for an agent that is starting'],
   ],
-  options: [new Option('--wait <duration>', 'try for so long').default('0', '0')],
+  options: [optionWithDefault('--wait <duration>', 'keep trying for this long', '0')],
   isRemote: true,
   run: async (context, { flags }) => {
     const { signal } = context;
@@ -56,7 +53,7 @@ interface Verdict {
 async function ask(context: CommandContext): Promise<Verdict> {
   try {
     await using client = await context.connect();
-    // Agents of this package send this type.
+    // Folkmoot agents send this type.
     const { isReady, reason } = (await client.ask('folkmoot-ready', null)) as ReadyAnswer;
     return isReady ? { text: 'Ready.', isReady } : { text: `Not ready: ${reason}.` };
   } catch (error) {

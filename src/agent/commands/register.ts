@@ -5,8 +5,8 @@ import { Option } from 'commander';
 import type { TaggedAddress } from '../../model/service.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
-import { badFlag, repeated } from './flags.ts';
-import { askOwn, durationMs, wholeNumber } from './own.ts';
+import { badFlag, badValue, durationMs, repeated, wholeNumber } from './flags.ts';
+import { askOwn } from './own.ts';
 import { printable } from './printable.ts';
 import { misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
@@ -31,46 +31,45 @@ interface RegisterFlags {
 
 export const registerSubcommand: SubcommandSpec<RegisterFlags> = {
   name: 'register',
-  summary: 'Have the agent offer a service, until it is deregistered.',
+  summary: 'Register a service with the agent.',
   usage: '[flags]',
   failure: 'the service is refused, or its id is taken',
   details:
-    'An agent with -data-dir or -snapshot offers it again after a restart. ' +
-    'Scripts as checks are declared in the configuration of the agent only: who reaches its RPC port is ' +
-    'not to run commands.',
+    'An agent with -data-dir or -snapshot restores the service after a restart. ' +
+    'Script checks cannot be registered with this command: declare them in the configuration of the agent.',
   examples: [
+    ['folkmoot register -service api -port 8080 -http /health', 'with an HTTP check every 10 s'],
     [
-      'folkmoot register -service api -port 8080 -http /health',
-      'with a check that asks it every 10 s',
+      'folkmoot register -service api -id api-2 -port 8081 -tag v2 -meta build=77',
+      'a second instance of the same service',
     ],
-    ['folkmoot register -service api -id api-2 -port 8081 -tag v2 -meta build=77', 'a second one'],
     [
       'folkmoot register -service batch -ttl 1m',
-      'the service reports its own health: folkmoot report',
+      'the service reports its own health with "folkmoot report"',
     ],
   ],
   options: [
-    new Option('--service <name>', 'its name'),
-    new Option('--id <id>', "unique at this agent; default: the service's name"),
-    new Option('--port <number>', 'where it listens; default: it has no port'),
-    new Option('--address <address>', "where it is reached; default: the agent's own address"),
-    repeated('--tag <tag>', 'a tag of it'),
-    repeated('--meta <key=value>', 'a text of its metadata, as key=value'),
-    new Option('--zone <zone>', "where it is; default: the agent's own zone"),
-    new Option('--weight <number>', 'its share of the work; default: 1'),
-    new Option('--warning-weight <number>', 'its share while a check warns; default: -weight'),
-    repeated('--tagged-address <name=host:port>', 'a further address of it, such as wan=…'),
-    repeated('--http <url>', 'check: this URL, or this path of the service, answers with 2xx'),
-    repeated(
-      '--tcp <host:port>',
-      'check: this address accepts connections; self: that of the service',
+    new Option('--service <name>', 'name of the service'),
+    new Option(
+      '--id <id>',
+      "id of the instance, unique on this agent; default: the service's name",
     ),
+    new Option('--port <number>', 'port of the service; default: none'),
+    new Option('--address <address>', "address of the service; default: the agent's address"),
+    repeated('--tag <tag>', 'a tag of the service'),
+    repeated('--meta <key=value>', 'a metadata entry'),
+    new Option('--zone <zone>', "zone of the service; default: the agent's zone"),
+    new Option('--weight <number>', 'load-balancing weight; default: 1'),
+    new Option('--warning-weight <number>', 'weight while a check warns; default: -weight'),
+    repeated('--tagged-address <name=host:port>', 'an additional address, such as wan=…'),
+    repeated('--http <url>', 'HTTP check of a URL, or of a path on the service'),
+    repeated('--tcp <host:port>', 'TCP check of an address; "self" is the address of the service'),
     repeated(
       '--grpc <host:port>',
-      "check: this address says SERVING in gRPC's health protocol; self: that of the service",
+      'gRPC health check of an address; "self" is the address of the service',
     ),
-    new Option('--ttl <duration>', 'check: folkmoot report has to come at least this often'),
-    new Option('--interval <duration>', 'between two runs of a check; default: 10s'),
+    new Option('--ttl <duration>', 'TTL check: "folkmoot report" must run at least this often'),
+    new Option('--interval <duration>', 'time between two runs of a check; default: 10s'),
   ],
   isRemote: true,
   run: async (context, { flags }) => {
@@ -78,7 +77,7 @@ export const registerSubcommand: SubcommandSpec<RegisterFlags> = {
     if (service === undefined) return misuse(context, 'register', 'A -service must be given.');
     const body = { service, ...optional(flags), checks: checks(flags) };
     return askOwn(context, ['folkmoot-register', body], (answer) => {
-      const { id } = answer as RegisteredAnswer; // Agents of this package send this type.
+      const { id } = answer as RegisteredAnswer; // Folkmoot agents send this type.
       context.out(`${printable(`Registered service '${service}' with the id '${id}'.`)}\n`);
       return 0;
     });
@@ -122,11 +121,7 @@ function split(flag: string, pair: string, form: string): readonly [string, stri
   return [pair.slice(0, equals), pair.slice(equals + 1)];
 }
 
-function badValue(flag: string, value: string, form: string): Error {
-  return badFlag(`invalid value "${value}" for flag -${flag}: give ${form}`, value);
-}
-
-/** The target of a check that tests the service itself. */
+/** The flag value that points a check at the service's own address. */
 const self = 'self';
 
 function checks({ http = [], tcp = [], grpc = [], ttl, interval }: RegisterFlags): object[] {

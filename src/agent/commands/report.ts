@@ -16,15 +16,20 @@ export const reportSubcommand: SubcommandSpec<ReportFlags> = {
   name: 'report',
   summary: 'Report the health of a service that was registered with -ttl.',
   usage: '[flags] <id>',
-  failure: 'it has no such check',
+  failure: 'the service or its TTL check does not exist',
   examples: [
-    ['folkmoot report batch', 'it passes until the next report is due'],
-    ['folkmoot report -status critical -output "disk full" batch', 'it is not'],
+    ['folkmoot report batch', 'report that batch is healthy'],
+    [
+      'folkmoot report -status critical -output "disk full" batch',
+      'report a failure, with its reason',
+    ],
   ],
   options: [
-    new Option('--check <name>', 'the name of the TTL check, if it has several').default('ttl'),
+    new Option('--check <name>', 'name of the TTL check, if the service has several').default(
+      'ttl',
+    ),
     new Option('--status <status>', 'passing, warning or critical').default('passing'),
-    new Option('--output <text>', 'why').default('', 'none'),
+    new Option('--output <text>', 'a message that explains the status').default('', 'none'),
   ],
   isRemote: true,
   run: async (context, { positionals, flags }) => {

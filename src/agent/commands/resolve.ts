@@ -4,8 +4,8 @@ import { Option } from 'commander';
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import { endpointOf } from '../../model/endpoint.ts';
-import { formatOption } from './flags.ts';
-import { askOwn, demandFormat, json, selectionBody, selectionOptions } from './own.ts';
+import { demandFormat, formatOption } from './flags.ts';
+import { askOwn, json, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
@@ -17,32 +17,31 @@ interface ResolveFlags extends SelectionFlags {
   readonly strategy?: string;
 }
 
-/** Stands for the agent itself as the point to measure distances from, as in Consul. */
+/** The value of `-near` that means the agent itself, as in Consul. */
 const nearAgent = '_agent';
 
 export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
   name: 'resolve',
-  summary:
-    'Print where a service is: an address and port a line, in the order in which to try them.',
+  summary: 'Print the addresses of a service, one per line, in the order in which to try them.',
   usage: '[flags] <service>',
-  failure: 'there is none',
+  failure: 'no instance matches',
   details:
-    'Only healthy instances, unless -all is given. One without a port shows its address alone.',
+    'Lists only healthy instances, unless -all is given. An instance without a port is printed without one.',
   examples: [
-    ['folkmoot resolve api', 'those that can be used, shuffled'],
-    ['folkmoot resolve -near _agent -tag v2 api | head -1', 'the nearest of version 2'],
+    ['folkmoot resolve api', 'the healthy instances, in random order'],
+    ['folkmoot resolve -near _agent -tag v2 api | head -1', 'the nearest instance with the tag v2'],
     [
       'folkmoot resolve -strategy rendezvous -key cart-17 api',
-      'in the order that this key has everywhere',
+      'the same order for this key on every node',
     ],
-    ['folkmoot resolve -all -format=json api', 'all instances, also those that are down'],
+    ['folkmoot resolve -all -format=json api', 'all instances, including unhealthy ones'],
   ],
   options: [
     ...selectionOptions(),
-    new Option('--near <member>', 'the nearest to this member first; _agent: to the agent'),
+    new Option('--near <member>', 'sort by distance from this member; _agent is the agent itself'),
     new Option(
       '--strategy <name>',
-      'random, round-robin, weighted, least-rtt, rendezvous or zone-first; default: random, or by -near or -key',
+      'random, round-robin, weighted, least-rtt, rendezvous or zone-first; default: random, unless -near or -key is given',
     ),
     new Option('--key <text>', 'the key to map to an instance, for rendezvous'),
     formatOption(),
@@ -62,7 +61,7 @@ export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
       ...(strategy !== undefined && { strategy }),
     };
     return askOwn(context, ['folkmoot-resolve', body], (answer) => {
-      const instances = answer as readonly ServiceInstance[]; // Agents of this package send this type.
+      const instances = answer as readonly ServiceInstance[]; // Folkmoot agents send this type.
       if (format === 'json') context.out(json(instances));
       else for (const instance of instances) context.out(`${endpointOf(instance)}\n`);
       if (instances.length > 0) return 0;

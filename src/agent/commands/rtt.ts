@@ -7,17 +7,18 @@ import type { CommandContext } from './command-context.ts';
 import { printable, shownOn } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { reasonOf, withAgent } from './with-agent.ts';
+import { withAgent } from './with-agent.ts';
 
 export const rttSubcommand: SubcommandSpec<object> = {
   name: 'rtt',
-  summary: 'Estimate the round trip between two members.',
+  summary: 'Estimate the round-trip time between two members.',
   usage: '[flags] <node> [node]',
   failure: 'a member is not known',
-  details: 'Without a second name, from the agent itself. Nothing is sent to the two.',
+  details:
+    'The second member defaults to the agent itself. The estimate comes from network coordinates, not from a ping.',
   examples: [
     ['folkmoot rtt db-1', 'from this agent to db-1'],
-    ['folkmoot rtt db-1 db-2', 'between the two'],
+    ['folkmoot rtt db-1 db-2', 'from db-1 to db-2'],
   ],
   options: [],
   isRemote: true,
@@ -26,16 +27,10 @@ export const rttSubcommand: SubcommandSpec<object> = {
     if (first === undefined || more.length > 0) {
       return misuse(context, 'rtt', 'One or two node names must be specified');
     }
-    return withAgent(context, async (client) => {
-      try {
-        const names = [first, second ?? (await ownName(client))] as const;
-        return estimate(context, names, [
-          await client.coordinate(names[0]),
-          await client.coordinate(names[1]),
-        ]);
-      } catch (error) {
-        return fail(context, `Error getting coordinates: ${reasonOf(error)}`);
-      }
+    return withAgent(context, { failure: 'Error getting coordinates' }, async (client) => {
+      const names = [first, second ?? (await ownName(client))] as const;
+      const from = await client.coordinate(names[0]);
+      return estimate(context, names, [from, await client.coordinate(names[1])]);
     });
   },
 };

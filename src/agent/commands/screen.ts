@@ -1,4 +1,4 @@
-/** Draws over the whole screen of a terminal, and leaves it as it was. */
+/** Draws on the whole screen of a terminal, and restores the screen afterwards. */
 
 import type { Terminal } from './command-context.ts';
 
@@ -10,12 +10,12 @@ const home = '\u001b[H';
 const eraseRight = '\u001b[K';
 const eraseBelow = '\u001b[J';
 
-/** As many lines as fit, drawn over the previous ones. */
+/** Returns the output that draws the text over the previous screen. Lines that do not fit are left out. */
 export function screen(text: string, { rows }: Terminal): string {
   const lines = text.split('\n');
   const fitting = Math.max(1, rows() - 1);
   const hidden = lines.length - fitting;
   const shown = hidden > 0 ? [...lines.slice(0, fitting - 1), `... and ${hidden + 1} more`] : lines;
-  // Erased first: after a line of full width the cursor stands on its last character.
+  // Erase each line before writing it. Erasing afterwards would remove the last character of a full line.
   return home + shown.map((line) => `${eraseRight}${line}\n`).join('') + eraseBelow;
 }

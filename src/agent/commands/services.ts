@@ -3,9 +3,9 @@
 import type { ServiceSummary } from '../../registry/api.ts';
 import { columns } from './columns.ts';
 import type { CommandContext } from './command-context.ts';
-import { formatOption } from './flags.ts';
+import { demandFormat, formatOption } from './flags.ts';
 import { byBytes } from './go-json.ts';
-import { askOwn, demandFormat, json } from './own.ts';
+import { askOwn, json } from './own.ts';
 import { printable } from './printable.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 
@@ -13,12 +13,12 @@ export const servicesSubcommand: SubcommandSpec<{ readonly format: string }> = {
   name: 'services',
   summary: 'List the services of the cluster.',
   usage: '[flags]',
-  details: 'A line for each: its name, healthy/all instances, the tags of its instances.',
+  details: 'Each line shows a service name, the number of healthy/all instances, and their tags.',
   examples: [
-    ['folkmoot services', 'all of them'],
+    ['folkmoot services', 'all services'],
     [
       "folkmoot services -format=json | jq -r '.[] | select(.healthy == 0).service'",
-      'those that are down',
+      'the services without a healthy instance',
     ],
   ],
   options: [formatOption()],
@@ -26,7 +26,7 @@ export const servicesSubcommand: SubcommandSpec<{ readonly format: string }> = {
   run: async (context, { flags }) => {
     const format = demandFormat(flags.format);
     return askOwn(context, ['folkmoot-services', null], (answer) => {
-      const unordered = answer as readonly ServiceSummary[]; // Agents of this package send this type.
+      const unordered = answer as readonly ServiceSummary[]; // Folkmoot agents send this type.
       const services = unordered.toSorted((a, b) => byBytes(a.service, b.service));
       if (format === 'json') context.out(json(services));
       else if (services.length > 0) context.out(`${servicesText(context, services)}\n`);

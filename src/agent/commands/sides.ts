@@ -20,9 +20,9 @@ export function sideOptions(): Option[] {
   return [
     new Option(
       '--from <registry>',
-      'gossip, or a URL: consul://127.0.0.1:8500, etcd://…, zookeeper://…',
+      'first registry: gossip, or a URL such as consul://127.0.0.1:8500, etcd://…, zookeeper://…',
     ),
-    new Option('--to <registry>', 'the other one, in the same way'),
+    new Option('--to <registry>', 'second registry, in the same format as -from'),
     repeated('--service <name>', 'only this service'),
   ];
 }
@@ -36,17 +36,13 @@ export function demandSides({ from, to }: SideFlags): Both<string> {
   return { from, to };
 }
 
-/**
- * Opens both sides. If one of them fails, the other one is closed.
- *
- * @throws FolkmootError the errors of connecting.
- */
+/** Opens both registries. If one fails to open, closes the other and rethrows the error. */
 export async function openSides(
   context: CommandContext,
   names: Both<string>,
   services: readonly string[] | undefined,
 ): Promise<Both<Side> & AsyncDisposable> {
-  // Most subcommands need no other server.
+  // Loaded on demand, because only `compare` and `mirror` need the backends.
   const { openSide } = await import('../../backends/mirror/open-side.ts');
   const { environment } = context;
   const tools = {

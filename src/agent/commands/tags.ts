@@ -1,9 +1,9 @@
 /** `folkmoot tags`: changes the tags of a running agent. */
 
 import { repeated, tagsOf } from './flags.ts';
-import { fail, misuse } from './subcommand.ts';
+import { misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { reasonOf, withAgent } from './with-agent.ts';
+import { withAgent } from './with-agent.ts';
 
 interface TagsFlags {
   readonly set?: readonly string[];
@@ -14,12 +14,12 @@ export const tagsSubcommand: SubcommandSpec<TagsFlags> = {
   name: 'tags',
   summary: 'Change the tags of the agent.',
   usage: '[flags]',
-  failure: 'they are refused',
+  failure: 'the agent refuses the tags',
   details: 'Tags are deleted first, then set; all others stay.',
   examples: [['folkmoot tags -set role=web -set dc=eu -delete old', 'set two tags, drop one']],
   options: [
-    repeated('--set <key=value>', 'a tag to make or change'),
-    repeated('--delete <key>', 'a tag to take away'),
+    repeated('--set <key=value>', 'a tag to add or change'),
+    repeated('--delete <key>', 'a tag to delete'),
   ],
   isRemote: true,
   run: async (context, { flags }) => {
@@ -28,12 +28,8 @@ export const tagsSubcommand: SubcommandSpec<TagsFlags> = {
       return misuse(context, 'tags', 'Nothing to do: give -set key=value or -delete key.');
     }
     const pairs = tagsOf(set);
-    return withAgent(context, async (client) => {
-      try {
-        await client.updateTags(pairs, gone);
-      } catch (error) {
-        return fail(context, `Error setting tags: ${reasonOf(error)}`);
-      }
+    return withAgent(context, { failure: 'Error setting tags' }, async (client) => {
+      await client.updateTags(pairs, gone);
       context.out('Successfully updated agent tags\n');
       return 0;
     });

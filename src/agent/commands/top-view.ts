@@ -1,4 +1,4 @@
-/** The cluster at a glance, as text: as much of it as a window has room for. */
+/** Formats the overview of `folkmoot top` so that it fits into the window. */
 
 import { styleText } from 'node:util';
 
@@ -9,17 +9,17 @@ import { clipped, wrapped } from './wrapped.ts';
 
 interface TopViewOptions {
   readonly colour: boolean;
-  /** The size of the window. Default: that of the text. */
+  /** The size of the terminal window. Without it, nothing is cut to fit. */
   readonly window?: { readonly rows: number; readonly columns: number };
 }
 
-/** Steps of what happened that are shown where there is no window. */
+/** Maximum number of history entries if the output is not a window. */
 const stepsMax = 12;
-/** Maximum number of lines for one of these steps in a window. */
+/** Maximum number of lines for one history entry in a window. */
 const stepLinesMax = 4;
-/** Maximum length of a name in a window: the line has to hold more than that. */
+/** Maximum length of a name in a window, which leaves room for the rest of the line. */
 const nameMax = 30;
-/** Members in trouble, and what happened, have this share of a window each; the services have the rest. */
+/** The fractions of the window for unhealthy members and for the history. The services get the rest. */
 const illShare = 0.2;
 const historyShare = 0.4;
 
@@ -70,7 +70,7 @@ function headOf({ observer, now, members, services, freeze }: TopRecord): readon
   ];
 }
 
-/** `30 members: 29 alive, 1 failed` */
+/** Returns a summary such as `30 members: 29 alive, 1 failed`. */
 function countsText(noun: string, counts: Readonly<Record<string, number>>): string {
   const all = sum(counts);
   const parts = Object.entries(counts).filter(([, count]) => count > 0);
@@ -105,7 +105,7 @@ function serviceLines({ worst }: TopRecord, paint: Paint, width: number): readon
   return table(rows, paint, width);
 }
 
-/** Rows that begin with a status. */
+/** Lays out rows whose first cell is a status, and colours that cell. */
 function table(
   rows: readonly (readonly string[])[],
   paint: Paint,
@@ -118,7 +118,7 @@ function table(
   });
 }
 
-/** The latest first: when, to whom and why, each in as many lines as that takes in the window. */
+/** Formats the history, newest entry first. Long entries are wrapped to the window. */
 function stepsLines({ steps, now }: TopRecord, paint: Paint, width: number): readonly string[] {
   const shown = width === Infinity ? steps.slice(0, stepsMax) : steps;
   return shown.flatMap((step) => stepLines(step, now, paint, width));
@@ -172,7 +172,7 @@ const coloured: Paint = (text, kind) => {
   return style === undefined ? text : styleText(style, text, { validateStream: false });
 };
 
-/** `14:03:12` in the zone of the reader, with the date if it is another day. */
+/** Formats a local time such as `14:03:12`, with the date if it is not today. */
 function clockText(at: number, now: number): string {
   const date = new Date(at);
   const time = date.toTimeString().slice(0, 8);

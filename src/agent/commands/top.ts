@@ -1,11 +1,11 @@
-/** `folkmoot top`: the cluster at a glance, drawn again after each change. */
+/** `folkmoot top`: shows an overview of the cluster, and redraws it after each change. */
 
-import { Option } from 'commander';
 import { EMPTY, filter, firstValueFrom, fromEvent, merge, of, takeUntil, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { TopRecord } from '../../ports/rpc/extensions/top-command.ts';
 import type { CommandContext, Terminal } from './command-context.ts';
+import { booleanOption } from './flags.ts';
 import { ownFailure } from './own.ts';
 import { enterScreen, leaveScreen, screen } from './screen.ts';
 import { fail } from './subcommand.ts';
@@ -15,44 +15,40 @@ import { withAgent } from './with-agent.ts';
 
 export const topSubcommand: SubcommandSpec<{ readonly once: boolean }> = {
   name: 'top',
-  summary: 'Show the cluster at a glance: services, the worst first, and what happened last.',
+  summary: 'Show a live overview of members, services and recent changes.',
   usage: '[flags]',
-  failure: 'the agent ends',
+  failure: 'the agent stops',
   details:
-    'Follows the cluster until q or Ctrl-C. Written to a file or a pipe, it shows the cluster once.',
+    'Runs until you press q or Ctrl-C. If the output is a file or a pipe, the overview is printed once.',
   examples: [
     ['folkmoot top', 'what is wrong now'],
     ['folkmoot top | mail -s cluster ops', 'the same as a report'],
   ],
-  options: [new Option('--once', 'show it once, and end').default(false)],
+  options: [booleanOption('--once', 'print the overview once, and exit')],
   isRemote: true,
   run: (context, { flags }) =>
-    withAgent(
-      context,
-      async (client) => {
-        // Agents of this package send this type.
-        const record$ = client.follow('folkmoot-top', null) as Observable<TopRecord>;
-        const { terminal, out } = context;
-        try {
-          if (terminal !== undefined && !flags.once) {
-            const isStopped = await follow(context, terminal, record$);
-            return isStopped ? 0 : fail(context, 'The agent has left or ended.');
-          }
-          const colour = terminal?.colour === true;
-          out(`${topText(await firstValueFrom(record$), { colour })}\n`);
-          return 0;
-        } catch (error) {
-          return ownFailure(context, error);
+    withAgent(context, { handlesInterrupt: true }, async (client) => {
+      // Folkmoot agents send this type.
+      const record$ = client.follow('folkmoot-top', null) as Observable<TopRecord>;
+      const { terminal, out } = context;
+      try {
+        if (terminal !== undefined && !flags.once) {
+          const isStopped = await follow(context, terminal, record$);
+          return isStopped ? 0 : fail(context, 'The agent has left or ended.');
         }
-      },
-      { handlesInterrupt: true },
-    ),
+        const colour = terminal?.colour === true;
+        out(`${topText(await firstValueFrom(record$), { colour })}\n`);
+        return 0;
+      } catch (error) {
+        return ownFailure(context, error);
+      }
+    }),
 };
 
-/** Ctrl-C comes as a key when the terminal gives each key. */
+/** The keys that end the command. In raw mode, Ctrl-C arrives as a key instead of a signal. */
 const ends: ReadonlySet<string> = new Set(['q', '\u0003']);
 
-/** Draws on the whole screen. @returns whether the user stopped it; else the agent did */
+/** Draws on the whole screen. Resolves to `true` if the user quit, or `false` if the agent stopped. */
 async function follow(
   { signal, out }: CommandContext,
   terminal: Terminal,

@@ -5,7 +5,7 @@ import type { SubcommandSpec } from './subcommand.ts';
 
 export const versionSubcommand: SubcommandSpec<object> = {
   name: 'version',
-  summary: 'Show the version, and the protocol versions it speaks.',
+  summary: 'Show the version of Folkmoot and the supported protocol versions.',
   usage: '[flags]',
   examples: [['folkmoot version', 'the version on the first line']],
   options: [],
@@ -16,7 +16,7 @@ export const versionSubcommand: SubcommandSpec<object> = {
   },
 };
 
-/** Two lines. The second one equals Serf's, because scripts parse it. */
+/** Returns two lines. The second line is identical to Serf's, because scripts parse it. */
 export function versionText(version: string): string {
   const { delegateCurrent, delegateMin } = ownVersions;
   return `${version}\nAgent Protocol: ${delegateCurrent} (Understands back to: ${delegateMin})\n`;

@@ -2,21 +2,19 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import { Option } from 'commander';
-import { fromEvent, ignoreElements, lastValueFrom, of, takeUntil, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { WatchRecord } from '../../ports/rpc/extensions/registry-commands.ts';
 import { endpointOf } from '../../model/endpoint.ts';
 import type { CommandContext } from './command-context.ts';
-import { formatOption } from './flags.ts';
-import { demandFormat, durationMs, ownFailure, selectionBody, selectionOptions } from './own.ts';
+import { demandFormat, durationMs, formatOption, optionWithDefault } from './flags.ts';
+import { ownFailure, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';
 import { printable } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { withAgent } from './with-agent.ts';
+import { untilOver, withAgent } from './with-agent.ts';
 
 interface WatchFlags extends SelectionFlags {
   readonly format: string;
@@ -27,18 +25,22 @@ export const watchSubcommand: SubcommandSpec<WatchFlags> = {
   name: 'watch',
   summary: 'Show the instances of a service, and each change, until Ctrl-C.',
   usage: '[flags] <service>',
-  failure: 'the agent ends; Ctrl-C gives 0',
+  failure: 'the agent stops',
   details:
-    'A line for each instance: + for those there are at first or that come, ~ for changed ones, - for ' +
-    'those that go. With -format=json a line for each change, with all instances.',
+    'Prints a line for each instance: + if it is present or added, ~ if it has changed, - if it is removed. ' +
+    'With -format=json, each change is one line that lists all instances.',
   examples: [
-    ['folkmoot watch api', 'as it happens'],
-    ['folkmoot watch -settle 1s -format=json api', 'bursts as one, a line of JSON for each'],
+    ['folkmoot watch api', 'print each change'],
+    [
+      'folkmoot watch -settle 1s -format=json api',
+      'merge bursts of changes, and print a line of JSON for each',
+    ],
   ],
   options: [
     ...selectionOptions(),
-    new Option('--settle <duration>', 'report changes once there were none for so long').default(
-      '0',
+    optionWithDefault(
+      '--settle <duration>',
+      'wait for this much quiet time before reporting changes',
       '0',
     ),
     formatOption(),
@@ -51,10 +53,8 @@ export const watchSubcommand: SubcommandSpec<WatchFlags> = {
     const show = demandFormat(flags.format) === 'json' ? jsonLine : textLines;
     const settleMs = durationMs('settle', flags.settle);
     const body = { service, ...selectionBody(flags), settleMs };
-    return withAgent(
-      context,
-      (client) => follow(context, client.follow('folkmoot-watch', body), show),
-      { handlesInterrupt: true },
+    return withAgent(context, { handlesInterrupt: true }, (client) =>
+      follow(context, client.follow('folkmoot-watch', body), show),
     );
   },
 };
@@ -76,15 +76,13 @@ async function follow(
   const { signal, out } = context;
   let before: readonly ServiceInstance[] = [];
   const print = (value: unknown): void => {
-    const record = value as WatchRecord; // Agents of this package send this type.
+    const record = value as WatchRecord; // Folkmoot agents send this type.
     const { instances } = record;
     out(show({ ...record, ...changesBetween(before, instances) }));
     before = instances;
   };
-  const interrupted$ = signal.aborted ? of(undefined) : fromEvent(signal, 'abort');
   try {
-    const shown$ = record$.pipe(takeUntil(interrupted$), tap(print), ignoreElements());
-    await lastValueFrom(shown$, { defaultValue: undefined });
+    await untilOver(record$, signal, print);
   } catch (error) {
     return ownFailure(context, error);
   }
@@ -93,8 +91,7 @@ async function follow(
 }
 
 /**
- * Compares the instances, because the agent skips records when the output is read slowly: the next
- * record then contains their changes too.
+ * Compares two lists of instances. The client must do this itself, because the agent skips updates for a slow reader.
  */
 function changesBetween(
   before: readonly ServiceInstance[],

@@ -1,20 +1,20 @@
 /** `folkmoot why`: explains how a member came to its status. */
 
 import type { WhyAnswer } from '../../ports/rpc/extensions/why-command.ts';
-import { formatOption } from './flags.ts';
-import { askOwn, demandFormat, json } from './own.ts';
+import { demandFormat, formatOption } from './flags.ts';
+import { askOwn, json } from './own.ts';
 import { printable, printableLines } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 
 export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   name: 'why',
-  summary: 'Explain the status of a member: who probed, accused, confirmed, and when.',
+  summary: 'Explain the status of a member: who probed it, who suspected it, and when.',
   usage: '[flags] <member>',
   failure: 'the agent does not know the member',
-  details: 'As the agent that is asked saw it.',
+  details: 'Shows the history as this agent saw it.',
   examples: [
-    ['folkmoot why db-1', 'what led there, a line a step'],
+    ['folkmoot why db-1', 'the steps that led to the status of db-1'],
     ['folkmoot why -format=json db-1 | jq .chain', 'the same, for a script'],
   ],
   options: [formatOption()],
@@ -25,7 +25,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
     if (more.length > 0) return misuse(context, 'why', 'One member at a time.');
     const format = demandFormat(flags.format);
     return askOwn(context, ['folkmoot-why', { name }], (answer) => {
-      const { text, ...reasons } = answer as WhyAnswer; // Agents of this package send this type.
+      const { text, ...reasons } = answer as WhyAnswer; // Folkmoot agents send this type.
       const lines = printableText(text, reasons);
       const isUnknown = reasons.status === 'unknown';
       if (format === 'json') context.out(json(reasons));
@@ -35,7 +35,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   },
 };
 
-/** Keeps the line breaks of the text, but not those within a name or a step. */
+/** Removes control characters. Line breaks stay, unless they come from a name or a step. */
 function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
   const parts = [...chain.map((step) => step.text), name, observer];
   const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);

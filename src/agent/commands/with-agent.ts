@@ -1,4 +1,6 @@
-/** Runs the work of a subcommand with an agent: connects, handles interrupts and words the errors. */
+/** Runs a subcommand against an agent: connects, handles Ctrl-C and prints errors. */
+
+import type { Observable } from 'rxjs';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
@@ -10,13 +12,13 @@ import { fail } from './subcommand.ts';
 export const interrupted = 130;
 
 /**
- * Connects, works, and closes the connection. On Ctrl-C, work that `handlesInterrupt` has to end by
- * itself. Other work is abandoned, while the agent continues what it was asked to do.
+ * Connects, runs `work`, and closes the connection. If `work` rejects, prints `failure` and the reason. Ctrl-C abandons
+ * the work, unless `handlesInterrupt` says that the work ends by itself.
  */
 export async function withAgent(
   context: CommandContext,
+  { handlesInterrupt = false, failure = 'Error' },
   work: (client: RpcClient) => Promise<number>,
-  { handlesInterrupt = false } = {},
 ): Promise<number> {
   let client: RpcClient;
   try {
@@ -26,11 +28,32 @@ export async function withAgent(
     return fail(context, `Error connecting to Serf agent: ${reasonOf(error)}`);
   }
   try {
-    const working = work(client);
+    const working = work(client).catch((error) => fail(context, `${failure}: ${reasonOf(error)}`));
     return await (handlesInterrupt ? working : Promise.race([working, untilAborted(context)]));
   } finally {
     await client.close();
   }
+}
+
+/** Passes each value to `take`. Resolves to `true` when the stream ends, or to `false` on an abort. */
+export function untilOver<T>(
+  value$: Observable<T>,
+  signal: AbortSignal,
+  take: (value: T) => void,
+): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const following = value$.subscribe({
+      next: take,
+      error: (error: Error) => (signal.aborted ? resolve(false) : reject(error)),
+      complete: () => resolve(true),
+    });
+    const stop = (): void => {
+      following.unsubscribe();
+      resolve(false);
+    };
+    if (signal.aborted) stop();
+    signal.addEventListener('abort', stop, { once: true });
+  });
 }
 
 function untilAborted({ signal }: CommandContext): Promise<number> {
@@ -40,10 +63,7 @@ function untilAborted({ signal }: CommandContext): Promise<number> {
   });
 }
 
-/**
- * The agent's own error message, or ours. Rethrows errors that are faults of this program, with
- * their stack.
- */
+/** Returns the message to show for an error. Rethrows unexpected errors, so that their stack is shown. */
 export function reasonOf(error: unknown): string {
   if (!FolkmootError.is(error)) throw error;
   const said = error.details['error'];

@@ -2,7 +2,7 @@
 
 const ellipsis = '…';
 
-/** The text, cut if it is too long. */
+/** Cuts a text that is too long, and ends it with an ellipsis. */
 export function clipped(text: string, width: number): string {
   if (text.length <= width) return text;
   const characters = Array.from(text);
@@ -10,13 +10,13 @@ export function clipped(text: string, width: number): string {
   return `${characters.slice(0, Math.max(0, width - 1)).join('')}${ellipsis}`;
 }
 
-/** The text as lines, broken between words. What does not fit into `linesMax` lines is cut. */
+/** Breaks a text into lines at spaces. Text beyond `linesMax` lines is cut. */
 export function wrapped(text: string, width: number, linesMax: number): readonly string[] {
   const lines: string[] = [];
   let rest = text;
   while (lines.length < linesMax - 1 && rest.length > width) {
     const end = rest.lastIndexOf(' ', width);
-    // A word that is longer than a line is cut at its end.
+    // A word that is longer than a line cannot be wrapped, so it is cut.
     if (end <= 0) break;
     lines.push(rest.slice(0, end).trimEnd());
     rest = rest.slice(end + 1);

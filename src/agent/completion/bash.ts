@@ -2,7 +2,7 @@
 
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
-/** A script to be evaluated, or put where bash-completion finds it. */
+/** Returns a script that bash can source, or load through bash-completion. */
 export function bashCompletion(subcommands: readonly CompletedSubcommand[]): string {
   return `# bash completion for folkmoot
 _folkmoot() {

@@ -14,7 +14,7 @@ export interface CompletedFlag {
   /** The name without dashes. */
   readonly name: string;
   readonly summary: string;
-  /** The possible values: none (for a switch), file names, any text, or one of a list. */
+  /** The values to suggest: none (a boolean flag), file names, free text, or one of a list. */
   readonly value: 'none' | 'file' | 'any' | readonly string[];
 }
 

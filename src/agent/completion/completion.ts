@@ -14,7 +14,7 @@ import { zshCompletion } from './zsh.ts';
 export function completionSubcommand(commands: () => readonly Command[]): SubcommandSpec<object> {
   return {
     name: 'completion',
-    summary: 'Print the script by which a shell completes subcommands and flags.',
+    summary: 'Print a shell completion script.',
     usage: 'bash|zsh|fish',
     examples: [
       ['source <(folkmoot completion bash)', 'in ~/.bashrc'],

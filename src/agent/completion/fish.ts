@@ -2,7 +2,7 @@
 
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
-/** A script to be sourced, or put into fish's directory of completions. */
+/** Returns a script that fish can source, or load from its completions folder. */
 export function fishCompletion(subcommands: readonly CompletedSubcommand[]): string {
   const names = subcommands.map(({ name }) => name).join(' ');
   const lines = [
@@ -21,8 +21,8 @@ export function fishCompletion(subcommands: readonly CompletedSubcommand[]): str
 }
 
 /**
- * A function of the script. With a name, it tests whether the second word is that subcommand;
- * without one, whether there is no second word yet.
+ * A fish function that tests whether the given subcommand was typed. Without an argument, it tests whether no
+ * subcommand was typed yet.
  */
 const isSubcommand = [
   'function __folkmoot_subcommand',

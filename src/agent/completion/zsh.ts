@@ -2,7 +2,7 @@
 
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
-/** A script to be evaluated after compinit, or put into a directory of fpath as `_folkmoot`. */
+/** Returns a script that zsh can source after compinit, or load from fpath as `_folkmoot`. */
 export function zshCompletion(subcommands: readonly CompletedSubcommand[]): string {
   const list = subcommands.map(({ name, summary }) => `    ${quoted(`${name}:${summary}`)}`);
   return `#compdef folkmoot
@@ -34,7 +34,7 @@ function subcommandCase({ name, flags, positionals }: CompletedSubcommand): stri
   return `    ${name})\n      _arguments ${specs.join(' \\\n        ')}\n      ;;`;
 }
 
-/** The flag with one dash and with two. */
+/** Describes a flag to zsh twice: with one dash and with two. */
 function flagSpecs({ name, summary, value }: CompletedFlag): string[] {
   const text = summary.replaceAll(/[[\]:\\]/g, String.raw`\$&`);
   const action = value === 'any' ? ' ' : value === 'file' ? '_files' : `(${listed(value)})`;

@@ -10,7 +10,7 @@ export interface MdnsConfig {
   readonly disableIpv6?: boolean;
 }
 
-/** A check that is defined by itself. */
+/** A check that is declared at the top level of a file, outside any service. */
 export interface DeclaredCheck {
   /** Empty for a check of the node. */
   readonly serviceId: string;

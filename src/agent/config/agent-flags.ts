@@ -1,7 +1,4 @@
-/**
- * Parses the command line of `folkmoot agent` by the rules of Go's flags: `-x=v`, `-x v`, `--x`. A
- * switch takes a value only after `=`.
- */
+/** Parses the flags of `folkmoot agent` as Go does: `-x=v`, `-x v`, `--x`. A boolean takes a value only after `=`. */
 
 import { configError } from './config-error.ts';
 import { describeKey } from './config-key.ts';
@@ -13,7 +10,7 @@ import { meantKey } from './meant-key.ts';
 import { parseScalar } from './parse-scalar.ts';
 import { parseTag } from './parse-tag.ts';
 
-/** The parsed command line. It is parsed again at a reload. */
+/** The parsed command line. A reload uses it again. */
 export interface AgentFlags {
   /** Configuration files and directories, in the order given. */
   readonly files: readonly string[];
@@ -25,7 +22,7 @@ export interface AgentFlags {
   readonly ignored: readonly string[];
 }
 
-/** Stops at the first argument that is not a flag, as Serf does. @throws FolkmootError `ERR_OPTION` */
+/** Stops at the first argument that is not a flag, as Serf does. Throws `ERR_OPTION`. */
 export function parseAgentFlags(args: readonly string[]): AgentFlags {
   const files: string[] = [];
   const flags: ConfigSource[] = [];
@@ -64,23 +61,11 @@ function pathOf(text: string, where: string): string {
 /** Each flag adds one item to a list. Values are not split, because many of them contain commas. */
 function parseFlag(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
-  switch (kind) {
-    case 'texts':
-      return [text];
-    case 'tags':
-      return new Map([parseTag(text, where)]);
-    case 'mdns':
-    case 'services':
-    case 'checks':
-      throw configError(where, 'this can be set in files and in the environment only.');
-    case 'text':
-    case 'bool':
-    case 'integer':
-    case 'duration':
-      return parseScalar(kind, text, where);
-    default:
-      return kind satisfies never;
-  }
+  if (kind === 'texts') return [text];
+  if (kind === 'tags') return new Map([parseTag(text, where)]);
+  if (kind !== 'mdns' && kind !== 'services' && kind !== 'checks')
+    return parseScalar(kind, text, where);
+  throw configError(where, 'this can be set in files and in the environment only.');
 }
 
 const keys: readonly (readonly [ConfigName, ConfigKey])[] = Object.entries(configKeys).map(
@@ -94,12 +79,12 @@ const fileFlags: ReadonlySet<string> = new Set(['config-file', 'config-dir']);
 function unknownFlag(text: string): string {
   const name = meantKey(text);
   if (name === undefined) {
-    return 'there is no such flag. Those that there are: folkmoot agent --help.';
+    return 'there is no such flag. For a list, run: folkmoot agent --help.';
   }
   const { flag, name: fileName }: ConfigKey = configKeys[name];
   return flag === undefined
     ? `there is no such flag; set this in a file, as ${fileName}, or in the environment, as ${environmentName(name)}.`
-    : `there is no such flag. Did you mean -${flag}? All of them: folkmoot agent --help.`;
+    : `there is no such flag. Did you mean -${flag}? For a list, run: folkmoot agent --help.`;
 }
 
 /** The flags as `--help` shows them: sorted, one per line. */

@@ -1,7 +1,4 @@
-/**
- * Reads the configuration from environment variables, such as `FOLKMOOT_NODE_NAME=web-1`. Lists and
- * tags are separated by commas, event handlers by line breaks; each can also be JSON as in a file.
- */
+/** Reads the configuration from environment variables, such as `FOLKMOOT_NODE_NAME=web-1`. */
 
 import { configKeys, environmentName } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
@@ -28,9 +25,8 @@ export function readEnvironment(environment: Variables): readonly ConfigSource[]
 }
 
 /**
- * A warning for each value that is wrapped in quotes or blanks. A shell and systemd remove the
- * quotes, but Docker's `--env-file` and the like keep them, and they would become part of a node's
- * name.
+ * Warns about values that have quotes or spaces around them. Unlike a shell, Docker's `--env-file` keeps the quotes, so
+ * they would become part of the value.
  */
 export function wrappedVariables(environment: Variables): readonly string[] {
   return (Object.keys(configKeys) as ConfigName[]).flatMap((name) => {
@@ -46,11 +42,11 @@ function wrappingOf(name: ConfigName, text: string): 'quotes' | 'blanks' | undef
   // A script may be in quotes, which are meant for the shell that runs it.
   if (name === 'eventHandlers' || !['text', 'texts', 'tags'].includes(kind)) return undefined;
   if (/^(?<quote>["']).*\k<quote>$/s.test(text)) return 'quotes';
-  // Blanks around the items of lists are removed anyway.
+  // Spaces around array items are removed anyway.
   return kind === 'text' && text !== text.trim() ? 'blanks' : undefined;
 }
 
-/** A warning for each variable that begins like ours but does not exist. */
+/** Warns about each unknown variable that starts with `FOLKMOOT_`. */
 export function unknownVariables(environment: Variables): readonly string[] {
   const known = (Object.keys(configKeys) as ConfigName[]).map(environmentName);
   return withoutEffect(environment, {
@@ -67,7 +63,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   switch (kind) {
     case 'texts': {
-      // This is a JSON list, because no address begins like this.
+      // No address starts with `["` or `[]`, so this must be a JSON array.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
       if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
       // Event handlers contain commas themselves, between their filters.
@@ -91,7 +87,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   }
 }
 
-/** Addresses between commas. A source such as `exec=…` may have commas of its own, and takes the rest of its line. */
+/** Splits a line of seeds at commas. A source such as `exec=…` may contain commas, so it takes the rest of the line. */
 function seedsOf(line: string): readonly string[] {
   const equals = line.indexOf('=');
   if (equals === -1) return partsOf(line, ',');

@@ -9,7 +9,7 @@ export function configError(where: string, text: string, cause?: unknown): Folkm
   return new FolkmootError('ERR_OPTION', `${where}: ${text}`, { option: where }, { cause });
 }
 
-/** Runs a validation of the node. Its error then names the file, variable or flag that set the value. */
+/** Runs `resolve`, and rewords its error to name the file, variable or flag that set the value. */
 export function named<T>({ origin }: MergedConfig, name: ConfigName, resolve: () => T): T {
   try {
     return resolve();

@@ -9,10 +9,10 @@ import { configError } from './config-error.ts';
 import type { ConfigSource } from './config-source.ts';
 import { decodeConfig } from './decode-config.ts';
 
-/** Maximum size of a configuration file. A larger file must be something else. */
+/** Maximum size of a configuration file. */
 export const configFileBytesMax = 1024 * 1024;
 
-/** Maximum number of configuration files. More of them mean that a directory was given by mistake. */
+/** Maximum number of configuration files. A folder with more files was probably given by mistake. */
 export const configFilesMax = 1_024;
 
 /** Maximum size of all configuration files together. */
@@ -44,7 +44,7 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
   return sources;
 }
 
-/** A warning for each file in a directory that is not read although its name looks like configuration. */
+/** Warns about each file in a folder that looks like configuration but is not read. */
 export async function overlookedFiles(paths: readonly string[]): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of paths) {
@@ -55,7 +55,7 @@ export async function overlookedFiles(paths: readonly string[]): Promise<readonl
     for (const name of names.sort()) {
       const file = join(path, name);
       if (isHcl(name)) {
-        // One that has been converted may stay, for Consul or for its comments.
+        // Do not warn about an HCL file that has already been converted to JSON.
         if (!present.has(jsonFor(name))) lines.push(`${file} is not read: ${hclRemedy(file)}`);
       } else if (/\.json(?:c|5|\.txt)?$/i.test(name) && !name.endsWith('.json')) {
         lines.push(`${file} is not read: of a directory only *.json is. Rename it.`);
@@ -70,12 +70,13 @@ async function isFolder(path: string): Promise<boolean> {
 }
 
 async function* filesAt(path: string): AsyncGenerator<string> {
-  if (!(await isFolder(path))) return yield path;
-  const names = await reading(path, () => readdir(path));
-  for (const name of names.filter((text) => text.endsWith('.json')).sort()) {
-    const file = join(path, name);
-    if (!(await isFolder(file))) yield file;
-  }
+  if (await isFolder(path)) {
+    const names = await reading(path, () => readdir(path));
+    for (const name of names.filter((text) => text.endsWith('.json')).sort()) {
+      const file = join(path, name);
+      if (!(await isFolder(file))) yield file;
+    }
+  } else yield path;
 }
 
 function isHcl(file: string): boolean {

@@ -15,7 +15,7 @@ export interface ConfigSource {
 /** The configuration from all sources. */
 export interface MergedConfig {
   readonly config: AgentConfig;
-  /** The source that set the key last. For a key that is not set: the names by which it can be set. */
+  /** Names the source that last set the key. If the key is not set, lists the ways to set it. */
   readonly origin: (name: ConfigName) => string;
   /** The source that declared this service or check. */
   readonly originOf: (definition: object) => string;

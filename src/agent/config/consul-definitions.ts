@@ -1,27 +1,28 @@
 /** Reads services and checks as Consul's configuration files define them. */
 
+import { isObject } from '../../model/is-object.ts';
 import { checkOfDefinition } from '../../ports/consul-http/check-body.ts';
 import { serviceOfDefinition } from '../../ports/consul-http/service-body.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import { isObject, isText } from '../../registry/service-values.ts';
+import { isText } from '../../registry/service-values.ts';
 import type { DeclaredCheck } from './agent-config.ts';
 import { configError } from './config-error.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Whoever can write the configuration can run commands anyway, by event handlers. */
+/** Script checks are safe to allow: the configuration can already run commands as event handlers. */
 const rules = { scriptChecks: true };
 
-/** A service in Folkmoot's form has its name in `service`; any other is read as Consul's. */
+/** Reads a service in Folkmoot's format if it has a `service` field, and in Consul's format otherwise. */
 export function declaredService(fields: Fields, where: string): ServiceInput {
-  // It is validated once the whole configuration is known.
+  // The service is validated later, when the whole configuration is known.
   if ('service' in fields) return fields as unknown as ServiceInput;
   return converted(fields, where, (value) => serviceOfDefinition(value, rules));
 }
 
 export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
-  // Unlike its HTTP API, Consul's files need no name beside an id.
+  // In Consul's files, unlike in its HTTP API, a check with an id needs no name.
   const hasName = Object.keys(fields).some((key) => key.toLowerCase() === 'name');
   const named = hasName ? fields : { ...fields, name: fields['id'] ?? '' };
   return converted(named, where, (value) => checkOfDefinition(value, rules));
@@ -31,7 +32,7 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
   try {
     return convert(withoutBlockLists(fields));
   } catch (cause) {
-    // The parsers word their errors for clients of the HTTP API, as Consul does.
+    // The parsers produce the errors of Consul's HTTP API. Reword them for a file.
     const reason = errorMessage(cause)
       .replace(/^Request decode failed: (?:json: )?/, '')
       .replace(
@@ -44,7 +45,7 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
   }
 }
 
-/** Converters from HCL write each block as a list of one object, and Consul takes that. */
+/** Unwraps arrays of one object. HCL converters write each block that way, and Consul accepts it. */
 function withoutBlockLists(fields: Fields): Fields {
   const entries = Object.entries(fields).map(([name, value]) => {
     if (isObject(value)) return [name, withoutBlockLists(value)];

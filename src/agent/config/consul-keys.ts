@@ -1,108 +1,91 @@
-/**
- * The keys for the ports on which an agent answers Consul's clients, by DNS and by HTTP, and those for a member
- * of a real Consul cluster.
- */
+/** The configuration keys for the DNS port, the HTTP port, and membership in a Consul cluster. */
 
 import { dnsDefaults, ttlSecondsMax } from '../../ports/dns/dns-limits.ts';
-import type { ConfigKey } from './config-key.ts';
+import { asOwn } from './config-key.ts';
 
-export const consulKeys = {
+export const consulKeys = asOwn({
   dnsAddr: {
     name: 'dns_addr',
     kind: 'text',
     flag: 'dns-addr',
-    help: 'where DNS is answered; else nowhere',
-    own: true,
+    help: 'address of the DNS server (default: off)',
   },
   dnsDomain: {
     name: 'dns_domain',
     kind: 'texts',
     flag: 'dns-domain',
-    help: 'the domain that its names end in',
+    help: 'domain of the DNS names',
     initial: dnsDefaults.domains[0],
-    own: true,
   },
   dnsTtlMs: {
     name: 'dns_ttl',
     kind: 'duration',
     flag: 'dns-ttl',
-    help: 'how long answers may be remembered',
+    help: 'TTL of DNS answers',
     initial: dnsDefaults.ttlSeconds * 1_000,
     range: { min: 0, max: ttlSecondsMax * 1_000 },
     isZeroValid: true,
-    own: true,
   },
   httpAddr: {
     name: 'http_addr',
     kind: 'text',
     flag: 'http-addr',
-    help: "where Consul's HTTP is answered; else nowhere",
-    own: true,
+    help: 'address of the Consul-compatible HTTP API (default: off)',
   },
   httpReadToken: {
     name: 'http_read_token',
     kind: 'text',
-    help: 'the token that its readers need',
+    help: 'token that HTTP clients need for reading',
     isSecret: true,
-    own: true,
   },
   httpWriteToken: {
     name: 'http_write_token',
     kind: 'text',
-    help: 'the token that its writers need',
+    help: 'token that HTTP clients need for writing',
     isSecret: true,
-    own: true,
   },
   httpCertFile: {
     name: 'http_cert_file',
     kind: 'text',
-    help: 'its certificate, for HTTPS',
-    own: true,
+    help: 'certificate file for HTTPS',
   },
   httpKeyFile: {
     name: 'http_key_file',
     kind: 'text',
-    help: 'the key of that certificate',
-    own: true,
+    help: 'private key file for HTTPS',
   },
   httpCaFile: {
     name: 'http_ca_file',
     kind: 'text',
-    help: 'the authority whose certificate clients need',
-    own: true,
+    help: 'CA file; HTTPS clients need a certificate from this CA',
   },
   enableScriptChecks: {
     name: 'enable_script_checks',
     kind: 'bool',
     flag: 'enable-script-checks',
-    help: 'let its writers have scripts run, as checks',
-    own: true,
+    help: 'allow HTTP clients to register script checks',
   },
   httpHosts: {
     name: 'http_hosts',
     kind: 'texts',
-    help: 'host names by which it is reached',
-    own: true,
+    help: 'host names that HTTP clients may use for this agent',
   },
   datacenter: {
     name: 'datacenter',
     kind: 'text',
     flag: 'datacenter',
-    help: "the cluster's name for Consul's clients",
+    help: 'datacenter name that DNS and HTTP clients see',
     initial: dnsDefaults.datacenter,
-    own: true,
   },
   consulDatacenter: {
     name: 'consul_datacenter',
     kind: 'text',
     flag: 'consul-datacenter',
-    help: 'be a client in the pool of this Consul datacenter',
-    own: true,
+    help: 'join the gossip pool of this Consul datacenter as a client',
   },
   consulSegment: {
     name: 'consul_segment',
     kind: 'text',
-    help: 'its network segment',
-    own: true,
+    help: 'network segment in that Consul datacenter',
   },
-} as const satisfies Readonly<Record<string, ConfigKey>>;
+});

@@ -1,7 +1,7 @@
 /** Decodes a configuration file: a JSON object with Serf's keys and Folkmoot's own. */
 
 import { errorMessage } from '../../model/error-message.ts';
-import { isObject } from '../../registry/service-values.ts';
+import { isObject } from '../../model/is-object.ts';
 import { parseJson } from '../../system/parse-json.ts';
 import type { AgentConfig, MdnsConfig } from './agent-config.ts';
 import { configError } from './config-error.ts';
@@ -12,7 +12,7 @@ import { parseGoDuration } from '../../model/go-duration.ts';
 import { declaredCheck, declaredService } from './consul-definitions.ts';
 import { meantKey } from './meant-key.ts';
 
-/** Consul has each of these lists under two keys, and a file may have both. */
+/** Consul accepts both the singular and the plural key, even in the same file. */
 const lists: ReadonlyMap<string, ConfigName> = new Map([
   ['service', 'services'],
   ['services', 'services'],
@@ -53,32 +53,26 @@ function parseObject(text: string, file: string): Readonly<Record<string, unknow
   throw configError(file, 'a configuration is one JSON object: { "node_name": … }');
 }
 
-/**
- * Parses the JSON in a variable, or in a file, where notes may follow the first value. @throws
- * FolkmootError `ERR_OPTION`
- */
+/** Parses the JSON of a variable or file. In a file, text may follow the first value. Throws `ERR_OPTION`. */
 export function parseText(text: string, where: string, mayHaveMore = true): unknown {
   try {
     return parseJson(text, { mayHaveMore });
   } catch (fault) {
-    throw configError(where, `this is no JSON: ${errorMessage(fault)}.`);
+    throw configError(where, `this is not valid JSON: ${errorMessage(fault)}.`);
   }
 }
 
-/**
- * Decodes a value of a configuration file; `undefined`: the key counts as not set. @throws
- * FolkmootError `ERR_OPTION`
- */
+/** Decodes the value of one key. Returns `undefined` if the key counts as not set. Throws `ERR_OPTION`. */
 export function decodeKey(name: ConfigName, value: unknown, where: string): unknown {
   const { kind, isSecret = false }: ConfigKey = configKeys[name];
-  if (isSecret && !isText(value)) throw configError(where, 'this is not a text.');
+  if (isSecret && !isText(value)) throw configError(where, 'this is not a string.');
   return decodeValue(kind, value, where);
 }
 
 function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
   switch (kind) {
     case 'text':
-      return demand(where, 'a text', value, isText);
+      return demand(where, 'a string', value, isText);
     case 'bool':
       return demand(where, 'true or false', value, isBoolean);
     case 'integer':
@@ -88,9 +82,9 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'texts':
       // A source of seeds or an event handler may contain a secret, which the error must not show.
       if (isTexts(value) || !JSON.stringify(value).includes('=')) {
-        return demand(where, 'a list of texts', value, isTexts);
+        return demand(where, 'an array of strings', value, isTexts);
       }
-      throw configError(where, 'this is not a list of texts: ["…", "…"].');
+      throw configError(where, 'this is not an array of strings: ["…", "…"].');
     case 'tags':
       return decodeTags(value, where);
     case 'mdns':
@@ -104,18 +98,15 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
   }
 }
 
-/**
- * Returns `undefined` for an empty text, which counts as not set, as in Go. @throws FolkmootError
- * `ERR_OPTION`
- */
+/** Returns `undefined` for an empty string, which counts as not set, as in Serf. Throws `ERR_OPTION`. */
 export function decodeDuration(text: string, where: string): number | undefined {
   if (text === '') return undefined;
   const milliseconds = parseGoDuration(text);
   if (milliseconds !== undefined) return milliseconds;
-  throw configError(where, `"${text}" is no duration. Write it as 30s, 1m30s or 250ms.`);
+  throw configError(where, `"${text}" is not a duration. Write it as 30s, 1m30s or 250ms.`);
 }
 
-/** One definition, or a list of them. The error does not show the value, because checks may contain credentials. */
+/** Accepts one definition or an array of them. The error hides the value, because checks may contain credentials. */
 function definitions(
   value: unknown,
   where: string,
@@ -128,11 +119,11 @@ function definitions(
 }
 
 function decodeTags(value: unknown, where: string): ReadonlyMap<string, string> {
-  const tags = demand(where, 'an object of texts', value, isObject);
+  const tags = demand(where, 'an object of strings', value, isObject);
   return new Map(
     Object.entries(tags).map(([name, text]) => [
       name,
-      text === null ? '' : demand(`${where}.${name}`, 'a text', text, isText),
+      text === null ? '' : demand(`${where}.${name}`, 'a string', text, isText),
     ]),
   );
 }
@@ -142,7 +133,7 @@ function decodeMdns(value: unknown, where: string): MdnsConfig {
   for (const [name, part] of Object.entries(demand(where, 'an object', value, isObject))) {
     switch (name.toLowerCase()) {
       case 'interface':
-        mdns['interface'] = demand(`${where}.${name}`, 'a text', part, isText);
+        mdns['interface'] = demand(`${where}.${name}`, 'a string', part, isText);
         break;
       case 'disable_ipv4':
         mdns['disableIpv4'] = demand(`${where}.${name}`, 'true or false', part, isBoolean);

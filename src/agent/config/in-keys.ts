@@ -1,10 +1,10 @@
-/** Rewords messages of the node and the registry for an operator, who sets keys and not options. */
+/** Rewords messages of the library so that they name the agent's configuration keys instead of API options. */
 
 import { configKeys } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 import { nodeLimits, registryLimitName, registryLimits } from './limit-keys.ts';
 
-/** The limits of the node that Serf's agent can set as well, with the keys that it has for them. */
+/** Maps the node's limits to the keys that Serf's agent has for them. */
 export const serfLimits = {
   userEventBytesMax: 'userEventSizeLimit',
   queryBytesMax: 'querySizeLimit',
@@ -30,7 +30,7 @@ const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>
   ).map((name) => [name, name] as const),
 ]);
 
-/** An option as a word of its own. Next to a quote, a slash or the like it is a user's text. */
+/** Matches an option name that stands alone. A name next to a quote or a slash is part of a user's input. */
 const optionWord = new RegExp(
   String.raw`(?<=^|[ (])(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$))`,
   'g',
@@ -41,7 +41,7 @@ export function inKeys(text: string): string {
   return text.replaceAll(optionWord, (_, option: string) => keyName(option));
 }
 
-/** The same for the fields of a log entry: `limit`, `limits`, and the reason of a failure. */
+/** Like {@link inKeys}, for the fields `limit`, `limits` and `reason` of a log entry. */
 export function fieldsInKeys(fields: object): object {
   const entries = Object.entries(fields).map(([name, value]: [string, unknown]) => {
     if (name === 'limits' && typeof value === 'object' && value !== null) {

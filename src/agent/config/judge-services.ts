@@ -10,14 +10,14 @@ import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
 import { inKeys } from './in-keys.ts';
 
-/** What the configuration offers. */
+/** The services and node checks that the configuration declares. */
 export interface Declarations {
   readonly services: readonly ServiceInput[];
   readonly nodeChecks: readonly NamedCheck[];
 }
 
 /**
- * Gives each check that is defined by itself to its service or to the node.
+ * Validates the declarations, and attaches each top-level check to its service or to the node.
  *
  * @throws FolkmootError `ERR_OPTION`, naming the file, the service and what is wrong with it.
  */
@@ -31,8 +31,9 @@ export function judgeDeclarations(
     const text = `${given.length} services are too many for one node: ${max} at most. Raise ${configKeys.registryServicesPerNodeMax.name}.`;
     throw configError(origin('services'), text);
   }
-  const checksOf = (id: string): readonly NamedCheck[] =>
-    checks.filter(({ serviceId }) => serviceId === id).map(({ check }) => check);
+  const checksById = new Map<string, NamedCheck[]>(checks.map(({ serviceId }) => [serviceId, []]));
+  for (const { serviceId, check } of checks) checksById.get(serviceId)?.push(check);
+  const checksOf = (id: string): readonly NamedCheck[] => checksById.get(id) ?? [];
   // A placeholder: the address makes no difference to the validation.
   const setting = { zone, limits, nodeAddress: '127.0.0.1' };
   const services = given.map((own, index) =>
@@ -64,10 +65,7 @@ function judged<T>(where: string, judge: () => T): T {
   }
 }
 
-/**
- * The id or name of a service, for error messages. An invalid service may have neither, and is
- * numbered.
- */
+/** Names a service in an error message: by its id, its name, or its position if it has neither. */
 function labelOf({ id, service }: Partial<ServiceInput>, index: number): string {
   return [id, service].find((text) => typeof text === 'string') ?? `number ${index + 1}`;
 }
@@ -83,7 +81,7 @@ export function byId(
     if (wanted.has(id)) {
       throw configError(
         originOf(input),
-        `there are two of the id '${id}'. Give each an id of its own.`,
+        `two services have the id '${id}'. Give each an id of its own.`,
       );
     }
     wanted.set(id, input);

@@ -1,7 +1,4 @@
-/**
- * A configuration key for each limit of the node and of the registry. Defaults and ranges are those
- * of the library, and a key's name follows from the limit's: `membersMax` is `members_max`.
- */
+/** Derives a configuration key for each limit of the node and the registry: `membersMax` becomes `members_max`. */
 
 import { limitRules } from '../../node/number-rules.ts';
 import { defaultLimits } from '../../node/profiles.ts';
@@ -17,33 +14,33 @@ export interface LimitKey extends ConfigKey {
 
 /** The limits of the node for which Serf's agent has no key. */
 const nodeHelp = {
-  membersMax: 'members that are known at most',
-  packetBytesMax: 'bytes of a UDP packet',
-  broadcastQueueMax: 'messages that wait to be gossiped',
-  awarenessMax: 'how many times longer an unhealthy node waits for a probe',
-  eventSlots: 'Lamport times of user events that are remembered',
-  querySlots: 'Lamport times of queries that are remembered',
-  queryTimeoutMult: "factor of a query's default timeout",
-  deadNodeReclaimMs: "when a failed member's name may move to another address; 0: never",
+  membersMax: 'maximum number of known members',
+  packetBytesMax: 'maximum size of a UDP packet, in bytes',
+  broadcastQueueMax: 'maximum number of messages that wait to be gossiped',
+  awarenessMax: 'maximum factor by which an unhealthy node slows down its probes',
+  eventSlots: 'for how many Lamport times user events are remembered',
+  querySlots: 'for how many Lamport times queries are remembered',
+  queryTimeoutMult: 'multiplier for the default timeout of a query',
+  deadNodeReclaimMs: "time after which another address may take a failed member's name; 0: never",
   leavePropagateDelayMs: 'how long a node stays after it has announced its leave',
-  reapIntervalMs: 'how often failed and left members are reaped',
-  recentIntentTimeoutMs: 'how long an intent about an unknown member is kept',
+  reapIntervalMs: 'how often expired members are removed from the list',
+  recentIntentTimeoutMs: 'how long a join or leave intent for an unknown member is kept',
 } as const satisfies Partial<Record<keyof typeof limitRules, string>>;
 
 const registryHelp: Readonly<Partial<Record<keyof RegistryLimits, string>>> = {
-  servicesPerNodeMax: 'services of one node',
-  recordBytesMax: "bytes of one service's record",
-  nodeBytesMax: 'bytes of the records of one node',
-  catalogueBytesMax: 'bytes of the records of all nodes',
-  serviceIdBytesMax: "bytes of a service's id",
-  metaBytesMax: "bytes of a service's metadata",
-  tagsMax: 'tags of a service',
-  checksMax: 'checks of a service',
-  bytesPerSecondMax: 'bytes a second for pushing changes',
-  burstBytesMax: 'bytes that may be pushed at once',
-  changeSetsPerSecondMax: 'pushes of own changes a second',
-  changeSetsBurstMax: 'pushes that may follow one another at once',
-  tombstonesMax: 'deregistrations of one node that are remembered',
+  servicesPerNodeMax: 'maximum number of services on one node',
+  recordBytesMax: 'maximum size of one service record, in bytes',
+  nodeBytesMax: 'maximum size of all service records of one node, in bytes',
+  catalogueBytesMax: 'maximum size of all service records in the cluster, in bytes',
+  serviceIdBytesMax: 'maximum size of a service id, in bytes',
+  metaBytesMax: "maximum size of a service's metadata, in bytes",
+  tagsMax: 'maximum number of tags of a service',
+  checksMax: 'maximum number of checks of a service',
+  bytesPerSecondMax: 'bandwidth for pushing service changes, in bytes per second',
+  burstBytesMax: 'maximum burst of pushed service changes, in bytes',
+  changeSetsPerSecondMax: 'how many times per second this node may push its changes',
+  changeSetsBurstMax: 'maximum number of pushes in one burst',
+  tombstonesMax: 'how many deregistrations are remembered for each node',
   tombstoneTimeoutMs: 'how long a deregistration is remembered',
 };
 

@@ -5,7 +5,7 @@ import type { ConfigKey } from './config-key.ts';
 import { configKeys } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 
-/** The key that has this name in another source, or else the one with the most similar name. */
+/** Returns the key whose name or flag equals `text`, or else the key with the most similar name. */
 export function meantKey(text: string): ConfigName | undefined {
   const wanted = text.toLowerCase().replaceAll('-', '_');
   const nearest = names.has(wanted) ? wanted : nearestText(wanted, [...names.keys()]);

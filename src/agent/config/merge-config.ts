@@ -10,10 +10,7 @@ export function mergeConfig(...configs: readonly AgentConfig[]): AgentConfig {
   return configs.reduce<AgentConfig>((base, over) => merge(base, over, mergeBoolean), {});
 }
 
-/**
- * Merges like files, except that `false` counts, because whoever sets a flag or a variable to it
- * means it.
- */
+/** Like {@link mergeConfig}, but `false` overrides `true`. This is the rule for flags and variables. */
 export function overlayConfig(base: AgentConfig, over: AgentConfig): AgentConfig {
   return merge(base, over, (_, value) => value);
 }
@@ -33,7 +30,7 @@ function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): Age
   return Object.fromEntries(merged);
 }
 
-/** Whether a value counts as not set: an empty text, a zero as in Go, or a negative protocol version. */
+/** Whether a value counts as not set: an empty string, 0, or a negative protocol version. */
 function saysNothing(name: ConfigName, value: unknown): boolean {
   const { isZeroValid = false }: ConfigKey = configKeys[name];
   if (value === '' || (value === 0 && !isZeroValid)) return true;

@@ -1,125 +1,109 @@
-/** The keys for what Serf's agent does not have: labels, the registry, the data folder and the like. */
+/** The configuration keys for features that Serf lacks, such as labels, the registry and the data folder. */
 
 import { timerMsMax } from '../../model/timer.ts';
 import { receiveBufferBytesDefault } from '../../node/profiles.ts';
-import type { ConfigKey } from './config-key.ts';
+import { asOwn } from './config-key.ts';
 
-export const ownKeys = {
+export const ownKeys = asOwn({
   disableTethers: {
     name: 'disable_tethers',
     kind: 'bool',
-    help: 'do not watch processes by idle connections',
-    own: true,
+    help: 'do not use idle TCP connections to detect crashed members',
   },
   label: {
     name: 'label',
     kind: 'text',
     flag: 'label',
-    help: 'separates clusters that share a network',
-    own: true,
+    help: 'label that separates clusters on the same network',
   },
   encryptVerifyIncoming: {
     name: 'encrypt_verify_incoming',
     kind: 'bool',
     flag: 'encrypt-verify-incoming',
-    help: 'false: also accept messages without the key',
-    own: true,
+    help: 'if false, also accept unencrypted messages',
   },
   encryptVerifyOutgoing: {
     name: 'encrypt_verify_outgoing',
     kind: 'bool',
     flag: 'encrypt-verify-outgoing',
-    help: 'false: do not send with the key yet',
-    own: true,
+    help: 'if false, send messages unencrypted',
   },
   labelVerifyIncoming: {
     name: 'label_verify_incoming',
     kind: 'bool',
     flag: 'label-verify-incoming',
-    help: 'false: also accept messages without the label',
-    own: true,
+    help: 'if false, also accept messages without the label',
   },
   labelVerifyOutgoing: {
     name: 'label_verify_outgoing',
     kind: 'bool',
     flag: 'label-verify-outgoing',
-    help: 'false: do not send with the label yet',
-    own: true,
+    help: 'if false, send messages without the label',
   },
   allowUnauthenticatedRpc: {
     name: 'allow_unauthenticated_rpc',
     kind: 'bool',
     flag: 'allow-unauthenticated-rpc',
-    help: 'serve RPC beyond this machine without an auth key',
-    own: true,
+    help: 'allow RPC from other machines without an auth key',
   },
   handlerTimeoutMs: {
     name: 'handler_timeout',
     kind: 'duration',
     flag: 'handler-timeout',
-    help: 'end a script after this; 0: never',
+    help: 'kill an event handler after this time; 0: never',
     initial: 0,
     range: { min: 0, max: timerMsMax },
     isZeroValid: true,
-    own: true,
   },
   handlerConcurrency: {
     name: 'handler_concurrency',
     kind: 'integer',
     flag: 'handler-concurrency',
-    help: 'how many scripts run at once',
+    help: 'how many event handlers may run at once',
     initial: 1,
     range: { min: 1, max: 256 },
-    own: true,
   },
   logFormat: {
     name: 'log_format',
     kind: 'text',
     flag: 'log-format',
-    help: 'serf, json or journald',
+    help: 'log format: serf, json or journald',
     initial: 'serf',
-    own: true,
   },
   registry: {
     name: 'registry',
     kind: 'bool',
     flag: 'registry',
-    help: 'take part in the registry of services',
-    own: true,
+    help: 'turn on the service registry',
   },
   zone: {
     name: 'zone',
     kind: 'text',
     flag: 'zone',
-    help: 'where this node is, for its services',
-    own: true,
+    help: 'default zone of the services on this node',
   },
-  services: { name: 'services', kind: 'services', help: 'services to register', own: true },
-  checks: { name: 'checks', kind: 'checks', help: "checks in Consul's form", own: true },
+  services: { name: 'services', kind: 'services', help: 'services to register' },
+  checks: { name: 'checks', kind: 'checks', help: "health checks in Consul's format" },
   dataDir: {
     name: 'data_dir',
     kind: 'text',
     flag: 'data-dir',
-    help: 'folder that keeps what clients have registered over restarts',
-    own: true,
+    help: 'folder that stores registered services across restarts',
   },
   allowedCidrs: {
     name: 'allowed_cidrs',
     kind: 'texts',
-    help: 'the networks that members may be in; else any',
-    own: true,
+    help: 'networks in which members are allowed (default: any)',
   },
   journalEntriesMax: {
     name: 'journal_entries_max',
     kind: 'integer',
-    help: 'facts that are kept, for why and the page',
-    own: true,
+    help: 'how many membership changes are kept for "why" and the web page',
   },
   receiveBufferBytes: {
     name: 'receive_buffer_bytes',
     kind: 'integer',
-    help: "bytes of the UDP socket's receive buffer",
+    help: 'size of the UDP receive buffer, in bytes',
     initial: receiveBufferBytesDefault,
-    own: true,
   },
-} as const satisfies Readonly<Record<string, ConfigKey>>;
+});

@@ -7,7 +7,7 @@ import { decodeDuration } from './decode-config.ts';
 /** The kinds of keys that have a single value. */
 export type ScalarKind = Extract<KeyKind, 'text' | 'bool' | 'integer' | 'duration'>;
 
-/** Returns `undefined` if the key counts as not set. @throws FolkmootError `ERR_OPTION` */
+/** Returns `undefined` if the key counts as not set. Throws `ERR_OPTION`. */
 export function parseScalar(
   kind: ScalarKind,
   text: string,

@@ -2,9 +2,9 @@
 
 import { configError } from './config-error.ts';
 
-/** Split at the first `=`; the value may be empty. @throws FolkmootError `ERR_OPTION` */
+/** Splits at the first `=`. The value may be empty. Throws `ERR_OPTION`. */
 export function parseTag(text: string, where: string): readonly [string, string] {
   const equals = text.indexOf('=');
   if (equals > 0) return [text.slice(0, equals), text.slice(equals + 1)];
-  throw configError(where, `'${text}' is no tag. Write it as key=value.`);
+  throw configError(where, `'${text}' is not a tag. Write it as key=value.`);
 }

@@ -21,7 +21,7 @@ import { configError } from './config-error.ts';
 import type { ConfigName } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
 
-/** What the resolution of addresses needs from the system. */
+/** The system functions that address resolution needs. Tests replace them. */
 export interface HostNetwork {
   /** All addresses of a host name. Rejects if there is none. */
   readonly lookUp: (host: string) => Promise<readonly string[]>;
@@ -55,7 +55,7 @@ export async function resolveAddresses(
   const onInterface = bindToInterface(bound, merged, network);
   return {
     bind: onInterface ?? bound,
-    // Without a port, the default port applies, not the bound one, as in Serf.
+    // As in Serf, `advertise` without a port gets the default port, not the port of `bind`.
     advertise: await resolve('advertise', '', port),
     rpc: (await resolve('rpcAddr', anyIp, rpcPort)) ?? { ip: '127.0.0.1', port: rpcPort },
     dns: await resolve('dnsAddr', '127.0.0.1', dnsPort),
@@ -89,14 +89,17 @@ async function addressOf({
   const where = merged.origin(name);
   const parts = parseHostPort(text);
   if (parts === undefined || (parts.host === '' && defaults.ip === '')) {
-    throw configError(where, `'${text}' is no address. Write it as 10.0.0.1:7946 or [::1]:7946.`);
+    throw configError(
+      where,
+      `'${text}' is not a valid address. Write it as 10.0.0.1:7946 or [::1]:7946.`,
+    );
   }
   const { host, port = defaults.port } = parts;
   if (host === '') return { ip: defaults.ip, port };
   const literal = parseIp(host);
   if (name !== 'advertise' && literal?.includes(':') === true && isLinkLocal(literal)) {
     const remedy = 'Give a global or a unique local one (fd00::/8), or an IPv4 address.';
-    const reason = `'${host}' is a link-local IPv6 address. It works only together with the name of an interface, which members and clients cannot be told.`;
+    const reason = `'${host}' is a link-local IPv6 address. It works only together with the name of an interface, which cannot be passed to members and clients.`;
     throw configError(where, `${reason} ${remedy}`);
   }
   if (literal !== undefined) return { ip: literal, port };
@@ -138,7 +141,7 @@ function ownAddress(ips: readonly string[], interfaces: Interfaces): string | un
   });
 }
 
-/** Serf's rule: an interface alone chooses the address; with an address, it must be the interface's own. */
+/** Applies `-iface` as Serf does: picks an address of the interface, or checks that it has the `-bind` address. */
 function bindToInterface(
   bound: Address,
   { config, origin }: MergedConfig,
@@ -164,9 +167,8 @@ function bindToInterface(
 }
 
 /**
- * The network interface through which others reach this node: that of the bound address, or else of
- * the advertised one. `undefined`: the system chooses, as for loopback, where there are no other
- * machines.
+ * Finds the network interface that has the bound address, or the advertised address if the node binds to all. Returns
+ * `undefined` for loopback, and if no interface matches.
  */
 export function interfaceOf(
   { bind, advertise }: AgentAddresses,
@@ -180,10 +182,7 @@ export function interfaceOf(
   return named?.[0];
 }
 
-/**
- * Listing fails when the process has no file descriptor left. A configuration error keeps that from
- * ending the agent at a reload.
- */
+/** Lists the interfaces. That fails when no file descriptor is left, which must not crash the agent during a reload. */
 function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
   try {
     return interfaces();
@@ -193,7 +192,6 @@ function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
   }
 }
 
-/** Whether an address is valid on a single link only. */
 function isLinkLocal(ip: string): boolean {
   return ipaddr.process(ip).range() === 'linkLocal';
 }

@@ -1,7 +1,4 @@
-/**
- * Validates a merged configuration, and derives what an agent starts with, by the rules of Serf's
- * agent.
- */
+/** Validates the merged configuration by Serf's rules, and derives the settings of the agent. */
 
 import { formatAddress, isLoopback, sameAddress } from '../../model/address.ts';
 import type { LimitsInput, NodeOptions } from '../../node/options.ts';
@@ -32,16 +29,12 @@ import { interfaceOf, resolveAddresses, systemNetwork } from './resolve-addresse
 import type { AgentAddresses, HostNetwork } from './resolve-addresses.ts';
 import { resolveRegistry } from './resolve-registry.ts';
 
-/** What the validation needs beside the configuration. */
 export interface ResolveSetting {
   readonly hostName: string;
   readonly network?: HostNetwork;
 }
 
-/**
- * The settings that an agent starts with: validated and complete. Each is described where it is
- * resolved, so that a new one needs no second place.
- */
+/** The complete, validated settings of an agent. The type is inferred, so a new setting is added in one place. */
 export type ResolvedAgent = Awaited<ReturnType<typeof resolveConfig>>;
 
 /** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value and a remedy. */
@@ -129,10 +122,7 @@ function resolveProfile({ config, origin }: MergedConfig): Profile {
   throw configError(origin('profile'), `Unknown profile: ${profile}. Give lan, wan or local.`);
 }
 
-/**
- * Checks the protocol version. It has no other effect: the agent always sends the newest version,
- * and understands members of older ones.
- */
+/** Only validates the protocol version. The agent always uses the newest version, and understands the older ones. */
 function resolveProtocol({ config, origin }: MergedConfig, warnings: string[]): void {
   const { protocol = newestProtocol } = config;
   if (protocol < oldestProtocol || protocol > newestProtocol) {
@@ -152,10 +142,10 @@ function resolveProtocol({ config, origin }: MergedConfig, warnings: string[]): 
 const oldestProtocol = 2;
 const newestProtocol = configKeys.protocol.initial;
 
-/** Refuses names as Serf's library does. Serf's agent reads this setting, but ignores it. */
+/** Applies the name rule of Serf's library. Serf's agent accepts `validate_node_names`, but ignores it. */
 function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   if (/^[A-Za-z0-9.-]+$/.test(name)) return;
-  const text = `Node name contains invalid characters: '${name}'. Take letters, digits, dots and dashes only, or drop ${origin('validateNodeNames')}.`;
+  const text = `Node name contains invalid characters: '${name}'. Use letters, digits, dots and dashes only, or drop ${origin('validateNodeNames')}.`;
   throw configError(origin('nodeName'), text);
 }
 

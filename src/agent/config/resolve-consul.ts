@@ -1,4 +1,4 @@
-/** Membership in the pool of a Consul cluster, as the configuration asks for it. */
+/** Validates the settings for joining the gossip pool of a Consul cluster. */
 
 import type { Tags } from '../../model/member.ts';
 import { parseConsul, withConsulTags } from '../../node/consul-option.ts';
@@ -6,7 +6,7 @@ import type { NodeOptions } from '../../node/options.ts';
 import { configError, named } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
 
-/** @throws FolkmootError `ERR_OPTION`, also for tags and a label that cannot be used in such a pool. */
+/** @throws FolkmootError `ERR_OPTION`, also if the tags or the label are not allowed in a Consul pool. */
 export function resolveConsul(
   merged: MergedConfig,
   node: { readonly name: string; readonly tags: Tags },

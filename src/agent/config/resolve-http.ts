@@ -65,6 +65,6 @@ function resolveTls(merged: MergedConfig): ServerTls | undefined {
       : named(merged, name, () => readBytes(path, configFileBytesMax));
   });
   const options = { cert, key, ...(ca !== undefined && { ca }) };
-  // `resolveServerTls` refuses missing ones.
+  // `resolveServerTls` throws if the certificate or the key is missing.
   return named(merged, first, () => resolveServerTls(options as ServerTlsOptions));
 }

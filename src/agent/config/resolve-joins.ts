@@ -1,4 +1,4 @@
-/** Validates how an agent finds its cluster: by seeds and by mDNS, and in which stage its key and label are. */
+/** Validates the settings for joining a cluster: seeds, mDNS, and the rollout stage of the key and the label. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { isJoinable } from '../../node/address-resolver.ts';
@@ -12,11 +12,11 @@ export interface JoinPlan {
   readonly start: readonly string[];
   /** The seeds of `retry_join` that can be used. */
   readonly retry: readonly string[];
-  /** Why providers in `retry_join` cannot be used. The agent logs these errors and goes on. */
+  /** One error message for each unusable provider in `retry_join`. The agent logs them and continues. */
   readonly refused: readonly string[];
   /** Whether `retry_join` has any entry, usable or not. */
   readonly hasRetry: boolean;
-  /** How many failed attempts are followed by another one; 0: no limit. */
+  /** Maximum number of retries after a failed attempt, or 0 for no limit. */
   readonly retriesMax: number;
   readonly retryIntervalMs: number;
   readonly seedIntervalMs: number;
@@ -36,13 +36,13 @@ export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan 
     warnings.push(`${merged.origin('startJoin')}: ${text}`);
   }
   if (start.length > 0 && !start.some(isJoinable)) {
-    const text = `'${start[0]}' is no address to join. Write it as 10.0.0.1, 10.0.0.1:7946 or [::1]:7946.`;
+    const text = `'${start[0]}' is not a valid address. Write it as 10.0.0.1, 10.0.0.1:7946 or [::1]:7946.`;
     throw configError(merged.origin('startJoin'), text);
   }
   const isSeed = (text: string): boolean => isProviderSeed(text) || isJoinable(text);
   for (const name of ['startJoin', 'retryJoin'] as const) {
     for (const text of merged.config[name]?.filter((each) => !isSeed(each)) ?? []) {
-      warnings.push(`${merged.origin(name)}: '${text}' is no address to join: it is passed over.`);
+      warnings.push(`${merged.origin(name)}: '${text}' is not a valid address, and is skipped.`);
     }
   }
   const seeds = retryJoin.filter(isSeed).map((text) => ({ text, fault: providerFault(text) }));
@@ -72,7 +72,7 @@ function providerFault(seed: string): string | undefined {
   }
 }
 
-/** The stage in which a key or a label is being turned on. @throws FolkmootError `ERR_OPTION` */
+/** Validates the `…_verify_…` keys, which roll out a key or a label in stages. Throws `ERR_OPTION`. */
 export function resolveVerify(
   { config, origin }: MergedConfig,
   what: 'encrypt' | 'label',

@@ -11,7 +11,7 @@ type RangedName = {
   [Name in keyof Keys]: Keys[Name] extends { readonly range: Range } ? Name : never;
 }[keyof Keys];
 
-/** A number in its range; fractions of a millisecond are rounded up. @throws FolkmootError `ERR_OPTION` */
+/** Returns the key's value, rounded up to an integer. Throws `ERR_OPTION` if it is out of range. */
 export function whole(
   { config, origin }: MergedConfig,
   name: RangedName,
@@ -29,7 +29,7 @@ export function whole(
   );
 }
 
-/** The numbers that are set, each under the name of the option that its key stands for. */
+/** Returns the values of those keys that are set, under the names of the library's options. */
 export function wholes(
   merged: MergedConfig,
   keys: readonly (readonly [option: string, name: RangedName])[],

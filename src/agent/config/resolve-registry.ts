@@ -1,4 +1,4 @@
-/** Validates the part that an agent takes in the registry. */
+/** Validates the registry settings of an agent. */
 
 import { devNull } from 'node:os';
 import { join } from 'node:path';
@@ -15,16 +15,16 @@ import { wholes } from './resolve-numbers.ts';
 /** Where an agent keeps what clients have registered. */
 export interface StatePlace {
   readonly path: string;
-  /** The source of `data_dir`; `undefined` for a file beside the snapshot. */
+  /** The file, variable or flag that set `data_dir`; `undefined` if the file lies beside the snapshot. */
   readonly dataDirOrigin: string | undefined;
 }
 
 export interface RegistryPlan extends Declarations {
   readonly zone: string;
   readonly limits: RegistryLimits;
-  /** Whether clients may have scripts run. */
+  /** Whether clients may register script checks. */
   readonly scriptChecks: boolean;
-  /** `undefined`: what clients register is lost at a restart. */
+  /** `undefined` if registrations are not stored across restarts. */
   readonly state: StatePlace | undefined;
 }
 
@@ -50,8 +50,8 @@ export function resolveRegistry(
 }
 
 /**
- * The name does not end in `.json`, because the folder may hold the configuration too. Beside a
- * snapshot the file is named after it, because several agents may keep theirs in one folder.
+ * Chooses the registrations file. Its name must not end in `.json`, because the folder may also be a `-config-dir`.
+ * Beside a snapshot it takes the snapshot's name, because several agents may share that folder.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
   const { dataDir, snapshotPath } = config;

@@ -1,10 +1,9 @@
-/** Reads environment variables as env files, secrets and Kubernetes set them. */
+/** Reads environment variables, and tolerates the quirks of env files, secrets and Kubernetes. */
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 /**
- * The value of a variable. An empty one counts as not set. Final line breaks are removed, because
- * they come from the file that the value was read from.
+ * Returns a variable's value, or `undefined` if it is empty. Removes final line breaks, which secret files often have.
  */
 export function valueOf(environment: Variables, name: string): string | undefined {
   const text = environment[name]?.replace(/[\r\n]+$/, '') ?? '';
@@ -12,17 +11,14 @@ export function valueOf(environment: Variables, name: string): string | undefine
 }
 
 export interface KnownVariables {
-  /** The prefix of our variables. */
+  /** The prefix of Folkmoot's variables. */
   readonly prefix: string;
   readonly known: readonly string[];
   /** Guesses which variable was meant, from the text after the prefix. */
   readonly meant: (rest: string) => string | undefined;
 }
 
-/**
- * A warning for each variable that has our prefix but does not exist, because whoever set it
- * expects an effect.
- */
+/** Warns about each unknown variable that has the prefix. Such a variable is probably misspelt. */
 export function withoutEffect(
   environment: Variables,
   { prefix, known, meant }: KnownVariables,
@@ -36,8 +32,8 @@ export function withoutEffect(
 }
 
 /**
- * Whether Kubernetes has set the variable. It does so in every container of a namespace for each
- * service, including one that is named `folkmoot…`.
+ * Whether Kubernetes generated this variable. A Kubernetes service named `folkmoot` causes `FOLKMOOT_…` variables in
+ * every container of its namespace.
  */
 function isOfKubernetes(name: string, value: string): boolean {
   if (/_SERVICE_(?:HOST|PORT(?:_\w+)?)$/.test(name)) return true;

@@ -1,7 +1,4 @@
-/**
- * Prints an agent's messages on the console in Serf's format. When programs read the output, it has
- * log lines only.
- */
+/** Prints an agent's status messages in Serf's format. With the `json` or `journald` log format, it omits them. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
@@ -46,7 +43,7 @@ export class AgentConsole {
     this.#isForPeople = format === 'serf';
   }
 
-  /** Sets the logger that {@link announce} uses when programs read the output. */
+  /** Sets the logger that {@link announce} uses with the `json` and `journald` formats. */
   logTo(logger: NodeLogger): void {
     this.#logger = logger;
   }
@@ -55,7 +52,7 @@ export class AgentConsole {
     if (this.#isForPeople) this.#output.out(`==> ${text}\n`);
   }
 
-  /** Prints the text like {@link say}. For programs it is logged instead, once there is a logger. */
+  /** Prints like {@link say}. With the `json` and `journald` formats, logs the text instead. */
   announce(text: string): void {
     if (this.#isForPeople) this.say(text);
     else this.#logger?.info({ component: 'agent' }, text);
@@ -91,7 +88,7 @@ function bannerLines(banner: Banner): readonly string[] {
   return [
     line('Node name:', `'${printable(name)}'`),
     line('Bind addr:', `'${formatAddress(bound)}'`),
-    // Not aligned, as in Serf.
+    // Serf does not align this line either.
     ...(advertise === undefined ? [] : [`Advertise addr: '${advertise}'`]),
     line('RPC addr:', `'${formatAddress(rpc)}'`),
     ...(dns === undefined ? [] : [line('DNS addr:', `'${formatAddress(dns)}'`)]),

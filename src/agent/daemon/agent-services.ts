@@ -1,4 +1,4 @@
-/** The services of an agent: those of its configuration, and those of clients, which outlast a restart. */
+/** Manages the services of an agent, from its configuration and from clients, and restores them after a restart. */
 
 import { uptime } from 'node:os';
 
@@ -23,13 +23,13 @@ import { Saver } from './saver.ts';
 
 export { RegistrationsFile };
 
-/** How long other members keep the services of an agent that has ended without a leave, and will restore them. */
+/** How long other members keep this agent's services if it stops without leaving. A restart restores them. */
 const restartGraceMs = 5_000;
 
 export interface ServicesSetting {
   readonly node: FolkmootNode;
   readonly plan: RegistryPlan;
-  /** `undefined`: nothing is kept. */
+  /** `undefined` if registrations are not stored. */
   readonly file: RegistrationsFile | undefined;
   readonly log: NodeLogger;
   readonly closers: Closers;
@@ -39,7 +39,7 @@ export class AgentServices {
   readonly registry: ServiceRegistry;
   readonly declared: DeclaredServices;
   readonly #setting: ServicesSetting;
-  /** The services of clients that were restored, and have not been registered again since. */
+  /** The restored services that no client has registered again since the restart. */
   readonly #restored = new WeakSet<Registration>();
 
   /**
@@ -50,7 +50,7 @@ export class AgentServices {
   static async open(setting: ServicesSetting): Promise<AgentServices> {
     const { node, plan, file } = setting;
     const registry = await createRegistry(node, { zone: plan.zone, limits: plan.limits });
-    const services = new AgentServices(registry as ServiceRegistry, setting); // All registries are.
+    const services = new AgentServices(registry as ServiceRegistry, setting); // Every registry has this class.
     if (file === undefined) {
       await services.declared.follow(plan);
       services.#warnOfForgetting();
@@ -68,8 +68,8 @@ export class AgentServices {
   }
 
   /**
-   * Registers the service of an RPC client. It may replace a restored one, because scripts that were
-   * written for agents without a memory register their services again after each restart.
+   * Registers a service for an RPC client. It may replace a restored service, because existing scripts register their
+   * services again after each restart.
    */
   async register(input: ServiceInput): Promise<Registration> {
     const { registry } = this;
@@ -95,7 +95,7 @@ export class AgentServices {
     const first = await this.#resume(declared);
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // The configuration comes first, so that a limit never refuses it because of a client's service.
+    // Register the configured services first, so that clients' services cannot use up the limits.
     await this.declared.follow(plan);
     const others = await this.#resume(registered);
     for (const registration of others) this.#restored.add(registration);
@@ -103,7 +103,7 @@ export class AgentServices {
     if (first.length + others.length < declared.length + registered.length) file.keepCopy();
   }
 
-  /** Resolves to those that were not refused. */
+  /** Restores services, and resolves to the registrations that the registry accepted. */
   async #resume(services: readonly SavedService[]): Promise<readonly Registration[]> {
     const refused = new Map<string, string[]>();
     const resumed = services.map((saved) =>
@@ -124,7 +124,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // A node that leaves loses the verdicts of its checks, but a client may still deregister.
+      // While the node leaves, its checks lose their status. Keep the stored state then, and apply only
+      // deregistrations.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
@@ -135,7 +136,7 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // Never rejects.
-    // What was left out at the start must not come back at the next one.
+    // Rewrite the file, so that services which were dropped now do not return at the next start.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();
@@ -158,7 +159,7 @@ export class AgentServices {
   }
 }
 
-/** Whether a check of this node has another status. */
+/** Whether the changes include a new status of a check on this node. */
 function hasNewVerdict(services: ServiceChanges, self: string): boolean {
   const statuses = ({ checks }: ServiceInstance): string =>
     checks.map(({ status }) => status).join();

@@ -1,6 +1,5 @@
 /**
- * A running agent: a node with its log, handlers, metrics, services and servers. They are opened in
- * Serf's order, and closed in reverse.
+ * Starts the parts of an agent in Serf's order: log, metrics, handlers, node, services, ports. They close in reverse.
  */
 
 import { errorMessage } from '../../model/error-message.ts';
@@ -80,7 +79,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const own = componentLogger(log.logger, 'agent');
   const metrics = await openMetrics(setting, log, closers);
   const tags = startTags(resolved, own);
-  // Opened before the node, so that an agent with an invalid script never appears in the cluster.
+  // The handlers open before the node, so that an agent with an invalid handler never joins the cluster.
   let node: FolkmootNode | undefined;
   const { handlers: plan } = resolved;
   const handlers = setting.host.parts.openHandlers({
@@ -107,7 +106,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   logMembers(node, logger);
   const fed = feedMetrics(node, metrics);
   closers.add(() => fed.unsubscribe());
-  // Before any port opens and any member is sought, so that nobody sees the agent without its services.
+  // Register the services before opening ports and joining, so that nobody sees the agent without them.
   const services = await openServices(node);
   const base = { node, services, log, handlers, metrics };
   const dns = await openDns(setting, node, closers);
@@ -132,7 +131,7 @@ async function openLog(setting: AgentSetting, closers: Closers): Promise<AgentLo
   const { out, isTerminal, now, parts } = host;
   const log = await parts.openLog({ ...resolved.log, out, isTerminal, now });
   closers.add(() => {
-    // The lines that were held back explain a failed start better than its error alone.
+    // Print the buffered log lines, because they help to explain a failed start.
     log.release();
     return log.close();
   });
@@ -170,7 +169,7 @@ function startTags(
   return restored;
 }
 
-/** Reads what was kept, and returns a function that registers all services once there is a node. */
+/** Reads the stored registrations, and returns a function that registers all services once the node exists. */
 async function prepareServices(
   { resolved: { registry: plan } }: AgentSetting,
   log: NodeLogger,
@@ -197,7 +196,7 @@ async function openDiscovery(
 const withoutRegistry =
   'The registry of this agent is off. Turn it on: folkmoot agent -registry, FOLKMOOT_REGISTRY=true, or "registry": true in its configuration.';
 
-/** Whether a client has made the agent leave the cluster. */
+/** Signals that a client has made the agent leave the cluster. */
 class Leaving {
   finish = (): void => undefined;
   readonly done = new Promise<void>((resolve) => {
@@ -232,8 +231,7 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // This stream completes when the node ends, after the events that were held back, so that scripts
-  // can react to this node's own leave.
+  // This stream delivers its buffered events before it completes, so scripts can react to this node's own leave.
   backend.event$.subscribe((event) => {
     own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);

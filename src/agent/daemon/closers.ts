@@ -1,4 +1,4 @@
-/** Closes what was opened: in reverse order, once, and even if closing some of it fails. */
+/** Closes resources once, in reverse order of opening. A failure of one does not stop the others. */
 
 export class Closers {
   readonly #closers: (() => Promise<void> | void)[] = [];
@@ -19,7 +19,7 @@ export class Closers {
       try {
         await close();
       } catch {
-        // The remaining ones are closed nevertheless.
+        // Continue with the remaining resources.
       }
     }
   }

@@ -34,23 +34,23 @@ export class DeclaredServices {
   readonly #zone: string;
   readonly #services = new Map<string, Declared>();
   readonly #nodeChecks = new Map<string, NamedCheck>();
-  /** What {@link follow} is working towards. */
+  /** The declarations that {@link follow} is applying at the moment. */
   #next: Declarations | undefined;
 
-  /** `zone`: the zone that the registry was opened with. */
+  /** `zone` is the default zone of the registry. */
   constructor(registry: DeclaringRegistry, zone: string) {
     this.#registry = registry;
     this.#zone = zone;
   }
 
-  /** What is registered because it is declared. */
+  /** The services and checks that are currently registered from the configuration. */
   get present(): Declarations {
     const { registrations } = this.#registry;
     const live = [...this.#services.values()].filter(
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // A registration is saved before `register` has returned it.
+    // Include the pending services, because the file is saved before `register` returns.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],
@@ -58,7 +58,7 @@ export class DeclaredServices {
     };
   }
 
-  /** Notes what was restored as it is declared, so that {@link follow} leaves it alone. */
+  /** Marks restored services and checks as up to date, so that {@link follow} does not register them again. */
   adopt({ services, nodeChecks }: Declarations): void {
     for (const [id, input] of byId(services)) {
       const registration = this.#registry.registrations.get(id);
@@ -68,11 +68,10 @@ export class DeclaredServices {
   }
 
   /**
-   * Registers, updates and deregisters services and checks until they match the configuration. What
-   * clients have registered stays, unless the configuration has its id. If one is refused, the
-   * others are still processed.
+   * Registers, updates and deregisters services and checks until they match the configuration. A client's service is
+   * replaced only if the configuration uses its id. One refusal does not stop the other changes.
    *
-   * @throws FolkmootError `ERR_OPTION`, naming the first one that was refused, and why.
+   * @throws FolkmootError `ERR_OPTION`, naming the first service or check that was refused, and why.
    */
   async follow(declarations: Declarations): Promise<ChangedIds> {
     this.#next = declarations;
@@ -153,8 +152,7 @@ export class DeclaredServices {
     const saved = registry.own.saved().find((one) => one.input.id === id);
     await known.registration.update({
       ...changeTo(saved === undefined ? input : withAddedChecks(input, saved), this.#zone),
-      // The mode changes only if its configuration did, so that a service stays in maintenance when
-      // an operator has put it there.
+      // Change the mode only if the configuration changed it, so that a reload does not end a manual maintenance.
       ...(input.mode !== known.input.mode && { mode: input.mode ?? 'serving' }),
     });
     this.#services.set(id, { ...known, input });
@@ -164,7 +162,7 @@ export class DeclaredServices {
 
 type Change = 'added' | 'changed' | undefined;
 
-/** Registers a service in place of any with its id. One of the same name is updated, so that readers never miss it. */
+/** Registers a service, replacing any with the same id. If the name is the same too, it updates without a gap. */
 export async function replace(
   registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,
   input: ServiceInput,
@@ -180,7 +178,7 @@ export async function replace(
   return known;
 }
 
-/** Contains every property but the mode, so that those which `input` lacks return to their defaults. */
+/** Builds an update that sets every field except the mode. Fields that `input` lacks return to their defaults. */
 function changeTo(input: ServiceInput, zone: string): ServiceChange {
   // `warningWeight` has no default of its own. `null` resets it.
   const all = { ...serviceDefaults, warningWeight: null, zone, ...input };

@@ -1,4 +1,4 @@
-/** How an agent joins its cluster: once at the start, and by the node's seeds. It logs in Serf's words. */
+/** Joins the cluster through `start_join` and the seeds, and logs the progress with Serf's messages. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 import { joinable } from '../../node/address-resolver.ts';
@@ -21,8 +21,7 @@ export interface JoinSetting {
 }
 
 /**
- * Resolves to the number of other members that answered. This is 0 if only the agent itself was
- * reached, which may be the first member.
+ * Resolves to the number of other members that answered. That is 0 if the agent reached only itself.
  *
  * @throws FolkmootError `ERR_JOIN` if nobody answered.
  */
@@ -33,7 +32,7 @@ export async function joinOnce(
   log.info({}, `joining: [${addresses.join(' ')}] replay: ${replay}`);
   const wanted = joinable(addresses);
   for (const text of addresses.filter((each) => !wanted.includes(each))) {
-    log.warn({}, `could not join '${text}': it is no address`);
+    log.warn({}, `could not join '${text}': it is not a valid address`);
   }
   const { joined, failures } = await node.join(wanted, { ignoreOld: !replay, signal });
   for (const { address, text } of failures) log.warn({}, `could not join ${address}: ${text}`);
@@ -41,7 +40,7 @@ export async function joinOnce(
   return joined.length;
 }
 
-/** Gives the node the agent's seeds. It neither searches nor gets ready before {@link startSeeding}. */
+/** Adds the agent's seeds to the node's options. The node does not use them until {@link startSeeding} is called. */
 export function withSeeds(options: ResolvedOptions, plan: JoinPlan): ResolvedOptions {
   const { retry: seeds, seedIntervalMs, minMembers, replay } = plan;
   const seeding = parseSeeds({ seeds, seedIntervalMs, minMembers });
@@ -55,7 +54,7 @@ export interface SeedingSetting {
   readonly mdns: Mdns | undefined;
 }
 
-/** Starts the search by `retry_join`, mDNS and the snapshot. The node is not ready before `startJoin` is over. */
+/** Starts looking for members through `retry_join`, mDNS and the snapshot. Readiness waits for `startJoin`. */
 export async function startSeeding(
   { node, log, plan, mdns }: SeedingSetting,
   startJoin: () => Promise<void>,
@@ -84,9 +83,9 @@ export interface RetrySetting {
 }
 
 /**
- * Reports on the search once in each `retry_interval`, which counts as one attempt, until another member is known.
- * Resolves to whether the agent may continue: `false` after the maximum number of attempts, unless the agent's own
- * address is among the seeds, because the first member of a cluster finds nobody. Rejects only when aborted.
+ * Logs a failed attempt after each `retry_interval` until another member is known. Resolves to `false` if the attempts
+ * are used up and the agent must exit. An agent that is one of its own seeds never has to exit, because it may be the
+ * first member. Rejects only when aborted.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
   const { seeder, log, plan, pause, signal } = setting;
@@ -107,7 +106,7 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // A member is known a moment before its join is counted, and it may also have joined this agent.
+    // The count can still be 0: the join may not be counted yet, or the other member may have joined this agent.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

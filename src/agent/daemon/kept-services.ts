@@ -1,4 +1,4 @@
-/** Decides what of an agent's registrations is kept over a restart, and what is restored from that. Pure. */
+/** Decides which registrations are stored for a restart, and what is restored from them. Does no I/O. */
 
 import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
 import type { ServiceMode } from '../../model/service.ts';
@@ -10,13 +10,13 @@ import type { Declarations } from '../config/judge-services.ts';
 
 export interface KeptService extends SavedService {
   /**
-   * Present for a service of the configuration and for the node's own record, with the mode that the
-   * configuration gave. Then `input` has only the checks that clients have added.
+   * The mode in the configuration. It is set only for configured services and for the node's own record. For these,
+   * `input` holds only the checks that clients added.
    */
   readonly declaredMode?: ServiceMode;
 }
 
-/** The registrations without what the configuration says, which is read again at the next start. */
+/** Returns the state to store. Configured fields are left out, because the next start reads them again. */
 export function keptServices(
   saved: readonly SavedService[],
   declarations: Declarations,
@@ -32,7 +32,7 @@ export function keptServices(
   });
 }
 
-/** Whether a client has had a part in it. */
+/** Whether a client has registered the service, added a check to it, or put it into maintenance. */
 export function isOfClient({ declaredMode, added, maintenance }: KeptService): boolean {
   if (declaredMode === undefined || added.length > 0) return true;
   return maintenance !== undefined && declaredMode !== 'maintenance';
@@ -42,12 +42,12 @@ export interface RestoreRules {
   readonly declarations: Declarations;
   /** Whether checks that clients have registered may run scripts. */
   readonly scriptChecks: boolean;
-  /** Whether the machine has rebooted, so that the last results of checks say nothing. */
+  /** Whether the machine has rebooted. If so, the stored statuses of checks are outdated. */
   readonly hasRebooted: boolean;
 }
 
 export interface Restoration {
-  /** The services of the configuration, and the node's own record, in the state that they had. */
+  /** The configured services and the node's own record, with their stored state. */
   readonly declared: readonly SavedService[];
   /** The services of clients. */
   readonly registered: readonly SavedService[];
@@ -63,13 +63,13 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
   for (const { declaredMode, maintenance, statuses = [], ...one } of kept) {
     const { service, id, checks = [] } = one.input;
     const input = inputs.get(id);
-    // The configuration no longer has it, or has given its id to another service.
+    // Skip a service that was removed from the configuration, or whose id now belongs to another service.
     if (input === undefined ? declaredMode !== undefined : input.service !== service) continue;
     const refused: readonly CheckInput[] = rules.scriptChecks
       ? []
       : checks.filter((check) => 'script' in check);
     scripts.push(...refused.map(({ name = 'script' }) => name));
-    // As at a reload, a changed mode in the configuration ends a maintenance.
+    // As in a reload, changing the mode in the configuration ends maintenance mode.
     const hasOtherMode = (input?.mode ?? 'serving') !== (declaredMode ?? 'serving');
     const saved = {
       ...one,
@@ -88,7 +88,7 @@ export function withAddedChecks(declared: ServiceInput, saved: SavedService): Se
   return { ...declared, checks: [...(declared.checks ?? []), ...addedChecks(declared, saved)] };
 }
 
-/** Of two checks with one name, that of the configuration counts. */
+/** Returns the checks that clients added. A configured check wins over an added check of the same name. */
 function addedChecks(
   { checks: declared }: ServiceInput,
   { input, added }: SavedService,

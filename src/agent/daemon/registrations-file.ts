@@ -1,4 +1,4 @@
-/** The file in which an agent keeps what clients have registered: its format, and its guards. */
+/** Reads, validates and writes the file in which an agent stores what clients have registered. */
 
 import {
   accessSync,
@@ -12,9 +12,10 @@ import {
 import { dirname } from 'node:path';
 
 import { errorMessage } from '../../model/error-message.ts';
+import { isObject } from '../../model/is-object.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { checkStatuses } from '../../registry/check-options.ts';
-import { isObject, isText } from '../../registry/service-values.ts';
+import { isText } from '../../registry/service-values.ts';
 import { parseJson } from '../../system/parse-json.ts';
 import { readTextFile, TextFault } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
@@ -22,13 +23,13 @@ import { configError } from '../config/config-error.ts';
 import type { StatePlace } from '../config/resolve-registry.ts';
 import type { KeptService } from './kept-services.ts';
 
-/** Tells this file from any other JSON. */
+/** Distinguishes this file from other JSON files. */
 const format = 'folkmoot-registrations';
 
 /** Version 1 came with release 0.3.0. */
 const version = 1;
 
-/** Maximum size of the file. A larger one must be something else. */
+/** Maximum size of the registrations file. */
 export const registrationsFileBytesMax = 128 * 1024 * 1024;
 
 export interface Kept {
@@ -44,13 +45,13 @@ export class RegistrationsFile {
   /** Whether there was a usable file at the start. */
   readonly exists: boolean;
   readonly #log: NodeLogger;
-  /** Encoding a thousand services takes longer than writing them, and most are as in the last write. */
+  /** Caches the JSON of each service. Encoding takes longer than writing, and most services do not change. */
   readonly #lines = new WeakMap<KeptService, string>();
   #kept: Kept;
 
   /**
-   * Opens the file that the configuration names; `undefined` if nothing can be kept. One that is
-   * damaged, or of a later release, is set aside with an error in the log.
+   * Opens the file. Returns `undefined` if registrations cannot be stored. A file that is damaged or comes from a later
+   * version is renamed, and an error is logged.
    *
    * @throws FolkmootError `ERR_OPTION` if the data folder cannot be written, or the file cannot be read.
    */
@@ -67,7 +68,7 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // Agents before 0.3.0 ran with such a snapshot.
+      // Only warn: before 0.3.0, agents could start with a snapshot in a read-only folder.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }
@@ -80,7 +81,7 @@ export class RegistrationsFile {
     this.#log = log;
   }
 
-  /** What the file had at the start. Only the first call gets it, so that its memory is freed. */
+  /** Returns what the file held at the start, and frees that memory. Later calls return no services. */
   take(): Kept {
     const kept = this.#kept;
     this.#kept = nothing;
@@ -102,7 +103,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Copies the file before it is saved without services that were refused. */
+  /** Makes a backup, because the next save drops the services that could not be restored. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {
@@ -120,7 +121,7 @@ function read(path: string, log: NodeLogger): Kept {
   if (!stats.isFile()) throw new Error('it is not a regular file');
   try {
     const kept = parseKept(readTextFile(path, registrationsFileBytesMax));
-    // Checks may hold credentials. Kubernetes and backups open files to their group.
+    // Checks may contain credentials, and Kubernetes or a backup tool may have made the file group-readable.
     if ((stats.mode & 0o077) !== 0) closeToOthers(path, log);
     return kept;
   } catch (error) {
@@ -166,7 +167,7 @@ function isListOf<T>(value: unknown, is: (item: unknown) => item is T): value is
   return Array.isArray(value) && value.every(is);
 }
 
-/** The registry validates the input, as that of any client. */
+/** Checks only the shape. The registry validates `input` later, as it does for any client. */
 function isKeptService(value: unknown): value is KeptService {
   if (!isObject(value) || !isObject(value['input'])) return false;
   const { id, checks = [] } = value['input'];

@@ -6,12 +6,11 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '../../model/error-message.ts';
-import type { Tags } from '../../model/member.ts';
 import { withoutConsulTags } from '../../node/consul-option.ts';
-import { registryTag } from '../../registry/index.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';
+import { withoutRegistry } from './tags-file.ts';
 
 /** The settings that the rest of the agent reads again after a reload. */
 export type Reloaded = Pick<ResolvedAgent, 'leaveOnTerminate' | 'skipLeaveOnInterrupt'>;
@@ -45,18 +44,14 @@ export async function reload(
   return resolved;
 }
 
-/** If there is a tags file, only RPC clients change the tags. Serf empties the file at this point. */
+/** Updates the tags, unless there is a tags file. Serf would empty that file here. */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,
 ): Promise<void> {
-  const present = withoutConsulTags(own(node.local.tags), consul);
+  const present = withoutConsulTags(withoutRegistry(node.local.tags), consul);
   if (tagsFile !== undefined || isDeepStrictEqual(present, new Map(tags))) return;
   await node.setTags(tags);
-}
-
-function own(tags: Tags): Tags {
-  return new Map([...tags].filter(([name]) => name !== registryTag));
 }
 
 async function reservice(

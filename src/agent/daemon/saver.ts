@@ -1,4 +1,4 @@
-/** Decides when a file is written: at once for a change, at most once a second for what repeats or has failed. */
+/** Schedules the writes of a file. Changes are written at once; renewals and retries at most once a second. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
@@ -12,7 +12,7 @@ export class Saver {
   readonly #write: () => void;
   readonly #log: NodeLogger;
   #next: Promise<void> | undefined;
-  /** Runs for a second after each write. */
+  /** A timer that runs for a second after each write, and delays the writes of {@link soon}. */
   #rest: NodeJS.Timeout | undefined;
   #isDirty = false;
   #isClosed = false;
@@ -38,13 +38,13 @@ export class Saver {
     return this.#next;
   }
 
-  /** Has the present state written within a second. */
+  /** Schedules a write within the next second. */
   soon(): void {
     this.#isDirty = true;
     if (this.#rest === undefined) void this.now();
   }
 
-  /** Writes what is due, and nothing after that. */
+  /** Writes any pending change, and stops all further writes. */
   close(): void {
     this.#flush();
     this.#isClosed = true;

@@ -1,9 +1,10 @@
-/** Reads and writes the tags file in the format of Serf's agents: a JSON object of texts. */
+/** Reads and writes the tags file in Serf's format: a JSON object with string values. */
 
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 
 import { errorCode, errorMessage } from '../../model/error-message.ts';
+import { isObject } from '../../model/is-object.ts';
 import { parseJson } from '../../system/parse-json.ts';
 import { readTextFile } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
@@ -32,13 +33,13 @@ export function loadTagsFile(path: string): Tags | undefined {
 export function parseTagsFile(text: string, path: string): Tags {
   // `null` counts as an empty object, as in Go.
   const values = parse(text, path) ?? {};
-  if (typeof values !== 'object' || Array.isArray(values)) {
-    throw bad(path, 'it is no JSON object of texts: { "role": "web" }');
+  if (!isObject(values)) {
+    throw bad(path, 'it is not a JSON object of strings: { "role": "web" }');
   }
   const tags = new Map<string, string>();
   for (const [name, value] of Object.entries(values)) {
     const tag: unknown = value ?? '';
-    if (typeof tag !== 'string') throw bad(path, `the tag ${name} is no text`);
+    if (typeof tag !== 'string') throw bad(path, `the tag ${name} is not a string`);
     tags.set(name, tag);
   }
   return withoutRegistry(tags);
@@ -59,7 +60,7 @@ export function saveTagsFile(path: string, tags: Tags): void {
   }
 }
 
-/** A warning if the tags file cannot be written, because setting tags would fail; `undefined` if it can. */
+/** Returns a warning if the folder of the tags file is not writable. */
 export function tagsFileWarning(path: string): string | undefined {
   try {
     accessSync(dirname(path), constants.W_OK);
@@ -69,11 +70,8 @@ export function tagsFileWarning(path: string): string | undefined {
   }
 }
 
-/**
- * Removes the registry's tag, which is valid for one process instance of a node. If it were read
- * from the file, the next instance would announce it again.
- */
-function withoutRegistry(tags: Tags): Tags {
+/** Removes the registry's own tag. It is valid for one run of the node, and must not survive a restart. */
+export function withoutRegistry(tags: Tags): Tags {
   const kept = new Map(tags);
   kept.delete(registryTag);
   return kept;
@@ -92,7 +90,7 @@ function parse(text: string, path: string): unknown {
   try {
     return parseJson(text);
   } catch (fault) {
-    throw bad(path, `it is no JSON (${errorMessage(fault)}); write { "role": "web" }`);
+    throw bad(path, `it is not valid JSON (${errorMessage(fault)}); write { "role": "web" }`);
   }
 }
 

@@ -80,8 +80,7 @@ class ScriptHandlers implements EventHandlers {
       if (this.#options.timeoutMs > 0) {
         running.kill();
       } else {
-        // As with Serf's agent, a restart of the agent does not interrupt a script, such as a
-        // deployment.
+        // As in Serf, restarting the agent must not interrupt a script such as a deployment.
         this.#log('warn', `Script '${script}' is still running, and goes on without the agent`);
         running.abandon();
       }
@@ -119,7 +118,7 @@ class ScriptHandlers implements EventHandlers {
         this.#dropped = 0;
         return undefined;
       }
-      // Takes the current scripts, so that a reload takes effect at the next event.
+      // Look up the scripts only now, so that a reload also applies to queued events.
       this.#jobs = this.#scripts
         .filter(({ filter }) => matchesEvent([filter], event))
         .map(({ script }) => ({ event, script }));

@@ -1,7 +1,7 @@
 /** The limits of event handlers. */
 
 export interface HandlerLimits {
-  /** Events that wait for their scripts. Further ones are dropped, logged and counted. */
+  /** Maximum number of events that wait for their scripts. Further events are dropped, logged and counted. */
   readonly handlersWaitingMax: number;
   /** The number of bytes kept from the end of a script's output. */
   readonly handlerOutputBytesMax: number;

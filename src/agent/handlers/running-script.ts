@@ -1,7 +1,4 @@
-/**
- * One run of a script, in a process group of its own, with standard output and standard error in
- * one pipe.
- */
+/** Runs one script in its own process group, and collects its standard output and standard error together. */
 
 import { spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
@@ -16,19 +13,19 @@ export interface ScriptRun {
   readonly script: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly input: Uint8Array;
-  /** The time limit; 0: none. */
+  /** The timeout, or 0 for none. */
   readonly timeoutMs: number;
   readonly limits: HandlerLimits;
-  /** Called once, if it runs for longer than `handlerSlowMs`. */
+  /** Called once if the script runs longer than `handlerSlowMs`. */
   readonly slow: () => void;
 }
 
 export interface ScriptResult {
   readonly output: OutputTail;
-  /** The reason for a failure in Serf's words (`exit status 1`); `undefined`: exit code 0. */
+  /** Why the script failed, worded as in Serf (`exit status 1`); `undefined` if it succeeded. */
   readonly failure: string | undefined;
   readonly tookMs: number;
-  /** Whether the script is still running, without the agent. */
+  /** Whether the agent stopped waiting while the script was still running. */
   readonly isAbandoned: boolean;
 }
 
@@ -90,13 +87,13 @@ export class RunningScript {
       ? spawn(script, { ...options, shell: true })
       : spawn('/bin/sh', ['-c', outerScript, script], options);
     child.once('error', (error) => this.#end(error.message));
-    // The `error` event follows. When no file descriptors are left, the pipes do not exist either.
+    // The spawn failed, and an `error` event follows. The pipes may not exist.
     if (child.pid === undefined) return;
     this.#process = child;
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (piece: Buffer) => this.#output.push(piece));
     }
-    // Ignored, because a script need not read its input.
+    // Ignore write errors, because a script need not read its input.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input);
     child.once('close', (code, signal) => this.#end(failureText(code, signal)));
@@ -140,7 +137,7 @@ export class RunningScript {
   }
 }
 
-/** The failure in the words of Go's `os/exec`. */
+/** Describes an exit with the same message as Go's `os/exec`. */
 function failureText(code: number | null, signal: NodeJS.Signals | null): string | undefined {
   if (signal !== null) return `signal: ${signal}`;
   return code === 0 ? undefined : `exit status ${code}`;

@@ -1,4 +1,4 @@
-/** What a script learns about an event, from its environment and its standard input. */
+/** Builds the environment and the standard input that describe an event to a script. */
 
 import { Buffer } from 'node:buffer';
 
@@ -13,7 +13,7 @@ export interface ScriptSelf {
   readonly tags: Tags;
 }
 
-/** The inherited variables, overridden by Serf's. */
+/** Returns the inherited environment plus the `SERF_…` variables. */
 export function scriptEnvironment(
   event: AgentEvent,
   self: ScriptSelf,
@@ -43,15 +43,12 @@ export function scriptEnvironment(
 function variableName(tag: string): string {
   return Array.from(tag, (character) => {
     const upper = character.toUpperCase();
-    // Go's upper case has one character for each character: `ß` does not become `SS`.
+    // Go converts each character to exactly one character, so `ß` must not become `SS`.
     return /^[A-Z0-9_]$/.test(upper) ? upper : '_';
   }).join('');
 }
 
-/**
- * The standard input of a script: a line for each member, or the payload. The latter ends with a
- * newline unless it is empty.
- */
+/** Returns a script's standard input: one line per member, or the payload with a final newline. */
 export function scriptInput(event: AgentEvent): Uint8Array {
   if (event.kind !== 'user' && event.kind !== 'query') {
     return Buffer.from(event.members.map(memberLine).join(''));

@@ -58,7 +58,7 @@ class RunningLog implements AgentLog {
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
         this.#write(level, fields, text);
-    // Warnings and errors say what to change, and an operator changes keys.
+    // Warnings and errors name API options. Replace these with the keys that an operator can set.
     const withKeys =
       (level: NodeLevel) =>
       (fields: object, text: string): void =>

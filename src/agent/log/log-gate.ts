@@ -1,4 +1,4 @@
-/** Holds back log lines until it is opened, so that they do not mix with the messages of the start. */
+/** Buffers log lines during the start, so that they do not mix with the banner. */
 
 /** Maximum number of lines held back. The oldest are dropped first. */
 export const gatedLinesMax = 4096;
@@ -22,7 +22,7 @@ export class LogGate {
     this.#held.push(text);
   }
 
-  /** Writes the lines that were held back, and from now on every line at once. Idempotent. */
+  /** Writes the buffered lines, and stops buffering. Idempotent. */
   open(): void {
     const held = this.#held ?? [];
     this.#held = undefined;

@@ -14,7 +14,7 @@ export interface LogRecord {
   readonly text: string;
 }
 
-/** The component of lines that name none, which come from the node. */
+/** The component of entries that name none. Such entries come from the node. */
 const componentDefault = 'serf';
 
 /**
@@ -64,7 +64,7 @@ const colours = {
   ERR: 'red',
 } as const satisfies Record<LogLevel, string>;
 
-/** The syslog severities with the same meaning. */
+/** The usual syslog severity of each log level. */
 const journalPriorities: Readonly<Record<LogLevel, number>> = {
   TRACE: 7,
   DEBUG: 7,

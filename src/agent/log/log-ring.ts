@@ -29,16 +29,14 @@ export class LogRing {
     const line = { level, text };
     this.#lines[this.#next] = line;
     this.#next = (this.#next + 1) % this.#linesMax;
-    // A subscriber may log something while it receives a line, for instance that it cannot keep up.
-    // That line is emitted too, but not one that is logged in response to it, which could go on for
-    // ever.
+    // A subscriber may log while it handles a line. Emit only one such nested level, to avoid endless recursion.
     if (this.#depth > 1) return;
     this.#depth += 1;
     this.#live.next(line);
     this.#depth -= 1;
   }
 
-  /** Emits the lines kept that have at least this level, oldest first, then new ones. */
+  /** Emits the stored lines of at least this level, oldest first, and then all new lines of that level. */
   watch(least: LogLevel): Observable<string> {
     return new Observable((subscriber) => {
       const emit = ({ level, text }: Line): void => {

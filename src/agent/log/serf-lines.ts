@@ -44,7 +44,7 @@ function memberLine({ kind, cause }: MemberEvent, member: Member): string {
     case 'member-join':
       return `EventMemberJoin: ${who}`;
     case 'member-leave':
-      // An intent about a member that is already gone comes from a forced leave.
+      // The event is a forced leave if an intent or the `force-leave` command caused it.
       return `EventMemberLeave${isForced(cause) ? ' (forced)' : ''}: ${who}`;
     case 'member-failed':
       return `EventMemberFailed: ${who}`;

@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import type { Writable } from 'node:stream';
 
+import { backOffMs } from '../../model/back-off.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 export interface SyslogOptions {
@@ -31,7 +32,7 @@ export interface SyslogSystem {
 
 export const syslogSystem: SyslogSystem = {
   sockets: ['/dev/log', '/var/run/syslog', '/var/run/log'],
-  // Serf's tag, so that existing rules for its lines still apply.
+  // Use Serf's tag, so that existing syslog rules still match.
   command: [
     'logger',
     '--prio-prefix',
@@ -43,14 +44,14 @@ export const syslogSystem: SyslogSystem = {
 };
 
 export const syslogLimits = {
-  /** Characters that `logger` has not read yet. Beyond this, new lines are dropped. */
+  /** Maximum number of characters that `logger` has not read yet. Beyond this, new lines are dropped. */
   syslogUnreadMax: 256 * 1024,
-  /** Lines that are queued while `logger` restarts. The oldest are dropped first. */
+  /** Maximum number of lines that are queued while `logger` restarts. The oldest are dropped first. */
   syslogWaitingMax: 512,
   /** Delay before `logger` is restarted, doubled each time. */
   syslogRestartMsMin: 1000,
   syslogRestartMsMax: 30_000,
-  /** How long the agent waits at its end for `logger` to send the last lines. */
+  /** How long a stopping agent waits for `logger` to send the last lines. */
   syslogCloseMs: 1000,
 } as const;
 
@@ -73,7 +74,7 @@ export async function openSyslog(
     throw new FolkmootError(
       'ERR_OPTION',
       `Syslog setup failed: there is no facility '${options.facility}' (syslog_facility). ` +
-        `Take one of ${[...facilities.keys()].join(', ')}.`,
+        `Use one of ${[...facilities.keys()].join(', ')}.`,
       { option: 'syslog_facility', value: options.facility },
     );
   }
@@ -82,7 +83,7 @@ export async function openSyslog(
   if (socket === undefined) {
     throw new FolkmootError(
       'ERR_OPTION',
-      `Syslog setup failed: none of ${system.sockets.join(', ')} is there, so nobody takes syslog on ` +
+      `Syslog setup failed: none of ${system.sockets.join(', ')} is there, so there is no syslog on ` +
         'this machine. Start rsyslog or journald, or leave out -syslog (enable_syslog).',
       { option: 'enable_syslog', value: true },
     );
@@ -109,7 +110,7 @@ export class Syslog {
   readonly #command: SyslogSystem['command'];
   #process: LoggerProcess | undefined;
   #waiting: string[] = [];
-  #restartMs: number = syslogLimits.syslogRestartMsMin;
+  #failures = 0;
   #restart: NodeJS.Timeout | undefined;
   #startedAt = 0;
   #lost = 0;
@@ -128,19 +129,18 @@ export class Syslog {
   /** Rejects if the command does not exist. */
   async start(): Promise<void> {
     const [file, ...args] = this.#command;
+    this.#startedAt = performance.now();
     const child = spawn(file, args, {
       stdio: ['pipe', 'ignore', 'ignore'],
-      detached: true, // Else Ctrl-C would end `logger` too, before the agent's last lines.
+      detached: true, // Otherwise Ctrl-C would kill `logger` before the agent's last lines.
     });
     const started = once(child, 'spawn');
-    // `logger` may end while we write, which is handled at its `exit` event. When no file
-    // descriptors are left, the pipe does not exist.
+    // Ignore write errors: the `exit` event handles a dead `logger`. If the spawn failed, the pipe may not exist.
     if (child.pid !== undefined) child.stdin.on('error', () => undefined);
     await started;
     child.unref();
     child.once('exit', () => this.#ended());
     this.#process = child;
-    this.#startedAt = performance.now();
     for (const line of this.#waiting) child.stdin.write(line);
     this.#waiting = [];
   }
@@ -180,21 +180,15 @@ export class Syslog {
   #ended(): void {
     this.#process = undefined;
     if (this.#isClosed) return;
-    const { syslogRestartMsMin, syslogRestartMsMax } = syslogLimits;
-    // It had been running for a while, so this is a new problem: the delay starts from its minimum
-    // again.
-    if (performance.now() - this.#startedAt > syslogRestartMsMax) {
-      this.#restartMs = syslogRestartMsMin;
-    }
-    if (this.#restartMs === syslogRestartMsMin) {
+    const { syslogRestartMsMin: firstMs, syslogRestartMsMax: maxMs } = syslogLimits;
+    // If `logger` had run for a while, this is a new problem, and the back-off starts again.
+    this.#failures = performance.now() - this.#startedAt > maxMs ? 1 : this.#failures + 1;
+    if (this.#failures === 1) {
       this.#complain(`'${this.#command[0]}' has ended: syslog gets lines when it runs again`);
     }
-    this.#restart = setTimeout(() => {
-      // A failed start is handled like an exit, and followed by another restart.
-      this.start().catch(() => this.#ended());
-    }, this.#restartMs);
-    this.#restart.unref();
-    this.#restartMs = Math.min(this.#restartMs * 2, syslogRestartMsMax);
+    // A failed start is handled like an exit, and followed by another restart.
+    const restart = (): void => void this.start().catch(() => this.#ended());
+    this.#restart = setTimeout(restart, backOffMs(this.#failures, { firstMs, maxMs })).unref();
   }
 }
 

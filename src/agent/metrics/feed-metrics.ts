@@ -13,11 +13,11 @@ export const feedTimes = {
   /** Interval for reading the node's counters if metrics are sent to a server. */
   pollMs: 2_000,
   /**
-   * Interval for reading them if there are only dumps. Each reading wakes both threads, and a dump
-   * needs just one per interval.
+   * Interval for reading the counters if there is no metrics server. It is longer, because each reading wakes both
+   * threads.
    */
   restfulPollMs: metricTimes.intervalMs,
-  /** A member that comes back within this time counts as flapping. The time is Serf's. */
+  /** A failed member that comes back within this time counts as flapping, as in Serf. */
   flapMs: 60_000,
 } as const;
 
@@ -43,7 +43,7 @@ function countNamed(metrics: Metrics, what: string, name: string): void {
 }
 
 function feedMembers(node: Fed, metrics: Metrics): Subscription {
-  /** When the members that are failed now did so, by name. */
+  /** The time at which each currently failed member failed. */
   const failedAt = new Map<string, number>();
   for (const { status } of node.members.values()) {
     if (status === 'alive') metrics.count('serf.member.join');

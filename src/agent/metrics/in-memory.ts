@@ -27,7 +27,7 @@ export class InMemory {
   /** Oldest first. */
   readonly #intervals: Interval[] = [];
 
-  /** Only a dump calls `fullName`, because joining texts costs more than counting. */
+  /** `fullName` is called only for a dump, because building strings costs more than counting. */
   constructor(now: () => number, fullName: FullName = (_, name) => name) {
     this.#now = now;
     this.#fullName = fullName;
@@ -51,7 +51,7 @@ export class InMemory {
     known.updatedAt = now;
   }
 
-  /** The completed intervals, in the format of Go's library. */
+  /** Formats the completed intervals as the go-metrics library does. */
   dump(): string {
     const current = this.#current(this.#now());
     return this.#intervals
@@ -115,7 +115,7 @@ function deviationOf({ count, sum, sumOfSquares }: Aggregate): number {
   return Math.sqrt(spread / (count * (count - 1)));
 }
 
-/** `2024-05-01 10:00:00 +0000 UTC`. */
+/** Formats a time like `2024-05-01 10:00:00 +0000 UTC`. */
 function goTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} +0000 UTC`;
 }

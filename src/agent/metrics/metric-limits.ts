@@ -1,18 +1,15 @@
 /** The limits and intervals of metrics. */
 
 export const metricLimits = {
-  /** Lines that wait for a sink. Further ones are dropped, as by Serf's agent. */
+  /** Maximum number of lines that wait to be sent. Further lines are dropped, as in Serf. */
   linesWaitingMax: 4096,
-  /** Size of a packet to statsd. */
+  /** Maximum size of a packet to statsd. */
   packetBytesMax: 1400,
-  /** Bytes that statsite has not read yet. Beyond this, further lines are dropped. */
+  /** Maximum number of bytes that statsite has not read yet. Beyond this, new lines are dropped. */
   statsiteUnsentBytesMax: 1024 * 1024,
-  /**
-   * Names that are kept in one interval. Further ones are dropped, because names contain those of
-   * events, which any member can choose.
-   */
+  /** Maximum number of metric names in one interval. Names include event names, which any member can choose. */
   metricNamesMax: 4096,
-  /** Intervals kept for a dump. */
+  /** Maximum number of intervals that are kept for a dump. */
   intervalsMax: 6,
 } as const;
 
@@ -22,9 +19,9 @@ export const metricTimes = {
   flushMs: 100,
   /** Delay before reconnecting to a sink. */
   retryMs: 5_000,
-  /** The loss of a connection that lasted longer than this is logged again. */
+  /** If a connection has worked for this long, its next failure is logged again. */
   complainAgainMs: 60_000,
-  /** Time limits for connecting, and for sending the last lines at the end. */
+  /** Timeouts for connecting, and for sending the last lines at shutdown. */
   connectMs: 5_000,
   closeMs: 500,
 } as const;

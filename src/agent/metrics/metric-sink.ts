@@ -1,22 +1,19 @@
 /** Sends lines to one metrics server several times a second, and reconnects after failures. */
 
-import type { MetricAddress, MetricCarrier, OpenCarrier } from './carrier.ts';
+import type { MetricAddress, MetricConnection, OpenConnection } from './connection.ts';
 import { metricLimits, metricTimes } from './metric-limits.ts';
 
 export interface MetricSinkOptions {
-  readonly open: OpenCarrier;
+  readonly open: OpenConnection;
   readonly address: MetricAddress;
-  /**
-   * Called when a connection fails: the first time, and again after a connection that had lasted
-   * for a while.
-   */
-  readonly complain: (error: Error) => void;
+  /** Called at the first connection failure, and again when a long-lived connection fails. */
+  readonly complain: (error: unknown) => void;
 }
 
 export class MetricSink {
   readonly #options: MetricSinkOptions;
   #lines: string[] = [];
-  #carrier: MetricCarrier | undefined;
+  #connection: MetricConnection | undefined;
   readonly #flushing: NodeJS.Timeout;
   #retry: NodeJS.Timeout | undefined;
   #openedAt = Infinity;
@@ -45,41 +42,40 @@ export class MetricSink {
     clearTimeout(this.#retry);
     if (this.#retry === undefined) await this.#opened;
     this.#flush();
-    await this.#carrier?.close();
+    await this.#connection?.close();
   }
 
   async #open(): Promise<void> {
     this.#retry = undefined;
     let isBroken = false;
-    const failed = (error: Error): void => {
+    const failed = (error: unknown): void => {
       if (isBroken) return;
       isBroken = true;
       this.#fail(error);
     };
     try {
-      this.#carrier = await this.#options.open(this.#options.address, failed);
+      this.#connection = await this.#options.open(this.#options.address, failed);
       this.#openedAt = performance.now();
     } catch (error) {
-      failed(error instanceof Error ? error : new Error(String(error)));
+      failed(error);
     }
   }
 
   #flush(): void {
     const lines = this.#lines;
-    if (this.#carrier === undefined || lines.length === 0) return;
+    if (this.#connection === undefined || lines.length === 0) return;
     this.#lines = [];
-    this.#carrier.send(lines);
+    this.#connection.send(lines);
   }
 
-  #fail(error: Error): void {
-    const carrier = this.#carrier;
-    this.#carrier = undefined;
+  #fail(error: unknown): void {
+    const connection = this.#connection;
+    this.#connection = undefined;
     this.#lines = [];
     // `close` never rejects.
-    if (carrier !== undefined && !this.#isClosed) void carrier.close();
+    if (connection !== undefined && !this.#isClosed) void connection.close();
     if (this.#isClosed) return;
-    // UDP reports a missing server only after a packet was sent, so that each new connection seems
-    // to work at first. Only its first failure is logged.
+    // With UDP, every reconnect seems to work until a packet is sent. Do not log each of these failures.
     const isNew = performance.now() - this.#openedAt > metricTimes.complainAgainMs;
     if (isNew || !this.#hasComplained) this.#options.complain(error);
     this.#hasComplained = true;

@@ -1,16 +1,17 @@
 /** The metrics of an agent. They have Serf's names, and go to the servers that Serf's agent supports. */
 
+import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import type { Metrics, MetricsOptions } from '../agent-parts.ts';
-import type { MetricAddress, OpenCarrier } from './carrier.ts';
-import { openStatsd, openStatsite } from './carrier.ts';
+import type { MetricAddress, OpenConnection } from './connection.ts';
+import { openStatsd, openStatsite } from './connection.ts';
 import { InMemory } from './in-memory.ts';
 import type { MetricKind } from './metric-line.ts';
 import { metricLine } from './metric-line.ts';
 import { MetricSink } from './metric-sink.ts';
 
-/** Precedes every name. It equals Serf's, so that existing dashboards keep working. */
+/** The prefix of every metric name. It is Serf's, so that existing dashboards keep working. */
 const prefix = 'serf-agent';
 
 /**
@@ -43,8 +44,7 @@ class RunningMetrics implements Metrics {
     this.#memory = new InMemory(now, (kind, name) => this.#fullName(kind, name));
     this.#sinks = sinks;
     this.isSent = sinks.length > 0;
-    // Gauges contain the host name, because those of several hosts would overwrite each other at
-    // the server.
+    // Gauge names contain the host name. Otherwise the gauges of several hosts would overwrite each other.
     this.#gaugePrefix = this.isSent ? `${prefix}.${hostName}` : prefix;
   }
 
@@ -84,11 +84,11 @@ class RunningMetrics implements Metrics {
 function sinkTo(
   name: string,
   address: MetricAddress,
-  open: OpenCarrier,
+  open: OpenConnection,
   { logger }: MetricsOptions,
 ): MetricSink {
-  const complain = (error: Error): void => {
-    const text = `Error connecting to ${name}! Err: ${error.message}. Trying again until it works`;
+  const complain = (error: unknown): void => {
+    const text = `Error connecting to ${name}! Err: ${errorMessage(error)}. Trying again until it works`;
     logger.error({ component: 'agent' }, text);
   };
   return new MetricSink({ open, address, complain });

@@ -40,7 +40,7 @@ const counters: Readonly<Record<string, (stats: NodeStats) => number>> = {
   'serf.coordinate.zero-rtt': ({ measures }) => measures.zeroRoundTrips,
 };
 
-/** Series of values, of which each value is reported once. */
+/** Series of samples. Each sample is reported once. */
 const samplers: Readonly<Record<string, (stats: NodeStats) => Samples | undefined>> = {
   'memberlist.probeNode': ({ measures }) => measures.probeMs,
   'memberlist.gossip': ({ measures }) => measures.gossipMs,

@@ -346,7 +346,9 @@ describe.concurrent('a reload', () => {
 describe.concurrent('an agent that is started with a word that is no flag', () => {
   it('says that this and what follows is not looked at', async () => {
     await using agent = await startOurAgent({ name: 'a', flags: ['now', '-node=b'] });
-    expect(agent.text).toMatch(/^==> 'now' is no flag: it is not looked at, nor is what follows/m);
+    expect(agent.text).toMatch(
+      /^==> 'now' is not a flag\. It and all later arguments are ignored/m,
+    );
     expect(Object.keys(await agent.view())).toEqual(['a']);
   });
 });

@@ -191,9 +191,9 @@ describe('syslog', () => {
       'an unknown facility',
       { syslogFacility: 'LOCAL8' },
       {},
-      /no facility 'LOCAL8'.*Take one of KERN/,
+      /no facility 'LOCAL8'.*Use one of KERN/,
     ],
-    ['a machine without syslog', {}, { sockets: ['/nowhere/log'] }, /nobody takes syslog/],
+    ['a machine without syslog', {}, { sockets: ['/nowhere/log'] }, /there is no syslog/],
     ['a machine without logger', {}, { command: ['/nowhere/logger'] as const }, /cannot be run/],
   ])('says what to do about %s', async (_what, changed, system, message) => {
     await using at = await machine();

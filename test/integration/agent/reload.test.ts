@@ -110,7 +110,7 @@ describe.concurrent('a reload', () => {
     await using agent = await startOurAgent({ config });
     await agent.configureText('{ "tags": { "role": "db" }, ');
     agent.signal('SIGHUP');
-    await agent.says(/^==> Failed to reload configs: .*agent\.json: this is no JSON/m);
+    await agent.says(/^==> Failed to reload configs: .*agent\.json: this is not valid JSON/m);
     expect((await agent.view())[agent.name]?.tags).toMatchObject({ role: 'web' });
     expect(await health(agent, 'web')).toHaveLength(1);
     await reload(agent, { ...config, tags: { role: 'db' } });

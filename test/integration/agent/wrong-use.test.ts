@@ -50,7 +50,7 @@ describe.concurrent('the command line', () => {
     ['membres', 127, /unknown command 'membres'\n\(Did you mean members\?\)/],
     ['members -bogus', 1, /unknown option '--bogus'\nAdd --help for the flags/],
     ['query -timeout=soon x', 1, /"soon" for flag -timeout: give a duration, such as 500ms/],
-    ['join', 1, /At least one address.*\nIts flags and examples: folkmoot join --help/],
+    ['join', 1, /At least one address.*\nFor flags and examples, run: folkmoot join --help/],
     ['completion tcsh', 1, /Say which shell: bash, zsh or fish/],
     ['members -rpc-addr=a:b:c', 1, /'a:b:c' is no RPC address: give host:port, such as/],
     ['members -rpc-addr=no-such-host.invalid:7373', 1, /ENOTFOUND.*Check that an agent runs/],

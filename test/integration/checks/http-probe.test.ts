@@ -218,7 +218,7 @@ describe('an HTTP check', () => {
     await using server = await listening(tcp);
     const outcome = await runHttpProbe(probe(server.port), signal);
     expect(outcome.status).toBe('critical');
-    expect(outcome.output).toContain('no answer of HTTP: SSH-2.0-OpenSSH_9.6');
+    expect(outcome.output).toContain('not a valid HTTP response: SSH-2.0-OpenSSH_9.6');
   });
 });
 

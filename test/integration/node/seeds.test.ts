@@ -121,7 +121,7 @@ describe.concurrent('an agent', () => {
     const agent = crew.add(await startOurAgent({ config }));
     await agent.says('Join completed. Synced with 1 initial agents');
     expect(agent.text).toMatch(/\[ERR\].*no seed provider "aws".*exec=COMMAND/);
-    expect(agent.text).toContain("'no address' is no address to join");
+    expect(agent.text).toContain("'no address' is not a valid address");
     expect(agent.text).not.toContain('hush');
     const main = fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url));
     const args = [main, 'doctor', `-rpc-addr=${agent.rpcAddress}`];

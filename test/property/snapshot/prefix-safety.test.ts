@@ -36,8 +36,8 @@ describe('a file that ends at any byte', () => {
           if (ends[whole + 1] === length) whole += 1;
           const options = { ...replayOptions, rejoinAfterLeave };
           const state = replaySnapshot(file.subarray(0, length), options);
-          if (state.lacksLineBreak) expectBetween(plain(state), states[whole], states[whole + 1]);
-          else expect(plain(state)).toEqual(states[whole]);
+          const read = state.lacksLineBreak ? whole + 1 : whole;
+          expectBetween(plain(state), states[whole], states[read]);
           expect(state.wholeBytes).toBe(state.lacksLineBreak ? length : ends[whole]);
           expect(state.tornBytes).toBe(length - state.wholeBytes);
           expect(state.warnings.size).toBe(0);

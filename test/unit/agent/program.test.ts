@@ -97,7 +97,7 @@ describe('the command line', () => {
     ['membres', 'Did you mean members?'],
     ['-bogus', "unknown option '-bogus'"],
     ['help stop', "unknown command 'stop'"],
-    ['stop --help', 'Those that there are: folkmoot --help'],
+    ['stop --help', 'For a list of commands, run: folkmoot --help'],
   ])('ends with 127 and a reason where there is no such subcommand: `%s`', async (line, reason) => {
     const { exitCode, out, err } = await run(line);
     expect({ exitCode, out }).toEqual({ exitCode: 127, out: '' });

@@ -70,8 +70,8 @@ describe('an answer whose body is cut off', () => {
 
 describe('what is not an answer', () => {
   it.each([
-    ['SSH-2.0-OpenSSH_9.6\r\n', 'no answer of HTTP: SSH-2.0-OpenSSH_9.6'],
-    ['HTTP/1.1 OK\r\n\r\n', 'no answer of HTTP'],
+    ['SSH-2.0-OpenSSH_9.6\r\n', 'not a valid HTTP response: SSH-2.0-OpenSSH_9.6'],
+    ['HTTP/1.1 OK\r\n\r\n', 'not a valid HTTP response'],
     ['', 'closed: no answer'],
     ['HTTP/1.1 200 OK\r\nServer: x\r\n', 'closed: status 200, but the rest is missing'],
     ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nok\r\n', 'a chunk without its size'],

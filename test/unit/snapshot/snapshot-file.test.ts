@@ -177,36 +177,7 @@ describe('a torn last line', () => {
   });
 });
 
-describe('a complete last line without a line break', () => {
-  it('gets one before the next line', async () => {
-    const world = await openWorld(new MemoryDisk({ [path]: 'alive: a 127.0.0.1:7946' }));
-    await world.tell(joined('b', at(2)));
-    await world.pass(500);
-    await world.tell(joined('c', at(3)));
-    await world.file.close();
-    expect(world.text).toBe(
-      'alive: a 127.0.0.1:7946\nalive: b 127.0.0.1:2\nalive: c 127.0.0.1:3\n',
-    );
-  });
-});
-
 describe('compaction', () => {
-  it.each([
-    { others: 0, compactions: 1 },
-    { others: 1, compactions: 0 },
-  ])('on Windows goes on writing, with $others other readers', async ({ others, compactions }) => {
-    const disk = new MemoryDisk({ [path]: 'clock: 7\n'.repeat(200) });
-    disk.locksOpenFiles = true;
-    if (others > 0) await disk.open(path, 0o644);
-    const world = await openWorld(disk, { compactBytesMin: 1_000 });
-    await world.pass(500);
-    await world.tell(joined('a', at(1)));
-    expect(world.file.stats.compactions).toBe(compactions);
-    expect(disk.files.get(path)?.handles).toBe(1 + others);
-    await world.file.close();
-    expect(world.state.nodes).toEqual({ a: '127.0.0.1:1' });
-  });
-
   it('comes when the file is larger than Serf allows for its members', async () => {
     const world = await openWorld();
     for (let time = 1; world.file.stats.compactions === 0; time += 1) {

@@ -10,6 +10,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 
 import { loadTagsFile } from '../../../src/agent/daemon/tags-file.ts';
 import { readConfigFiles } from '../../../src/agent/config/config-files.ts';
+import { parseTls } from '../../../src/registry/tls-input.ts';
 import { jsonDepthMax, parseJson } from '../../../src/system/parse-json.ts';
 import { decodeText, readTextFile } from '../../../src/system/read-text.ts';
 import { loadKeyringFile, saveKeyringFile } from '../../../src/workers/keyring-file.ts';
@@ -58,7 +59,7 @@ describe('a file that is no Unicode', () => {
   it('is refused by the line that shows it', async () => {
     writeFileSync(path, Buffer.from('{\n  "tags": { "town": "Köln" }\n}', 'latin1'));
     await expect(readConfigFiles([path])).rejects.toThrow(/not saved as UTF-8: line 2 has/);
-    expect(() => decodeText(utf16('{}').subarray(0, 5))).toThrow(/cut off, or no UTF-16LE/);
+    expect(() => decodeText(utf16('{}').subarray(0, 5))).toThrow(/cut off, or not valid UTF-16LE/);
   });
 });
 
@@ -132,4 +133,15 @@ it("saving a file leaves the user's PATH.new alone", () => {
   writeFileSync(`${path}.new`, 'the next keys');
   saveKeyringFile(path, [new Uint8Array(16)]);
   expect(readTextFile(`${path}.new`, 100)).toBe('the next keys');
+});
+
+it('comments are not looked for in a very large text, because that takes too much memory', () => {
+  const text = (length: number): string => `// a note\n"${'x'.repeat(length)}"`;
+  expect(parseJson(text(10))).toHaveLength(10);
+  expect(() => parseJson(text(5_000_000))).toThrow("Unexpected token '/' in line 1");
+});
+
+it('a certificate file that is not PEM is refused as such', () => {
+  const der = Uint8Array.of(0x30, 0x82, 0x01, 0x0a);
+  expect(() => parseTls('tls', { ca: der })).toThrow('The file must be in PEM');
 });

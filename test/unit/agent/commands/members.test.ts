@@ -105,8 +105,8 @@ describe('members', () => {
   it.each([
     ['-format=xml', 'Encoding error: Invalid output format "xml"'],
     ['-tag=foo', "Error: Invalid tag: 'foo'"],
-    ['-name=(', "-name: '(' is no regular expression"],
-    ['-tag a=(', "-tag a: '(' is no regular expression"],
+    ['-name=(', "-name: '(' is not a valid regular expression"],
+    ['-tag a=(', "-tag a: '(' is not a valid regular expression"],
   ])('refuses `%s` with a reason', async (flags, reason) => {
     const { exitCode, out, err } = await cli.run(`members ${flags}`);
     expect({ exitCode, out }).toEqual({ exitCode: 1, out: '' });

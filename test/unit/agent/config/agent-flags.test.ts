@@ -78,7 +78,7 @@ describe('flags', () => {
 
   // Go: TestAgent_UnmarshalTagsError
   it.each([
-    [['-bogus'], /-bogus: there is no such flag\. Those that there are: folkmoot agent --help/],
+    [['-bogus'], /-bogus: there is no such flag\. For a list, run: folkmoot agent --help/],
     [
       ['-rpc-auth=x'],
       /set this in a file, as rpc_auth, or in the environment, as FOLKMOOT_RPC_AUTH/,
@@ -86,13 +86,13 @@ describe('flags', () => {
     [['-encrypt-key=x'], /-encrypt-key: there is no such flag\. Did you mean -encrypt\?/],
     [['-advertize=x'], /Did you mean -advertise\?/],
     [['-node'], /-node: it needs a value: -node=…/],
-    [['-tag=x'], /-tag: 'x' is no tag\. Write it as key=value/],
-    [['-tag=='], /is no tag/],
-    [['-tag==x'], /is no tag/],
-    [['-tag='], /is no tag/],
+    [['-tag=x'], /-tag: 'x' is not a tag\. Write it as key=value/],
+    [['-tag=='], /is not a tag/],
+    [['-tag==x'], /is not a tag/],
+    [['-tag='], /is not a tag/],
     [['-protocol=five'], /"five" is not a whole number/],
     [['-replay=maybe'], /"maybe" is neither true nor false/],
-    [['-retry-interval=30'], /"30" is no duration/],
+    [['-retry-interval=30'], /"30" is not a duration/],
   ])('%j are refused', (args, text) => {
     expect(() => parseAgentFlags(args)).toThrow(text);
   });
@@ -159,7 +159,9 @@ describe('the environment', () => {
 
   it('names the variable that is not valid', () => {
     expect(() => read({ FOLKMOOT_PROTOCOL: 'x' })).toThrow(/^FOLKMOOT_PROTOCOL: "x" is not a/);
-    expect(() => read({ FOLKMOOT_SERVICES: '[' })).toThrow(/^FOLKMOOT_SERVICES: this is no JSON/);
+    expect(() => read({ FOLKMOOT_SERVICES: '[' })).toThrow(
+      /^FOLKMOOT_SERVICES: this is not valid JSON/,
+    );
     expect(() => read({ FOLKMOOT_REGISTRY: '2' })).toThrow(/^FOLKMOOT_REGISTRY: "2" is neither/);
   });
 

@@ -65,7 +65,7 @@ describe("Consul's files", () => {
     [{ service: { name: 'web', port: 65_536 } }, /^a\.json: .*web: .*port/],
     [{ service: { name: 'web', port: '80' } }, /web: Port has the type string, and has to be int$/],
     [{ service: { port: 80 } }, /^a\.json: service: Missing service name/],
-    [{ service: { name: 'db' } }, /^z\.json: there are two of the id 'db'/],
+    [{ service: { name: 'db' } }, /^z\.json: two services have the id 'db'/],
     [{ check: { name: 'c', ttl: '1m', service_id: 'x' } }, /^a\.json: checks: c: .* the id 'x'/],
   ])('with %j get a message that names the file and the cause', async (file, text) => {
     const files = { 'a.json': file, 'z.json': { service: { name: 'db' } } };

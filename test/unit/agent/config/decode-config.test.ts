@@ -69,15 +69,15 @@ describe('a file of configuration', () => {
   });
 
   it.each([
-    [{ node_name: 7 }, /a\.json: node_name: 7 is not a text/],
+    [{ node_name: 7 }, /a\.json: node_name: 7 is not a string/],
     [{ protocol: '5' }, /"5" is not a whole number/],
     [{ protocol: 5.5 }, /5\.5 is not a whole number/],
     [{ leave_on_terminate: 'yes' }, /"yes" is not true or false/],
-    [{ retry_interval: 'abc' }, /"abc" is no duration\. Write it as 30s/],
+    [{ retry_interval: 'abc' }, /"abc" is not a duration\. Write it as 30s/],
     [{ retry_interval: 30 }, /30 is not a duration such as "30s"/],
-    [{ start_join: 'a' }, /"a" is not a list of texts/],
-    [{ retry_join: 'exec=peers --token x' }, /retry_join: this is not a list of texts/],
-    [{ tags: { a: 1 } }, /tags\.a: 1 is not a text/],
+    [{ start_join: 'a' }, /"a" is not an array of strings/],
+    [{ retry_join: 'exec=peers --token x' }, /retry_join: this is not an array of strings/],
+    [{ tags: { a: 1 } }, /tags\.a: 1 is not a string/],
     [{ mdns: { ipv4: true } }, /unknown key ipv4\. There are interface/],
     [{ services: ['web'] }, /is not a list of services/],
     [[], /a configuration is one JSON object/],
@@ -95,9 +95,9 @@ describe('a file of configuration', () => {
       }
       return '';
     };
-    expect(failure('{"encrypt_key": ["hunter2"]}')).toMatch(/encrypt_key: this is not a text/);
+    expect(failure('{"encrypt_key": ["hunter2"]}')).toMatch(/encrypt_key: this is not a string/);
     expect(failure('{"encrypt_key": ["hunter2"]}')).not.toContain('hunter2');
-    expect(failure('{"rpc_auth": "hunter2" x}')).toMatch(/this is no JSON/);
+    expect(failure('{"rpc_auth": "hunter2" x}')).toMatch(/this is not valid JSON/);
     expect(failure('{"rpc_auth": "hunter2" x}')).not.toContain('hunter2');
     expect(failure('{"rpc_auth": hunter2}')).not.toContain('hunter2');
   });

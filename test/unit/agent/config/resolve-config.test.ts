@@ -244,7 +244,7 @@ describe('what Serf reads and does not do', () => {
     await expect(resolve({ validateNodeNames, nodeName: 'a b' })).rejects.toMatchObject({
       code: 'ERR_OPTION',
       message: expect.stringMatching(
-        /^a\.json: node_name: .*invalid characters: 'a b'\. Take letters.*or drop a\.json: validate_node_names/,
+        /^a\.json: node_name: .*invalid characters: 'a b'\. Use letters.*or drop a\.json: validate_node_names/,
       ) as string,
     });
   });
@@ -263,10 +263,13 @@ const services = (service: object): AgentConfig => ({ services: [service as Serv
 
 describe('a configuration that is not possible', () => {
   it.each<[AgentConfig, RegExp]>([
-    [{ bind: 'a:b:c' }, /^a\.json: bind: 'a:b:c' is no address\. Write it as 10\.0\.0\.1:7946/],
+    [
+      { bind: 'a:b:c' },
+      /^a\.json: bind: 'a:b:c' is not a valid address\. Write it as 10\.0\.0\.1:7946/,
+    ],
     [{ bind: 'nowhere.example' }, /the host 'nowhere\.example' is unknown \(ENOTFOUND\)\. Give an/],
-    [{ bind: '127.0.0.1:70000' }, /is no address/],
-    [{ advertise: ':55' }, /^a\.json: advertise: ':55' is no address/],
+    [{ bind: '127.0.0.1:70000' }, /is not a valid address/],
+    [{ advertise: ':55' }, /^a\.json: advertise: ':55' is not a valid address/],
     [{ interface: 'eth9' }, /there is no network interface 'eth9'\. There are: lo, eth0, dummy/],
     [{ interface: 'dummy' }, /Failed to find usable address for interface 'dummy'/],
     [{ interface: 'lo', bind: '10.0.0.5' }, /Interface 'lo' has no '10\.0\.0\.5' address/],
@@ -291,7 +294,7 @@ describe('a configuration that is not possible', () => {
     [{ handlerConcurrency: 257 }, /257 is not possible\. Give 1 to 256/],
     [{ mdnsInterface: 'eth0' }, /An mDNS interface is of use with -discover only/],
     [{ dnsTtlMs: -5_000 }, /^a\.json: dns_ttl: -5000ms is not possible\. Give 0s to 24h0m0s/],
-    [{ startJoin: ['', 'a:b:c'] }, /^a\.json: start_join: '' is no address to join\. Write it as/],
+    [{ startJoin: ['', 'a:b:c'] }, /^a\.json: start_join: '' is not a valid address\. Write it as/],
     [services({ Service: 'web', port: 80 }), /services: number 1: .* Did you mean 'service'\?/],
     [services({ service: 'web', port: '80' }), /services: web: Option port is not valid: '80'/],
     [{ discover: 'c', mdns: { disableIpv4: true, disableIpv6: true } }, /both disabled/],

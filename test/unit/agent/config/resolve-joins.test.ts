@@ -16,8 +16,8 @@ describe('addresses to join', () => {
     const { join, warnings } = await resolve({ startJoin: ['a', ''], retryJoin: ['a b'] });
     expect(join).toMatchObject({ start: ['a', ''], retry: [], hasRetry: true });
     expect(warnings).toEqual([
-      "a.json: start_join: '' is no address to join: it is passed over.",
-      "a.json: retry_join: 'a b' is no address to join: it is passed over.",
+      "a.json: start_join: '' is not a valid address, and is skipped.",
+      "a.json: retry_join: 'a b' is not a valid address, and is skipped.",
     ]);
   });
 });

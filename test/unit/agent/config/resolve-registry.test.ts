@@ -26,7 +26,7 @@ describe('the registry', () => {
     [{ services: [{ service: 'web', port: 80, checks: [{ tcp: 'x' }] }] }, /checks\[0\]\.tcp/],
     [
       { services: Array.from({ length: 2 }, () => ({ service: 'web', port: 80 })) },
-      /two of the id/,
+      /two services have the id/,
     ],
     [
       {

@@ -123,6 +123,6 @@ describe('declared services', () => {
 
   it('are not two of one id', async () => {
     const services = new DeclaredServices(new FakeRegistry(), '');
-    await expect(follow(services, [log, log])).rejects.toThrow("two of the id 'log'");
+    await expect(follow(services, [log, log])).rejects.toThrow("two services have the id 'log'");
   });
 });

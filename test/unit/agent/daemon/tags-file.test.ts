@@ -65,9 +65,9 @@ describe('a tags file', () => {
   });
 
   it.each([
-    ['[]', /it is no JSON object of texts/],
-    ['{', /it is no JSON \(Expected property name or '}' in line 1\)/],
-    ['{"a": 1}', /the tag a is no text/],
+    ['[]', /it is not a JSON object of strings/],
+    ['{', /it is not valid JSON \(Expected property name or '}' in line 1\)/],
+    ['{"a": 1}', /the tag a is not a string/],
     [' '.repeat(tagsFileBytesMax + 1), /bytes, at most \d+ are read/],
   ])('that holds something else is refused', async (text, reason) => {
     await writeFile(path, text);

@@ -3,8 +3,10 @@
 import { Buffer } from 'node:buffer';
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
 import { connect } from 'node:net';
 
+import { within } from '../../system/within.ts';
 import { metricLimits, metricTimes } from './metric-limits.ts';
 
 export interface MetricAddress {
@@ -13,31 +15,26 @@ export interface MetricAddress {
 }
 
 /** An open connection to a server. */
-export interface MetricCarrier {
+export interface MetricConnection {
   /** Never blocks: lines beyond the limit are dropped. */
   send(lines: readonly string[]): void;
-  /** Sends the lines in progress, for at most `closeMs`. Never rejects. */
+  /** Waits at most `closeMs` for unsent lines, and closes the connection. Never rejects. */
   close(): Promise<void>;
 }
 
 /** Opens a connection, or rejects. `failed` is called if the connection breaks later. */
-export type OpenCarrier = (
+export type OpenConnection = (
   address: MetricAddress,
   failed: (error: Error) => void,
-) => Promise<MetricCarrier>;
+) => Promise<MetricConnection>;
 
 /** Sends UDP packets, each with several lines. */
-export const openStatsd: OpenCarrier = async ({ host, port }, failed) => {
+export const openStatsd: OpenConnection = async ({ host, port }, failed) => {
   const { address, family } = await lookup(host);
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4').unref();
-  await new Promise<void>((resolve, reject) => {
-    socket.once('error', reject);
-    socket.connect(port, address, () => {
-      socket.off('error', reject);
-      resolve();
-    });
-  });
-  // The response to an earlier packet reports that nothing listens at the port.
+  socket.connect(port, address);
+  await once(socket, 'connect');
+  // If nothing listens at the port, an error arrives after a packet has been sent.
   socket.on('error', failed);
   let sending = 0;
   let drained = (): void => undefined;
@@ -52,31 +49,19 @@ export const openStatsd: OpenCarrier = async ({ host, port }, failed) => {
       }
     },
     close: async () => {
-      if (sending > 0) {
-        await within(
-          metricTimes.closeMs,
-          new Promise((resolve) => {
-            drained = () => resolve();
-          }),
-        );
-      }
+      const sent = new Promise<void>((resolve) => (drained = resolve));
+      if (sending > 0) await within(metricTimes.closeMs, sent);
       socket.close();
     },
   };
 };
 
 /** Sends lines over a TCP stream. */
-export const openStatsite: OpenCarrier = async ({ host, port }, failed) => {
+export const openStatsite: OpenConnection = async ({ host, port }, failed) => {
   const socket = connect({ host, port, timeout: metricTimes.connectMs });
   socket.unref();
-  await new Promise<void>((resolve, reject) => {
-    socket.once('timeout', () => socket.destroy(new Error('no answer')));
-    socket.once('error', reject);
-    socket.once('connect', () => {
-      socket.off('error', reject);
-      resolve();
-    });
-  });
+  socket.once('timeout', () => socket.destroy(new Error('no answer')));
+  await once(socket, 'connect');
   socket.setTimeout(0);
   let reason = new Error('the connection was closed');
   socket.on('error', (error) => {
@@ -92,7 +77,7 @@ export const openStatsite: OpenCarrier = async ({ host, port }, failed) => {
     },
     close: async () => {
       socket.ref();
-      await within(metricTimes.closeMs, new Promise((resolve) => socket.end(() => resolve())));
+      await within(metricTimes.closeMs, new Promise<void>((resolve) => socket.end(resolve)));
       socket.destroy();
     },
   };
@@ -110,13 +95,4 @@ function packetsOf(lines: readonly string[]): readonly string[] {
     packet += line;
   }
   return packet === '' ? packets : [...packets, packet];
-}
-
-async function within(ms: number, done: Promise<void>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const over = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, ms);
-  });
-  await Promise.race([done, over]);
-  clearTimeout(timer);
 }
