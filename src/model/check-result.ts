@@ -59,12 +59,12 @@ function judgeWord(said: unknown): CheckJudgement {
   if (said === false) return { status: 'critical', output: '' };
   // Any other string describes the problem.
   if (typeof said === 'string' && said !== '') return { status: 'critical', output: said };
-  const what = said === '' ? 'an empty text' : shown(said);
+  const what = said === '' ? 'an empty string' : shown(said);
   const remedy =
-    "Return nothing, true or 'passing' if all is well, else a text that says what is not.";
+    "Return nothing, true or 'passing' if all is well, or a string that describes the problem.";
   return {
     status: 'critical',
-    output: `The check returned ${what}, which is no status. ${remedy}`,
+    output: `The check returned ${what}, which is not a status. ${remedy}`,
   };
 }
 

@@ -186,6 +186,8 @@ export function isJoinable(text: string): boolean {
  * valid, it returns all of them, so that `join` reports the error.
  */
 export function joinable(texts: readonly string[]): readonly string[] {
+  // `join` refuses an array this long, and parsing it first would block the process.
+  if (texts.length > joinAddressesMax) return texts;
   const addresses = texts.filter(isJoinable);
   return addresses.length === 0 ? texts : addresses;
 }

@@ -64,7 +64,7 @@ function remedyFor(publicIps: readonly string[]): string {
   const [first] = publicIps;
   if (first === undefined) {
     return (
-      "Set the option advertise to the address by which they do (for example '203.0.113.7:7946'), or bind " +
+      "Set the option advertise to the address at which other members reach this node (for example '203.0.113.7:7946'), or bind " +
       "to '127.0.0.1:7946' for members on this machine alone."
     );
   }

@@ -17,7 +17,7 @@ export function keepGoneMembers(parts: NodeParts): void {
   const send = async (name: string, forMs: number): Promise<void> => {
     sending += 1;
     await parts.commands.run({ kind: 'keep-gone', name, forMs }).catch((error: unknown) => {
-      const text = 'a member that is gone is kept for the usual time';
+      const text = 'the result of reconnectTimeoutMs could not be applied, so the default applies';
       parts.options.logger.debug({ member: name, err: error }, text);
     });
     sending -= 1;

@@ -17,10 +17,9 @@ import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
 /**
- * What the runtime reports about services and about itself. Each report is emitted in the tick in which it
- * arrives: after the facts that precede it, and before the replies to the commands that caused it. All
- * streams complete at shutdown. While the thread is being restarted nothing is emitted; earlier reports
- * remain valid, and later ones continue from them.
+ * The runtime's reports for the registry. Each report is emitted after the facts that precede it, and before the reply
+ * to the command that caused it. Nothing is emitted while the thread is restarting, and earlier reports stay valid
+ * afterwards. All streams complete at shutdown.
  */
 export interface RegistryFeed {
   /** The name of a member whose record just changed, before `member$` and `suspicion$` emit the change. */
@@ -30,25 +29,28 @@ export interface RegistryFeed {
   readonly catalogue$: Observable<readonly OwnerDelta[]>;
   readonly expired$: Observable<Expiry>;
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
-  /** Emits when the thread has been restarted: its new registrar knows no registrations. */
+  /** Emits when the thread has restarted, and so has lost all registrations. */
   readonly restored$: Observable<void>;
-  /** Runs function checks; while it is not set, they are critical. */
+  /** Runs a check function. While this is not set, such checks are critical. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
-/** How far the first search for the cluster has come. `tried`: each seed was dialled once. `met`: another member is known. */
+/**
+ * The progress of the first search. After `tried`, each seed has been dialled once. After `met`, another member is
+ * known.
+ */
 export type SeedStage = 'searching' | 'tried' | 'met';
 
-/** What finds the node's cluster. */
+/** Searches for the node's cluster at its seeds. */
 export interface NodeSeeder {
   readonly stats: readonly SeedStats[];
   /** Whether this node's own address is among its seeds, so that it may be the first of its cluster. */
   readonly isListed: boolean;
   /** Emits the name of a source whenever a member has answered at one of its addresses. */
   readonly joined$: Observable<string>;
-  /** Begins to search, by the node's own sources and these. Only a deferred search needs this call. */
+  /** Starts a deferred search, with the node's own sources and `more`. Other searches start automatically. */
   start(more?: readonly SeedSource[]): void;
-  /** Resolves when the search has come at least so far, or has ended. */
+  /** Resolves when the search has reached at least this stage, or has ended. */
   reached(stage: Exclude<SeedStage, 'searching'>): Promise<SeedStage>;
   close(): void;
 }
@@ -57,9 +59,8 @@ export interface NodeInternals {
   readonly log: NodeLogger;
   readonly commands: Commander;
   /**
-   * `openCatalogue` and `registrar` keep the process alive until they are answered, and reject if the node
-   * ends first. `ref` keeps the process alive until `unref` has been called as often, independently of the
-   * user's own calls of `node.ref()` and `node.unref()`.
+   * `openCatalogue` and `registrar` keep the process alive until they settle, and reject if the node ends first. Each
+   * `ref` keeps the process alive until a matching `unref`, regardless of the user's `node.unref()`.
    */
   readonly runtime: Pick<
     Runtime,
@@ -69,19 +70,19 @@ export interface NodeInternals {
   readonly timing: ProtocolTiming;
   readonly readiness: Readiness;
   readonly seeder: NodeSeeder;
-  /** What `stop` and disposal wait for before the node leaves. All of it runs at once. */
+  /** The work that `stop` and disposal run, in parallel, before the node leaves. */
   readonly beforeLeave: Set<BeforeLeave>;
-  /** What a join that reached somebody waits for before it resolves. */
+  /** Awaited after a successful join, before `join` resolves. */
   afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
   /** When the node was created, by `processNow`. */
   readonly startedAt: number;
-  /** What this process appends to the ids of its services, if it shares the node with others. */
+  /** The suffix of this process's service ids, if several processes share the node. */
   readonly idSuffix?: string;
   /** State of the registry, stored here so that the registry needs no module state. */
   registry?: unknown;
   /** The registry that is open now, for the DNS, Consul HTTP and RPC servers of the node. */
   openRegistry?: unknown;
-  /** What the HTTP and DNS servers of the node were asked. */
+  /** The request counters of the node's HTTP and DNS servers. */
   readonly requests: RequestTally;
   /** The metrics of the node, stored here so that all their readers share them. */
   metrics?: unknown;

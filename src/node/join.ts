@@ -62,18 +62,18 @@ const remedies: Readonly<Record<FailedAddress['reason'], string>> = {
   'address-unknown': 'Check the spelling, and whether this machine can resolve the name.',
   refused:
     'Check that the node runs, and that this is its gossip port (7946 by default, 8301 for Consul), not the RPC port.',
-  unreachable: 'There is no way there: check the address, the route and the firewall.',
+  unreachable: 'The host is unreachable: check the address, the route and the firewall.',
   timeout: 'Check the address, and whether a firewall drops TCP to this port.',
   closed: `${keyOrLabel} It may also be the RPC port, or another service.`,
   undecryptable: keyOrLabel,
   unreadable: `${keyOrLabel} It may also be another service.`,
   'remote-error': 'The other node refused; its log says more.',
   'name-taken':
-    'Give this node another name; or, if an earlier process of this node had it, try again: it is replaced once the others find it dead.',
-  incompatible: 'The two speak no common protocol version: update the older one.',
+    'Give this node another name. If the name belongs to an earlier process of this node, try again after the other members have detected its failure.',
+  incompatible: 'The two nodes have no protocol version in common: update the older node.',
   left: 'Join another member, or try again when it is back.',
   'foreign-pool':
     'Give this node the datacenter and segment of that pool (the option consul), or join the LAN port of another agent (8301 by default).',
   vetoed: 'A merge delegate refused; it gave the reason.',
-  overload: 'Too much is going on at once: try again.',
+  overload: 'The node is overloaded: try again.',
 };

@@ -101,6 +101,6 @@ function staged(): FolkmootError {
 }
 
 function tooMany(): FolkmootError {
-  const message = `${keyOperationsMax} key operations wait for their turn already: await some of them first`;
+  const message = `${keyOperationsMax} key operations are already waiting: await some of them first`;
   return new FolkmootError('ERR_OVERLOAD', message, { keyOperationsMax });
 }

@@ -77,7 +77,7 @@ export function observingOf({ options, projection, runtime }: NodeParts): Observ
       const { state } = lifecycle;
       const text =
         of === 'lost'
-          ? 'No engine of this node has left a recording of its end: none threw.'
+          ? 'There is no recording of a crash, because no engine of this node has crashed.'
           : 'The engine of this node is not recorded.';
       throw new FolkmootError('ERR_STATE', text, { state });
     },

@@ -50,7 +50,7 @@ export function parseSocketAddress(
  */
 export function parseName(name: unknown): string {
   if (typeof name !== 'string' || name === '') {
-    throw optionError('name', name, 'Give a text that is not empty.');
+    throw optionError('name', name, 'Give a string that is not empty.');
   }
   const bytes = Buffer.byteLength(name);
   if (bytes <= nameBytesMax) return name;
@@ -60,7 +60,7 @@ export function parseName(name: unknown): string {
 /** Validates a label. An empty string means no label. */
 export function parseLabel(label: unknown): string {
   if (typeof label === 'string' && Buffer.byteLength(label) <= labelBytesMax) return label;
-  throw optionError('label', label, `Give a text of at most ${labelBytesMax} bytes of UTF-8.`);
+  throw optionError('label', label, `Give a string of at most ${labelBytesMax} bytes of UTF-8.`);
 }
 
 /**
@@ -80,12 +80,12 @@ export function parseTags(input: unknown): Tags {
 export function parseTagTexts(input: unknown): Tags {
   // The items of an array or a set would become wrong tags, or none.
   if (!isObject(input) || input instanceof Set) {
-    throw optionError('tags', input, "Give an object or Map of texts, such as { role: 'web' }.");
+    throw optionError('tags', input, "Give an object or Map of strings, such as { role: 'web' }.");
   }
   const tags = new Map<string, string>();
   for (const [key, value] of input instanceof Map ? input : Object.entries(input)) {
     if (typeof key !== 'string' || typeof value !== 'string') {
-      throw optionError(`tags.${String(key)}`, value, 'Names and values of tags are texts.');
+      throw optionError(`tags.${String(key)}`, value, 'Names and values of tags must be strings.');
     }
     tags.set(key, value);
   }
@@ -134,7 +134,7 @@ export function parseChoice<T extends string>(
 /** Parses one key, given as bytes or as base64. */
 export function parseKey(option: string, input: unknown): Uint8Array {
   const sizes = `${keySizes.slice(0, -1).join(', ')} or ${keySizes.at(-1)} bytes`;
-  const remedy = `Give ${sizes}, or the base64 text of as many.`;
+  const remedy = `Give ${sizes}, or the same in base64.`;
   // A key that was read from a file ends with a line break.
   const text = typeof input === 'string' ? input.trim() : undefined;
   const bytes = text === undefined ? input : Buffer.from(text, 'base64');

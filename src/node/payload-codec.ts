@@ -54,7 +54,7 @@ export function payloadBytes(payload: unknown): Uint8Array {
   if (typeof payload === 'string') return toUtf8.encode(payload);
   if (payload instanceof Uint8Array) return payload;
   throw unwritable(
-    'A payload is a Uint8Array or a text. For values, declare what they are.',
+    'A payload must be a Uint8Array or a string. To send other values, use defineEvent or defineQuery.',
     payload,
   );
 }
@@ -120,7 +120,7 @@ function checked<Out>(result: SchemaResult<Out> | Promise<SchemaResult<Out>>): O
   // Testing for `then` also detects promises of other libraries. They have no `issues`, and would look like success.
   if ('then' in result) {
     result.then(undefined, () => undefined); // The result comes too late; a rejection must not remain unhandled.
-    throw new TypeError('the schema answers by a promise; payloads are checked at once');
+    throw new TypeError('the schema returned a promise, but payloads need a synchronous schema');
   }
   if (result.issues === undefined) return result.value;
   throw new TypeError(result.issues.map(described).join('; '));

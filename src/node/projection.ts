@@ -112,7 +112,7 @@ export class Projection implements RuntimeListener {
 
   nameLost({ matching, responses }: Parameters<RuntimeListener['nameLost']>[0]): void {
     const { name, log } = this.#options;
-    const message = `Another node is called ${name}, and ${responses - matching} of ${responses} members that answered take it for the right one. Give this node another name.`;
+    const message = `Another node is called ${name}, and ${responses - matching} of ${responses} members that answered voted for that node. Give this node another name.`;
     const error = new FolkmootError('ERR_NAME_CONFLICT', message, { name, matching, responses });
     log.error({ member: name, matching, responses }, 'lost the name to another node');
     this.lifecycle.fail('name-lost', error);

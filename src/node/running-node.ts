@@ -82,7 +82,7 @@ export async function startNode(
   } catch (cause) {
     await runtime.close();
     const details = { timeoutMs: arrivalTimeoutMs };
-    throw new FolkmootError('ERR_TIMEOUT', 'The node does not answer itself.', details, { cause });
+    throw new FolkmootError('ERR_TIMEOUT', 'The node did not finish starting in time.', details, { cause });
   }
   const address = formatAddress(runtime.advertised);
   if (options.runtime.keys.length === 0 && isPublic(runtime.advertised.ip)) {
@@ -329,7 +329,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   async #close(): Promise<CloseReason> {
     const { lifecycle } = this.#projection;
     this.#addressWatch.close();
-    this.#commands.rejectAll(lifecycle.refusal('go on'));
+    this.#commands.rejectAll(lifecycle.refusal('finish the call'));
     try {
       await this.#parts.runtime.close();
     } catch (error) {

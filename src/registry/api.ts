@@ -17,115 +17,125 @@ import type { Strategy } from './strategy.ts';
 
 export type { ServiceInput, ServiceMeta };
 
-/** The options of a service whose name is given separately. */
+/** The options of `register` if the service's name is passed separately. */
 export type ServiceOptions = Omit<ServiceInput, 'service'>;
 
-/** The same with the metadata of a definition; `meta` is required if the definition needs any. */
+/** The options of `register` with a service definition. `meta` is required if the schema has required keys. */
 export type DefinedServiceOptions<MetaIn extends ServiceMeta> = Omit<ServiceOptions, 'meta'> &
   (ServiceMeta extends MetaIn ? { readonly meta?: MetaIn } : { readonly meta: MetaIn });
 
 /** The fields that {@link Registration.update} can change. */
 export type ServiceChange = Partial<Omit<ServiceInput, 'service' | 'id'>>;
 
-/**
- * One instance of a service somewhere in the cluster: its record, and what this node knows of it. Immutable:
- * a change creates a new object.
- */
+/** One instance of a service in the cluster, as `resolve` returns it. Immutable: a change creates a new object. */
 export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   ServiceRecord,
   'meta' | 'taggedAddresses'
 > {
-  /** The member that offers it. */
+  /** The name of the member that offers the instance. */
   readonly node: string;
-  /** IP address or host name, never empty. */
+  /** The IP address or host name to connect to. It is never empty. */
   readonly address: string;
-  /** The address with which it was registered. Absent if it has that of its node by default; on a server, which stores that one, never. */
+  /**
+   * The `address` with which the instance was registered. Absent if the instance uses its node's address by default. On
+   * Consul, etcd and ZooKeeper it is always present.
+   */
   readonly givenAddress?: string;
-  /** Further addresses by name. */
+  /** Additional addresses by name. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
+  /** The metadata. With a service definition, it is the output of the definition's schema. */
   readonly meta: Meta;
-  /** The worst status of its checks and of those of its node. */
+  /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
   /**
-   * The status of its member, as this node sees it. Instances of failed members are only shown while the
-   * registry is frozen, or on request (`healthy: false`, `minHealthy`).
+   * The status of the instance's member. `resolve` returns instances of failed members only if they are stale, or if
+   * you ask for them with `healthy: false` or `minHealthy`.
    */
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
   /**
-   * Whether the instance is kept although its member has failed or restarted: because the registry is
-   * frozen, or for its `restartGraceMs`.
+   * Whether the instance is kept although its member has failed or restarted. This happens while the registry is
+   * frozen, and during `restartGraceMs`.
    */
   readonly isStale: boolean;
-  /** Orders the changes of one owner: `epoch` stands for the owner's process instance, `version` for the change. */
+  /** Identifies the process of the instance's node. It rises when that node restarts. */
   readonly epoch: number;
+  /** Orders the changes that the instance's node has made within one `epoch`. */
   readonly version: number;
-  /** The owner's Lamport time of user events at this change; only for display. */
+  /** The Lamport time of user events on the instance's node at the last change. It is only meant for display. */
   readonly time: number;
 }
 
-/** Which instances to return, and in which order. */
+/** The options of `resolve` and `pick`: which instances to return, and in which order. */
 export interface ResolveOptions {
   /** Only instances with this tag, or with all of these tags, in any letter case. */
   readonly tag?: string | readonly string[];
   /** Only instances in this zone. */
   readonly zone?: string;
-  /** `true`: only instances that have a port, as clients need them. */
+  /** Whether to return only instances that have a port. Default `false`. */
   readonly hasPort?: boolean;
   /**
-   * `true` (default): instances that are serving, whose checks are passing or warning, and whose member has
-   * not failed. `'passing'`: only those of them whose checks are passing. `false`: all known instances, in
-   * any state.
+   * Selects instances by their state. `true` (default) returns instances that are serving, have no critical check, and
+   * are on a member that has not failed. `'passing'` also skips instances with a warning. `false` returns all known
+   * instances.
    */
   readonly healthy?: boolean | 'passing';
   /**
-   * Orders by the round-trip time from this member, nearest first, estimated by network coordinates; `true`
-   * means this node. For the strategies `least-rtt`, which is the default with `near`, and `zone-first`,
-   * where it orders the instances inside and those outside the zone.
+   * Sorts by the estimated round-trip time from this member, nearest first. `true` means this node. It works with the
+   * strategies `least-rtt` and `zone-first`.
    */
   readonly near?: string | true;
-  /** The order of the instances. Default: `random`; with `near` `least-rtt`, with `key` `rendezvous`. */
+  /**
+   * The order of the instances. Default: `least-rtt` if you pass `near`, `rendezvous` if you pass `key`, otherwise
+   * `random`.
+   */
   readonly strategy?: Strategy;
-  /** The key that the strategy `rendezvous` maps to an instance. `rendezvous` is the default with `key`. */
+  /** The key for the strategy `rendezvous`. The same key gives the same instance on every node. */
   readonly key?: string;
   /**
-   * If fewer instances than this are healthy, the least bad of the others are added: critical ones, then
-   * those of failed members; never draining ones or those in maintenance. Default: the minimum that is set
-   * for the service, else 0.
+   * The minimum number of instances to return. If fewer are healthy, critical instances are added first, then instances
+   * on failed members. Instances that are draining or in maintenance are never added. Default: the minimum from the
+   * service definition or from the registry's options, otherwise 0.
    */
   readonly minHealthy?: number;
 }
 
-/** A change set, as `watch` emits it: the current instances first, then each change. */
+/** What `watch` emits. The first change set lists all current instances as `added`. */
 export interface ChangeSet<Meta = ServiceMeta> {
   readonly service: string;
-  /** Increases with every change of this service on this node; not comparable between nodes. */
+  /** A counter that rises with each change in this registry. Do not compare it between nodes. */
   readonly revision: number;
   /** All instances that match now, ordered by node and id. */
   readonly instances: readonly ServiceInstance<Meta>[];
+  /** The instances that are new, or that match the watch again. */
   readonly added: readonly ServiceInstance<Meta>[];
+  /** The instances that are gone, or that no longer match the watch. */
   readonly removed: readonly ServiceInstance<Meta>[];
-  /** The changed instances as they are now; `previous` has their former states at the same indexes. */
+  /** The instances that have changed, in their new state. */
   readonly changed: readonly ServiceInstance<Meta>[];
+  /** The former state of each instance in `changed`, at the same index. */
   readonly previous: readonly ServiceInstance<Meta>[];
 }
 
+/** The options of `watch`. */
 export interface WatchOptions extends Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'> {
   /**
-   * Combines a burst of changes into one change set, which is emitted after this many milliseconds without a
-   * change, at the latest after ten times as many. Default 0: each change is emitted at once.
+   * Combines a burst of changes into one change set. It is emitted after this many milliseconds without a change, but
+   * at the latest after ten times as long. Default 0, which emits each change at once.
    */
   readonly settleMs?: number;
 }
 
+/** The options of `waitFor`. */
 export interface WaitForOptions extends ResolveOptions {
   /** How many instances to wait for. Default 1. */
   readonly min?: number;
+  /** Aborts the wait. Use `AbortSignal.timeout` for a timeout. */
   readonly signal?: AbortSignal;
 }
 
-/** A service by name, as `services$` lists it. */
+/** The totals of one service, as `services` and `services$` list them. */
 export interface ServiceSummary {
-  /** As its first instance writes it: names that differ only in letter case are one service. */
+  /** The name of the service, in the letter case of its first instance. */
   readonly service: string;
   /** The number of all known instances. */
   readonly instances: number;
@@ -135,42 +145,44 @@ export interface ServiceSummary {
   readonly tags: readonly string[];
 }
 
-/** Whether the registry is frozen, so that it keeps the services of failed members, and why. */
+/** Whether the registry is frozen, and why. A frozen registry keeps the services of failed members. */
 export type Freeze =
   | { readonly isFrozen: false }
   | {
       readonly isFrozen: true;
       /**
-       * `mass-failure`: too many members failed at once. `paused`: this process did not run for a while, so
-       * its view of the members is outdated. `disconnected`: the server that has the services (Consul, etcd,
-       * ZooKeeper) cannot be reached; their last known state is kept, marked as stale.
+       * `mass-failure` means that too many members failed at once. `paused` means that this process was suspended, so
+       * its view may be outdated. `disconnected` means that Consul, etcd or ZooKeeper cannot be reached, so the
+       * registry keeps the last known instances as stale.
        */
       readonly reason: 'mass-failure' | 'paused' | 'disconnected';
       /** An explanation for people. */
       readonly text: string;
-      /** Milliseconds since the Unix epoch. */
+      /** When the freeze began, in Unix milliseconds. */
       readonly since: number;
-      /** Members that count as failed and whose services are kept. */
+      /** The names of the failed members whose services are kept. */
       readonly members: readonly string[];
     };
 
+/** The options of `drain`. */
 export interface DrainOptions {
-  /** How long to continue serving after the change has spread, in milliseconds. Default 1,000. */
+  /** How long to wait after the drain has been broadcast, in milliseconds. Default 1,000. */
   readonly graceMs?: number;
+  /** Aborts the wait. The service keeps draining. */
   readonly signal?: AbortSignal;
 }
 
-/** A service that this node offers. Disposal deregisters it. */
+/** A service that this node offers, as `register` returns it. Disposing of it deregisters the service. */
 export interface Registration extends AsyncDisposable {
   readonly service: string;
   readonly id: string;
   /** The instance as all nodes see it; `undefined` once the service is deregistered. */
   readonly instance: ServiceInstance | undefined;
   /**
-   * Changes the given fields and keeps the others. Unchanged checks continue without interruption. `mode:
-   * 'serving'` also ends a drain, and the maintenance of this service.
+   * Changes the given fields, and keeps all others. Unchanged checks keep running. `mode: 'serving'` ends both a drain
+   * and the maintenance of this service.
    *
-   * @throws FolkmootError as `register`; `ERR_STATE` once deregistered.
+   * @throws FolkmootError the errors of `register`. `ERR_STATE` if the service is deregistered.
    */
   update(change: ServiceChange): Promise<void>;
   /**
@@ -179,48 +191,51 @@ export interface Registration extends AsyncDisposable {
    */
   maintenance(isOn: boolean, reason?: string): Promise<void>;
   /**
-   * Removes the service from the results of `resolve` on all nodes, waits until this change has been
-   * broadcast as often as planned, and then for `graceMs`, so that running requests can finish.
+   * Stops all nodes from resolving this instance. Resolves `graceMs` after the change has been broadcast, so that
+   * running requests can finish. The service stays registered.
    */
   drain(options?: DrainOptions): Promise<void>;
   /**
-   * Reports the result of a TTL check.
+   * Reports the result of the TTL check with the name `check`, and restarts its TTL.
    *
-   * @throws FolkmootError `ERR_OPTION` if the service has no such TTL check.
+   * @throws FolkmootError `ERR_OPTION` if the service has no TTL check with this name.
    */
   report(check: string, status: CheckStatus, output?: string): Promise<void>;
-  /** Idempotent. */
+  /** Removes the service from the registry, and stops its checks. It is safe to call this twice. */
   deregister(): Promise<void>;
 }
 
-/** A server that is a service, as `serve` returns it. Disposal stops it. */
+/** A server that is registered as a service, as `serve` returns it. Disposing of it calls `stop`. */
 export interface Served extends AsyncDisposable {
   /**
-   * Resolves when the server listens and is registered.
+   * Resolves when the server is listening and registered.
    *
-   * @throws FolkmootError as `register`; `ERR_STATE` if the server is closed before.
+   * @throws FolkmootError the errors of `register`. `ERR_STATE` if the server is closed first.
    */
   readonly registered: Promise<Registration>;
-  /** `undefined` until the server is registered. */
+  /** The registration of the server, or `undefined` until it is registered. */
   readonly registration: Registration | undefined;
-  /** Aborted when the drain is over: the time to end event streams, WebSockets and long polls. */
+  /** Aborted when the drain is over. Use it to end event streams, WebSockets and long polls. */
   readonly signal: AbortSignal;
   /** Drains the service, waits for the requests, closes the server and deregisters. Idempotent. */
   stop(options?: StopOptions): Promise<void>;
 }
 
+/** The options of `registry.follow`. */
 export interface FollowServiceOptions extends FollowOptions, Pick<ResolveOptions, 'tag' | 'zone'> {
-  /** As for `resolve`, but the default is `false`: critical and draining instances are followed too. */
+  /** As in `resolve`, but the default is `false`, so critical and draining instances are followed too. */
   readonly healthy?: boolean | 'passing';
 }
 
 /** Statistics of the registry. Counters never decrease. */
 export interface RegistryStats extends CatalogueStats {
+  /** A counter that rises with each change of any service. */
   readonly revision: number;
+  /** How often the registry has frozen. */
   readonly freezes: number;
-  /** Service records that could not be read: from a newer version, or corrupt. */
+  /** The number of service records that could not be decoded, because they are corrupt or need a newer Folkmoot. */
   readonly recordsUnreadable: number;
-  /** Instances whose metadata did not fit a definition. Calls with this definition do not return them. */
+  /** The number of instances whose metadata did not match a service definition. */
   readonly metasRefused: number;
 }
 
@@ -239,30 +254,31 @@ export interface Reachability {
 }
 
 /**
- * The services of the cluster. Reads are synchronous, from the state of this node. The registry is updated in
- * the same tick as `members` and `member$` of the node.
+ * The services of the cluster, as `createRegistry` returns them. Reads are synchronous, and use only local memory. The
+ * registry changes in the same tick as `members` and `member$` of its node.
  */
 export interface Registry extends AsyncDisposable {
+  /** The limits of this registry, with all defaults filled in. */
   readonly limits: RegistryLimits;
   /** `undefined` if the registry does not run on gossip. */
   readonly reachability?: Reachability | undefined;
   /**
-   * Whether the registry has the services of its cluster or server. Until then, an empty result of `resolve`
-   * does not mean that there are no instances.
+   * Whether the registry has received the existing services. Until then, an empty result of `resolve` only means "not
+   * known yet".
    */
   readonly isReady: boolean;
   /**
-   * Resolves when {@link isReady} is true.
+   * Resolves when {@link isReady} becomes `true`.
    *
-   * @throws the signal's reason; FolkmootError `ERR_STATE` when the node is shut down first.
+   * @throws FolkmootError `ERR_STATE` if the node shuts down first.
    */
   ready(options?: WaitOptions): Promise<void>;
   /**
-   * Registers a service of this node. Resolves when it is registered here; the other nodes receive it a
-   * moment later.
+   * Registers a service of this node. Resolves when this node knows the service. The other nodes learn of it a moment
+   * later.
    *
-   * @throws FolkmootError `ERR_OPTION` for a value that is not valid; `ERR_SERVICE_LIMIT`, naming the limit;
-   *   `ERR_STATE` if the id is registered already, or the node is not up.
+   * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_SERVICE_LIMIT` if the service exceeds a limit.
+   * `ERR_STATE` if the id is already registered, or the node has left or shut down.
    */
   register(service: ServiceInput): Promise<Registration>;
   register(service: string, options?: ServiceOptions): Promise<Registration>;
@@ -271,11 +287,11 @@ export interface Registry extends AsyncDisposable {
     options: DefinedServiceOptions<MetaIn>,
   ): Promise<Registration>;
   /**
-   * Registers a server of `node:http`, `https`, `http2` or `net` when it listens, with checks of its health. It is
-   * drained before it closes, be that by `server.close()` or by the stop of this registry or its node. If the server
-   * listens already, this resolves when it is registered; otherwise at once.
+   * Registers a server from `node:http`, `https`, `http2` or `net` as soon as it listens, and adds health checks. The
+   * service is drained before the server closes, whether you call `server.close()` or stop the registry or its node. If
+   * the server is already listening, this resolves when it is registered. Otherwise it resolves at once.
    *
-   * @throws FolkmootError as `register`.
+   * @throws FolkmootError the errors of `register`.
    */
   serve(service: string, server: Server, options?: ServeOptions): Promise<Served>;
   serve<MetaIn extends ServiceMeta>(
@@ -284,9 +300,10 @@ export interface Registry extends AsyncDisposable {
     options: Omit<ServeOptions, 'meta'> & Pick<DefinedServiceOptions<MetaIn>, 'meta'>,
   ): Promise<Served>;
   /**
-   * Calls `follower` once for each instance of the service that another process offers, now and whenever one
-   * comes. Its signal is aborted when that instance is deregistered or its member has failed or left, and when this
-   * registry stops. It is called again when the instance moves or restarts, and with back-off after it has thrown.
+   * Calls `follower` once for each instance of the service in another process: for the current instances, and for each
+   * that appears later. The follower's signal is aborted when its instance is deregistered, when that instance's member
+   * fails or leaves, and when this registry stops. `follower` is called again if the instance moves or restarts. If
+   * `follower` throws, it is retried with back-off.
    */
   follow(
     service: string,
@@ -300,39 +317,47 @@ export interface Registry extends AsyncDisposable {
   ): Following<ServiceInstance<Meta>>;
   /** The services of this node by id. */
   readonly registrations: ReadonlyMap<string, Registration>;
-  /** The instances that can be used now, in the order of the strategy. Reads local state only. */
+  /**
+   * Returns the usable instances of a service, in the order of the strategy. The array is empty if there are none.
+   *
+   * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
+   */
   resolve(service: string, options?: ResolveOptions): readonly ServiceInstance[];
   resolve<Meta>(
     definition: ServiceDefinition<never, Meta>,
     options?: ResolveOptions,
   ): readonly ServiceInstance<Meta>[];
-  /** The first result of `resolve`, or `undefined`. */
+  /** Returns the instance that `resolve` would return first, or `undefined` if there is none. */
   pick(service: string, options?: ResolveOptions): ServiceInstance | undefined;
   pick<Meta>(
     definition: ServiceDefinition<never, Meta>,
     options?: ResolveOptions,
   ): ServiceInstance<Meta> | undefined;
-  /** Emits the current instances, then each change, until unsubscribed. Completes when the node is shut down. */
+  /**
+   * Emits the current instances of a service on subscription, and then each change. Completes when the node shuts down.
+   */
   watch(service: string, options?: WatchOptions): Observable<ChangeSet>;
   watch<Meta>(
     definition: ServiceDefinition<never, Meta>,
     options?: WatchOptions,
   ): Observable<ChangeSet<Meta>>;
   /**
-   * Resolves as soon as `min` instances can be used.
+   * Waits until at least `min` instances are usable, and returns them as `resolve` does.
    *
-   * @throws the signal's reason; FolkmootError `ERR_STATE` when the node is shut down first.
+   * @throws FolkmootError `ERR_STATE` if the node shuts down first.
    */
   waitFor(service: string, options?: WaitForOptions): Promise<readonly ServiceInstance[]>;
   waitFor<Meta>(
     definition: ServiceDefinition<never, Meta>,
     options?: WaitForOptions,
   ): Promise<readonly ServiceInstance<Meta>[]>;
-  /** Emits all services by name: the current ones first, then again at each change. */
+  /** Emits {@link services} on subscription, and after each change. */
   readonly services$: Observable<ReadonlyMap<string, ServiceSummary>>;
+  /** The totals of all services, sorted by name. */
   readonly services: ReadonlyMap<string, ServiceSummary>;
-  /** Emits the current state first, then each change. */
+  /** Emits {@link freeze} on subscription, and after each change. */
   readonly freeze$: Observable<Freeze>;
+  /** Whether the registry is frozen, and why. */
   readonly freeze: Freeze;
   /** Emits the services of this node that were deregistered because a check had been critical for too long. */
   readonly expired$: Observable<{
@@ -341,26 +366,27 @@ export interface Registry extends AsyncDisposable {
     readonly check: string;
   }>;
   /**
-   * The latest outputs of an instance's checks, fetched from the node that offers it.
+   * Fetches the latest outputs of an instance's checks from the node that offers the instance.
    *
-   * @throws FolkmootError `ERR_TIMEOUT` if that node does not answer; `ERR_NO_INSTANCE` if it has no such
-   *   instance.
+   * @throws FolkmootError `ERR_TIMEOUT` if that node does not answer. `ERR_NO_INSTANCE` if it has no such instance.
    */
   outputs(instance: Pick<ServiceInstance, 'node' | 'id'>): Promise<readonly CheckOutput[]>;
   /** Turns maintenance on or off for all services of this node, including those registered later. */
   maintenance(isOn: boolean, reason?: string): Promise<void>;
-  /** {@link Registration.drain} for all services of this node at once. */
+  /** Drains all services of this node at once. See {@link Registration.drain}. */
   drain(options?: DrainOptions): Promise<void>;
+  /** Returns the counters of the registry. */
   stats(): Promise<RegistryStats>;
   /**
-   * Stops gracefully, within `timeoutMs`: drains and closes the servers, ends the followers, and deregisters. On
-   * gossip this is `node.stop()`, so the node leaves too. A step that fails is logged. Idempotent.
+   * Stops gracefully within `timeoutMs`: drains and closes the servers, stops the followers, and deregisters all
+   * services. For a registry on a node, this is the same as `node.stop()`, so the node leaves too. A step that fails is
+   * logged. It is safe to call this twice.
    */
   stop(options?: StopOptions): Promise<void>;
   /**
-   * Deregisters all services of this node, stops their checks, and waits until this has been broadcast as
-   * often as planned. The services of other nodes can still be read, until the node opens another registry.
-   * Idempotent.
+   * Deregisters all services of this node and stops their checks. Resolves when this has been broadcast. The node keeps
+   * running, and you can still read the services of other nodes until you open another registry. It is safe to call
+   * this twice.
    */
   close(): Promise<void>;
 }

@@ -30,17 +30,18 @@ import { ServiceView } from './service-view.ts';
 import { RoundRobin } from './round-robin.ts';
 import { TypedInstances } from './typed-instances.ts';
 
-/** What the registry needs of a node's public side. */
+/** The parts of a node that the registry needs. Pass the result of `createNode`. */
 export type RegistryNode = Pick<
   FolkmootNode,
   'name' | 'address' | 'members' | 'state' | 'isReady' | 'ready'
 >;
 
 /**
- * Opens the registry of a node, which makes the node take part in the catalogue of services. A node can have
+ * Opens the service registry of a node. From then on, the node exchanges services with other members. A node can have
  * one open registry at a time.
  *
- * @throws FolkmootError `ERR_OPTION`; `ERR_STATE` if the node is not up, or has an open registry.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_STATE` if the node has left, has shut down, or already
+ * has an open registry.
  */
 export async function createRegistry(
   node: RegistryNode,

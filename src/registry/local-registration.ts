@@ -261,7 +261,7 @@ export class LocalRegistration implements Registration {
 
   async report(check: string, said: CheckStatus, output = ''): Promise<void> {
     const status = parseChoice('status', checkStatusOf(said) ?? said, checkStatuses);
-    if (typeof output !== 'string') throw optionError('output', output, 'Give a text.');
+    if (typeof output !== 'string') throw optionError('output', output, 'Give a string.');
     const isRenewal = await this.#inOrder(async () => {
       this.#demandLive('report on');
       const spec = this.#resolved.specs.find(({ name }) => name === check);

@@ -46,6 +46,6 @@ export function memberSource(options: MemberSourceOptions): RegistrySource {
 
 /** The error for an instance that its owner does not offer. */
 export function noInstance(node: string, id: string): FolkmootError {
-  const message = `${node} has no service of the id '${id}' (any more).`;
+  const message = `${node} has no service with the id '${id}'.`;
   return new FolkmootError('ERR_NO_INSTANCE', message, { service: id, known: 0 });
 }

@@ -82,7 +82,7 @@ export class NodeCatalogue {
     const { limits: given, done } = this.#opening;
     for (const name of limitNames) {
       if (given[name] === wanted[name]) continue;
-      const remedy = `The catalogue of this node was opened with ${given[name]}, and stays so.`;
+      const remedy = `The catalogue of this node was opened with ${given[name]}, which cannot be changed while the node runs.`;
       throw optionError(`limits.${name}`, wanted[name], remedy);
     }
     try {

@@ -150,7 +150,7 @@ export class OwnRegistrations {
     await this.#order.run(serviceId, async () => {
       const known = isOfNode ? registrations.node : registrations.get(serviceId);
       if (known === undefined && !isOfNode) {
-        const message = `This node has no service of the id '${serviceId}'.`;
+        const message = `This node has no service with the id '${serviceId}'.`;
         throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
       }
       const input = (before: NamedService): NamedService => ({

@@ -45,7 +45,7 @@ export class Reader {
       };
     }
     if (asked?.kind !== 'service') {
-      throw optionError('service', asked, 'Give a name, or what defineService made.');
+      throw optionError('service', asked, 'Give a name, or the result of defineService.');
     }
     const { name: service, minHealthy } = asked;
     return {

@@ -102,7 +102,7 @@ export class Registrations {
     const { id, service } = registration;
     const known = this.get(id);
     if (known !== undefined) {
-      const message = `This node has a service ${known.service} of the id '${id}' already. Give this ${service} another id, or update that one.`;
+      const message = `This node already has a service ${known.service} with the id '${id}'. Give the new ${service} another id, or update the existing service.`;
       throw new FolkmootError('ERR_STATE', message, { state: 'registered', id });
     }
     const { servicesMax: max } = this.#options;

@@ -17,7 +17,7 @@ import type { ServiceChanges, ServiceIndex } from './service-index.ts';
 import type { NodeRecordInput, ResolvedService } from './service-options.ts';
 import type { TypedInstances } from './typed-instances.ts';
 
-/** What the registry reads: all known instances, and whether they are kept because something failed. */
+/** What the registry reads: all known instances, and the state of the freeze. */
 export interface RegistryView {
   readonly index: ServiceIndex;
   /** The names of services that changed. Emits right after the index was updated. */
@@ -30,24 +30,24 @@ export interface RegistryView {
   };
 }
 
-/** What the registry asks of the members, or of the server. */
+/** The operations that differ between gossip and a backend such as Consul. */
 export interface RegistrySource {
-  /** Returns the name of a service to read. Throws `ERR_OPTION` if there cannot be one of that name. */
+  /** Validates the name of a service for a look-up. Throws `ERR_OPTION` if it is invalid. */
   parseName(this: void, name: unknown): string;
   /** The latest outputs of an instance's checks. */
   outputs(this: void, node: string, id: string): Promise<readonly CheckOutput[]>;
   stats(this: void): Promise<CatalogueStats & Pick<RegistryStats, 'recordsUnreadable'>>;
-  /** Creates the error for a wait for this service that ends because the view has ended. */
+  /** Creates the error with which `waitFor` rejects when the registry's view has ended. */
   ended(this: void, service: string): FolkmootError;
 }
 
-/** Checks services as users register them. */
+/** Validates services before they are registered. */
 export interface ServiceParser {
   /** Throws if the service is not valid. */
   resolveService(this: void, input: ServiceInput): ResolvedService;
-  /** As `resolveService`, for the record that has the checks of the node itself. */
+  /** Like `resolveService`, for the record that has the checks of the node itself. */
   resolveNodeRecord(this: void, input: NodeRecordInput): ResolvedService;
-  /** As `resolveService`; also throws if the metadata does not fit the definition. */
+  /** Like `resolveService`, but also throws if the metadata does not match the definition. */
   resolveDefined(
     this: void,
     definition: ServiceDefinition<ServiceMeta, unknown>,
@@ -60,11 +60,11 @@ export interface RegistryParts extends ServiceParser {
   readonly clock: Clock;
   readonly view: RegistryView;
   readonly source: RegistrySource;
-  /** Absent if the registry is handed out only when it has read all services. */
+  /** Absent for registries that are always ready, because they read all services before they are returned. */
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
   /** Absent without gossip. */
   readonly reachability?: Registry['reachability'];
-  /** The log, and on gossip the node, for `serve`, `follow` and `stop`. */
+  /** The logger and the node, for `serve`, `follow` and `stop`. Only a registry on gossip has a node. */
   readonly host?: Pick<LifetimeParts, 'log'> & { readonly node?: FolkmootNode };
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;

@@ -36,7 +36,7 @@ export function resolveRequest(options: ResolveOptions): ResolveRequest {
     throw optionError('near', near, 'Give the name of a member, or true for this node.');
   }
   if (key !== undefined && typeof key !== 'string') {
-    throw optionError('key', key, 'Give a text: the key to map to an instance.');
+    throw optionError('key', key, 'Give a string: the key to map to an instance.');
   }
   if (minHealthy !== 0) parseInteger('minHealthy', minHealthy, { min: 0, max: instancesMax });
   const strategy = strategyOf(options);
@@ -49,9 +49,9 @@ export function parseSelection(
 ): Selection {
   const { tag, zone, hasPort, healthy } = options;
   if (hasPort !== undefined) parseBoolean('hasPort', hasPort);
-  if (tag !== undefined && !isTexts(tag)) throw optionError('tag', tag, 'Give a text, or several.');
+  if (tag !== undefined && !isTexts(tag)) throw optionError('tag', tag, 'Give a string, or an array of strings.');
   if (zone !== undefined && typeof zone !== 'string') {
-    throw optionError('zone', zone, 'Give a text.');
+    throw optionError('zone', zone, 'Give a string.');
   }
   if (healthy !== undefined && typeof healthy !== 'boolean' && healthy !== 'passing') {
     throw optionError('healthy', healthy, "Give true, 'passing' or false.");

@@ -23,8 +23,9 @@ import type { ResolvedChecks } from './check-options.ts';
 import { parseZone } from './registry-options.ts';
 import type { RegistryLimits } from './registry-options.ts';
 import type { ServiceMeta } from './service-definition.ts';
-import { isObject, isText, limitError, parseServiceName, parseTexts } from './service-values.ts';
+import { isText, limitError, parseServiceName, parseTexts } from './service-values.ts';
 import { portMax } from '../model/default-ports.ts';
+import { isObject } from '../model/is-object.ts';
 
 /** The options of a service to register. */
 export interface ServiceInput {
@@ -189,7 +190,7 @@ function givenIn(input: Partial<ServiceInput>): Partial<ServiceInput> {
 
 function parseId(id: unknown, { limits, idSuffix = '' }: ServiceSetting): string {
   const { serviceIdBytesMax: max } = limits;
-  if (!isText(id) || id === '') throw optionError('id', id, 'Give a text that is not empty.');
+  if (!isText(id) || id === '') throw optionError('id', id, 'Give a string that is not empty.');
   if (id.startsWith(reservedIdPrefix)) {
     throw optionError('id', id, `Ids that begin with '${reservedIdPrefix}' are reserved.`);
   }
@@ -205,7 +206,7 @@ function parseAddress(address: unknown): string {
   }
   // A server can listen on a wildcard, but clients that connect to it reach their own machine.
   if (!isWildcard(address)) return address;
-  const remedy = 'Nobody can be reached there. Leave it out for the address of the node.';
+  const remedy = 'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
   throw optionError('address', address, remedy);
 }
 

@@ -65,13 +65,13 @@ export function parseText(
  */
 export function parseTexts(option: string, value: unknown): Readonly<Record<string, string>> {
   if (!isObject(value)) {
-    throw optionError(option, value, "Give an object of texts, such as { role: 'leader' }.");
+    throw optionError(option, value, "Give an object of strings, such as { role: 'leader' }.");
   }
   const entries = Object.entries(value);
   for (const [key, text] of entries) {
     if (isText(key) && isText(text)) continue;
     // The error does not contain the value, which may be a secret of the wrong type.
-    throw optionError(`${option}.${key}`, `a ${typeof text}`, 'Names and values are texts.');
+    throw optionError(`${option}.${key}`, `a ${typeof text}`, 'Names and values must be strings.');
   }
   return Object.fromEntries(entries) as Record<string, string>; // Each value was checked.
 }

@@ -43,7 +43,7 @@ export function lifetimesOf(registry: unknown): readonly Lifetime[] {
 export function lifetimeOf(registry: unknown): Lifetime {
   const [lifetime] = lifetimesOf(registry);
   if (lifetime !== undefined) return lifetime;
-  throw optionError('registry', registry, 'Give what createRegistry made.');
+  throw optionError('registry', registry, 'Give the result of createRegistry.');
 }
 
 export class Lifetime {

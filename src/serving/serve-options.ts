@@ -7,45 +7,42 @@ import type { CheckOptions } from '../registry/check-input.ts';
 import type { ServiceInput } from '../registry/service-options.ts';
 import type { HealthFunction } from './health.ts';
 
-/** The service to register, how the health of the server is checked, and how it stops. */
+/** The options of `serve`: the service to register, how the server's health is checked, and how the server stops. */
 export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
-  /**
-   * The port at which others reach the server, if it is not the one on which the server listens, as with a
-   * mapped port.
-   */
+  /** The port that clients connect to. Set it if the port is mapped. Default: the port on which the server listens. */
   readonly port?: number;
-  /** The path of the health route. Default `/health`; `false`: no route. */
+  /** The path of the health route, or `false` for no route. Default `'/health'`. */
   readonly healthPath?: string | false;
   /**
-   * Returns whether the server is healthy; `false`, a string that says what is wrong, or an error means that it
-   * is not. Default: always healthy.
+   * Reports whether the server is healthy. To report a problem, return `false` or a string that describes it, or throw.
+   * Default: always healthy.
    */
   readonly health?: HealthFunction;
-  /** Options of the check of the server's health. `false`: no such check. */
+  /** The options of the built-in health check, or `false` to turn it off. */
   readonly check?: CheckOptions | false;
-  /** Options of the check of the event loop. `false`: no such check. */
+  /** The options of the built-in check of the event loop, or `false` to turn it off. */
   readonly eventLoopCheck?: CheckOptions | false;
   /**
-   * How long the server continues to serve after the drain has been broadcast, in milliseconds. Default: until no
-   * request has come for 250 ms, at most 1,000.
+   * How long the server keeps accepting requests after the drain has been broadcast, in milliseconds. Default: until no
+   * request has arrived for 250 ms, but at most 1,000.
    */
   readonly drainGraceMs?: number;
   /**
-   * Awaited after the drain, while the server still answers and peers are still followed: the time to hand over
-   * what only this process has. `deadline` is aborted when the time for stopping is over.
+   * Runs after the drain and is awaited. Use it to pass on data that only this process has. The server still answers,
+   * and peers are still followed. `deadline` is aborted when the stop times out.
    */
   readonly handOver?: (deadline: AbortSignal) => unknown;
-  /** Whether requests that the routes make to services keep the deadline of their caller. Default `false`. */
+  /** Whether requests that your routes send to other services inherit the caller's deadline. Default `false`. */
   readonly deadlines?: boolean;
 }
 
 export const healthPathDefault = '/health';
 
 /**
- * Refuses invalid options at the call, because the server is registered only once it listens, when an error could
- * only be logged. `judge` throws if the registry would refuse the service.
+ * Validates the options when `serve` is called. The registration comes later, when an error could only be logged.
+ * `judge` throws if the registry would refuse the service.
  *
- * @throws FolkmootError `ERR_OPTION`, and what `judge` throws.
+ * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */
 export function judgeServeOptions(
   options: ServeOptions,
@@ -67,7 +64,7 @@ function demandForms(options: ServeOptions): void {
     throw optionError('healthPath', healthPath, "Give a path such as '/health', or false.");
   }
   if (health !== undefined && typeof health !== 'function') {
-    throw optionError('health', health, 'Give a function that says whether the server is well.');
+    throw optionError('health', health, 'Give a function that reports whether the server is healthy.');
   }
   if (handOver !== undefined && typeof handOver !== 'function') {
     throw optionError('handOver', handOver, 'Give a function.');
@@ -87,7 +84,10 @@ function demandForms(options: ServeOptions): void {
   throw optionError('check.http', check.http, 'Give the path as healthPath.');
 }
 
-/** Corrects the option names in an error: the server's own checks come before the user's, and shift their indexes. */
+/**
+ * Corrects the option names in an error. The built-in checks come first, so they shift the indexes of the user's
+ * checks.
+ */
 function inOwnWords(
   error: FolkmootError,
   { check, eventLoopCheck, checks = [] }: ServeOptions,

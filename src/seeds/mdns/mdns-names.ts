@@ -17,6 +17,6 @@ export function checkCluster(cluster: string, option: string): void {
   const labels = serviceName(cluster).split('.');
   if (labels.every((label) => label !== '' && Buffer.byteLength(label) <= labelBytesMax)) return;
   const bytesMax = labelBytesMax - '_serf_'.length;
-  const text = `${option} is '${cluster}', which is no name for mDNS. Take at most ${bytesMax} bytes.`;
+  const text = `${option} is '${cluster}', which is not a valid mDNS name. Use at most ${bytesMax} bytes.`;
   throw new FolkmootError('ERR_OPTION', text, { option, value: cluster });
 }

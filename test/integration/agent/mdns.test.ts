@@ -181,7 +181,7 @@ it.each([
     'ERR_OPTION',
     /at most 57 bytes/,
   ],
-  ['an empty label', { cluster: 'a..b' }, 'ERR_OPTION', /no name for mDNS/],
+  ['an empty label', { cluster: 'a..b' }, 'ERR_OPTION', /not a valid mDNS name/],
   ['no family at all', { ipv4: false }, 'ERR_OPTION', /leave out -discover/],
   ['an unknown interface', { interface: 'no-such0' }, 'ERR_OPTION', /There are: .*lo/],
 ])('says what to do about %s', async (_what, options, code, message) => {

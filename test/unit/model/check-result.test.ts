@@ -27,7 +27,7 @@ describe('what a check returns', () => {
 
   it.each([
     [null, 'null'],
-    ['', 'an empty text'],
+    ['', 'an empty string'],
     [0, '0'],
     [{ rows: [1] }, 'an object without a status'],
     [{ status: 200 }, '200'],
@@ -38,7 +38,7 @@ describe('what a check returns', () => {
     const { status, output } = judgeResult(said);
     expect(status).toBe('critical');
     expect(output).toContain(
-      `The check returned ${what}, which is no status. Return nothing, true`,
+      `The check returned ${what}, which is not a status. Return nothing, true`,
     );
   });
 });

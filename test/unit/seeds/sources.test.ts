@@ -50,7 +50,7 @@ describe('seeds', () => {
     ['provider=k8s namespace=a namespace=hush', /namespace twice/],
     ['provider=k8s label_selecter=hush', /Did you mean 'label_selector'/],
     ['provider=mdns', /add cluster=NAME/],
-    ['provider=mdns cluster=a..b', /no name for mDNS/],
+    ['provider=mdns cluster=a..b', /not a valid mDNS name/],
     ['exec= ', /needs a command/],
     ['', /Give 'host'/],
     ['10.0.1', /Give 'host'/],
