@@ -38,6 +38,7 @@ function scenarioLike(order: Kind[]): Scenario {
       const delay = {
         go: [199, 200, 60_000],
         ours: 100,
+        released: 0,
         mixed: 150,
         embedded: 0,
         plain: 0,
@@ -74,7 +75,7 @@ it('writes a section for what was run, and keeps the others', async () => {
     const documented = { scenario: first, result: whole, environment };
     const path = await writeDocument(folder, [documented]);
     const text = await readFile(path, 'utf8');
-    expect(text).toContain('| one process | Go agents | ours |');
+    expect(text).toContain('| one process | Go agents | Folkmoot |');
     expect(text).toContain('| RPC ready, ms | 8 | 16 |');
     expect(text).toContain('Measured, unless a section says otherwise, with Node 20, 2 cores.');
     expect(await readFile(join(folder, 'benchmarks/start.svg'), 'utf8')).toContain('</svg>');
@@ -89,7 +90,7 @@ it('writes a section for what was run, and keeps the others', async () => {
     await writeDocument(folder, [{ ...other, environment: elsewhere }]);
     const both = await readFile(path, 'utf8');
     expect(both).toContain('| RPC ready, ms | 8 | 16 |');
-    expect(both).toContain('| Go agents / ours | N = 1, lan | N = 10, lan |');
+    expect(both).toContain('| Go agents / Folkmoot | N = 1, lan | N = 10, lan |');
     expect(both).toContain('| resident memory, MB | 8 / 16 | 9 / – |');
     expect(both).toContain('Folkmoot abc, load 1 (1–1). Node 20, 4 cores.');
     await writeDocument(folder, []);
