@@ -4,9 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
- * File descriptors reserved for the process itself when peers open too many connections: for files, its own
- * connections and a new thread. With none left, the event loop closes new connections before any listener is
- * called.
+ * The number of file descriptors that peers' connections may not take. The process needs them for files, its own
+ * connections and a new thread. With none left, the event loop closes new connections before any listener is called.
  */
 export const descriptorsKept = 16;
 
@@ -23,12 +22,12 @@ export function isAmongLast(socket: Socket): boolean {
 
 /** The file descriptor of a socket; -1 if the system has none. */
 function descriptorOf(socket: Socket): number {
-  // Node.js has no public property for it.
+  // Node.js has no public property for a socket's file descriptor.
   const { _handle: handle } = socket as { _handle?: { readonly fd?: number } | null };
   return handle?.fd ?? -1;
 }
 
-/** The limit of open files. Only Linux provides it in a file; elsewhere there is no reserve. */
+/** The limit of open files. Only Linux provides it in a file, so no descriptors are reserved on other systems. */
 function readOpenMax(): number {
   try {
     const limits = readFileSync('/proc/self/limits', 'utf8');

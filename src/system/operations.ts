@@ -1,7 +1,6 @@
 /**
- * Announces what is done for the user, such as a join or a request to a service, to observers in this process, such
- * as a tracer. They subscribe to a channel of `node:diagnostics_channel`, which all entry points of the package share.
- * Without a subscriber, an operation costs a look at one flag.
+ * Publishes operations, such as a join or a request to a service, on a channel of `node:diagnostics_channel`. Tracers
+ * subscribe to that channel. Without a subscriber, an operation costs only the check of one flag.
  */
 
 import { channel } from 'node:diagnostics_channel';
@@ -14,26 +13,26 @@ export type Attributes = Readonly<Record<string, string | number>>;
 
 export interface OperationInfo {
   readonly name: string;
-  /** Its part in a conversation, by the words of OpenTelemetry. */
+  /** The span kind, as OpenTelemetry defines it. */
   readonly kind: 'internal' | 'client' | 'server' | 'producer';
   readonly attributes: Attributes;
 }
 
 export interface Outcome {
-  /** The error, or a status that stands for one; `undefined` if the operation succeeded. */
+  /** The error, or a failure status as a string; `undefined` if the operation succeeded. */
   readonly failure?: Error | string | undefined;
-  /** What was not known at the beginning. */
+  /** Attributes that were not known when the operation began. */
   readonly attributes?: Attributes;
 }
 
 export interface OperationObserver {
   /** Runs a part of the operation in the observer's own context, and returns its result. */
   run<T>(part: () => T): T;
-  /** Called once. */
+  /** Called once, when the operation ends. */
   ended(outcome: Outcome): void;
 }
 
-/** One operation, as subscribers get it before it begins. */
+/** One operation. Subscribers receive it before it begins. */
 export class ObservedOperation {
   readonly info: OperationInfo;
   readonly #observers: OperationObserver[] = [];
@@ -67,7 +66,7 @@ export function beginOperation(info: () => OperationInfo): ObservedOperation | u
   return operation;
 }
 
-/** Runs a part of an operation, if it is observed in the contexts of its observers. */
+/** Runs a part of an operation in the contexts of its observers. Without observers, it simply calls `part`. */
 export function runIn<T>(operation: ObservedOperation | undefined, part: () => T): T {
   return operation === undefined ? part() : operation.run(part);
 }

@@ -1,7 +1,7 @@
 /**
- * The clock of a process: the Unix time in milliseconds at its start, advanced by a monotonic clock. Events
- * of members have timestamps of this clock, so use it, and not `Date`, to compare with them and to wait:
- * `Date` jumps when the system's time is changed.
+ * The Unix time in milliseconds at the start of the process, plus the monotonic time since then. Member events are
+ * stamped with this clock. Use it instead of `Date` to compare with them, because `Date` jumps when the system time
+ * changes.
  */
 export function processNow(): number {
   return performance.timeOrigin + performance.now();

@@ -1,7 +1,4 @@
-/**
- * Explains why the system reports an existing script as not found: the missing file is the interpreter in its
- * first line.
- */
+/** Explains a "not found" error for a script that exists: the interpreter named in its first line is missing. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 

@@ -1,4 +1,4 @@
-/** The signals that end a daemon, without duplicates. */
+/** Reports the signals that stop a daemon, and ignores a signal that arrives twice. */
 
 /** The signals that a command handles. */
 export type StopSignal = 'SIGINT' | 'SIGTERM';
@@ -9,8 +9,8 @@ export interface Signals {
 }
 
 /**
- * A terminal sends an interrupt to all its processes, and npm forwards the one that it receives: a
- * single Ctrl-C arrives twice. Nobody presses it twice this quickly.
+ * One Ctrl-C arrives twice under npm: once from the terminal, and once forwarded by npm. A second signal within this
+ * time is ignored.
  */
 const echoMs = 400;
 

@@ -10,7 +10,9 @@ export class SlicedQueue {
   readonly #jobs: SlicedJob[] = [];
   #sliceEndsAt: number | undefined;
 
-  /** Runs the job at once if no other waits. Its error propagates, and does not stop the others. */
+  /**
+   * Runs the job at once if no other job is waiting. An error of the job propagates, but does not stop the other jobs.
+   */
   add(job: SlicedJob): void {
     if (this.#jobs.push(job) === 1) this.#run();
   }
@@ -35,7 +37,7 @@ export class SlicedQueue {
     }
   }
 
-  /** Makes sure that the jobs go on in the next tick. Returns when the present slice ends. */
+  /** Schedules the remaining jobs for the next tick. Returns the time at which the current slice ends. */
   #beginSlice(): number {
     if (this.#sliceEndsAt !== undefined) return this.#sliceEndsAt;
     setImmediate(() => {

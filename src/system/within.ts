@@ -1,6 +1,8 @@
 /** Waits for operations that may never complete, such as disk access, with a timeout. */
 
-/** Resolves when `attempt` does, and at the latest after `timeoutMs`. Rejects only if `attempt` rejects before. */
+/**
+ * Resolves when `attempt` resolves or `timeoutMs` has passed, whichever is first. Rejects if `attempt` rejects first.
+ */
 export async function within(timeoutMs: number, attempt: Promise<unknown>): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<void>((resolve) => {

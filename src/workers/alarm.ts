@@ -11,8 +11,8 @@
 export const drainTicksMax = 256;
 
 /**
- * The alarm goes off at least this often, so a pause is measured too short by this much at most. It equals
- * the probe interval of the lan profile, where an idle node then needs no extra wake-up.
+ * The alarm goes off at least this often, which bounds the error in a measured pause. The value equals the probe
+ * interval of the lan profile, so an idle node needs no extra wake-up.
  */
 export const heartbeatMs = 1_000;
 
@@ -53,13 +53,15 @@ export class Alarm {
     return this.#pausedMsMax;
   }
 
-  /** Sets the next deadline. The alarm goes off then or at the next heartbeat. Postponing the deadline is free. */
+  /**
+   * Sets the next deadline. The alarm goes off at that deadline or at the next heartbeat, whichever is first.
+   * Postponing a deadline starts no new timer.
+   */
   set(deadline: number): void {
     if (this.#isStopped || this.#isDraining) return;
     this.#deadline = deadline;
     const now = this.#options.now();
-    // For a deadline in the past the alarm is due now, so that the time before this call does not count as a
-    // pause.
+    // A deadline in the past is treated as due now, so that the time before this call does not count as a pause.
     const wakeAt = Math.max(now, Math.min(deadline, now + heartbeatMs));
     if (this.#timer !== undefined && wakeAt >= this.#wakeAt) return;
     this.#wake(now, wakeAt);

@@ -67,7 +67,10 @@ export class BatchDispatcher {
     if (batch.nameLost !== undefined) listener.nameLost(batch.nameLost);
   }
 
-  /** Delivers what a large checkpoint changes as facts beforehand, because a checkpoint is applied in one step. */
+  /**
+   * Delivers the changes of a large checkpoint as facts first, because the checkpoint itself is applied in one long
+   * step.
+   */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
     if (members.length <= membersPerStep) return;
     for (let from = 0; from < members.length; from += membersPerStep) {

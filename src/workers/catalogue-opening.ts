@@ -4,9 +4,9 @@ import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { CommandValue } from '../core/output.ts';
 import { FolkmootError } from '../model/error.ts';
 
-/** What the opening needs from the supervised runtime. */
+/** The part of the supervised runtime that is needed to open the catalogue. */
 export interface OpeningRuntime {
-  /** Resolves when an engine runs; rejects if there will not be one again. */
+  /** Resolves when an engine runs. Rejects if no engine will run again. */
   running(): Promise<void>;
   /** Opens the catalogue of the running engine; rejects with `ERR_WORKER` if that engine is lost first. */
   open(start: CatalogueStart): Promise<CommandValue>;
@@ -30,8 +30,8 @@ export class CatalogueOpening {
   }
 
   /**
-   * Opens the catalogue. Resolves when an engine has opened it, even if the one asked first was lost. Rejects
-   * with the engine's error if it refuses; then the catalogue may be opened again.
+   * Opens the catalogue. If the engine is lost meanwhile, the next engine is asked. Rejects with the engine's error if
+   * it refuses; `open` may then be called again.
    */
   async open(start: CatalogueStart): Promise<void> {
     if (this.#start !== undefined) {

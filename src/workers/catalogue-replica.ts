@@ -13,7 +13,7 @@ interface OwnerState {
 export class CatalogueReplica {
   readonly #owners = new Map<string, OwnerState>();
 
-  /** Applies an engine's deltas, each of which continues from the previous one of its owner. */
+  /** Applies an engine's deltas. Each delta continues from the previous delta of the same owner. */
   apply(deltas: readonly OwnerDelta[]): void {
     for (const delta of deltas) this.#apply(delta);
   }
@@ -30,9 +30,9 @@ export class CatalogueReplica {
   }
 
   /**
-   * As {@link states}, for the next engine instance of the node `own`. Increases the node's version each
-   * time, even if no change was reported here: the previous instance may have gossiped changes that the main
-   * thread never received, and a version must not stand for two different contents.
+   * Like {@link states}, for the next engine instance of the node `own`. Always increases the node's version: the
+   * previous instance may have gossiped changes that the main thread never received, and one version must not stand for
+   * two contents.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);

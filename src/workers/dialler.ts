@@ -36,7 +36,7 @@ export interface DiallerOptions {
   now(): number;
   readonly tally: DriverTally;
   readonly tethers: TetherKeeper;
-  /** Wraps a listener so that its errors do not reach the sockets. */
+  /** Wraps a listener so that its errors are not thrown inside socket callbacks. */
   guarded(listener: ConnectionListener): ConnectionListener;
   countDrop(reason: DropReason): void;
 }
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** How reasons for dropping a reply are reported; all others count as `unreadable`. */
+/** Maps the reason why a reply was dropped to the reported failure. All other reasons count as `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

@@ -71,7 +71,7 @@ export interface DriverOptions {
   /** Milliseconds since the Unix epoch. If this clock goes backwards, the driver keeps its last time. */
   now(): number;
   readonly listener: DriverListener;
-  /** The snapshot file; its owner opens it before the driver and closes it. */
+  /** The snapshot file. The caller opens it before the driver starts, and closes it afterwards. */
   readonly snapshot?: SnapshotKeeper | undefined;
 }
 
@@ -226,7 +226,7 @@ export class Driver {
     };
   }
 
-  /** Notifies tethered peers that only this thread ends and not the process, so that they do not report it dead. */
+  /** Tells tethered peers that this thread ends but the process lives on, so that they do not declare the node dead. */
   farewell(): void {
     this.#tethers.farewell();
   }
@@ -278,8 +278,8 @@ export class Driver {
   }
 
   /**
-   * Wraps a listener so that its errors, which are bugs of this package, are reported as a crash of the
-   * engine and do not surface as uncaught exceptions of the thread.
+   * Wraps a listener so that an error in it, which is a bug in Folkmoot, is reported as a crash of the engine and not
+   * as an uncaught exception.
    */
   #guarded(listener: ConnectionListener): ConnectionListener {
     const guard = (call: () => void): void => {
@@ -297,7 +297,7 @@ export class Driver {
     };
   }
 
-  /** Called when everything received so far was processed, so that deadlines up to now can be checked. */
+  /** Checks the deadlines. Called only after everything that was received has been processed. */
   #judge(pausedMs: number): number {
     if (pausedMs > 0) {
       this.#notePause(pausedMs);
@@ -311,7 +311,7 @@ export class Driver {
     return this.#deadline;
   }
 
-  /** A process with a CPU quota is paused again and again, so this is logged once a minute. */
+  /** Logs a pause at most once a minute, because a process with a CPU quota is paused again and again. */
   #notePause(pausedMs: number): void {
     const unsaid = this.#pauseThrottle.suppressed('paused', this.#tick());
     if (unsaid === undefined) return;

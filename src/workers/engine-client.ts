@@ -1,4 +1,6 @@
-/** What the engine's thread keeps for one main thread: its outbox, its registrar, and the answers to its requests. */
+/**
+ * The state that the engine's thread keeps for one main thread: an outbox, a registrar, and the answers to requests.
+ */
 
 import type { Command } from '../core/input.ts';
 import type { CommandResult, Note } from '../core/output.ts';
@@ -15,14 +17,17 @@ import type { CreateRegistrar } from './registrar-host.ts';
 /** The messages of a main thread that do not concern the start or end of the engine. */
 export type ClientRequest = Exclude<ToEngine, { readonly kind: 'port-free' | 'close' }>;
 
-/** Whom an engine works for: the main thread of its process, or those of all processes that share the node. */
+/**
+ * The receivers of an engine's outputs: the main thread of this process, or the main threads of all processes that
+ * share the node.
+ */
 export interface EngineAudience extends Omit<DriverListener, 'crashed'> {
   /** The outbox for the main thread of this process. */
   readonly outbox: Outbox;
   /** Called when the engine runs. Rejects with a `FolkmootError`. */
   started(message: Extract<ToHost, { readonly kind: 'started' }>): Promise<void>;
   keysChanged(keys: readonly Uint8Array[]): void;
-  /** Takes a request of this process. */
+  /** Handles a request from the main thread of this process. */
   receive(request: ClientRequest): void;
   /** Never rejects. */
   close(): Promise<void>;

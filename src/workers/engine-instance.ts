@@ -11,14 +11,17 @@ import type { RuntimeOptions } from './runtime.ts';
 /** Why an engine instance ended unexpectedly. */
 export interface Loss {
   readonly reason: string;
-  /** The error to report to the caller, if it is one that the caller can act on. */
+  /** The error to report to the caller, if the caller can act on it. */
   readonly error: FolkmootError | undefined;
 }
 
 /** Receives the messages of an engine instance. */
 export interface InstanceListener {
   message(message: ToHost): void;
-  /** If present, it takes the messages of a thread in place of `message`, and decodes each when it has time. */
+  /**
+   * If present, it is called instead of `message` for messages from a thread. The listener calls `decode` when it has
+   * time.
+   */
   encodedMessage?(decode: () => ToHost): void;
   /**
    * The engine has ended and its sockets are closed. Called at most once, as the last event, and not after

@@ -31,7 +31,7 @@ export interface SessionDependencies {
   readonly receipts: Receipts;
   /** Called when the engine threw an error. */
   readonly crashed: (error: unknown) => void;
-  /** Called when the sockets were closed at the request of the other side. */
+  /** Called when the sockets were closed at the request of the main thread. */
   readonly closed: () => void;
   /** Creates the engine; tests pass their own factory. */
   readonly createEngine?: (
@@ -128,7 +128,7 @@ export class EngineSession {
     if (!this.#isShared) await openSnapshot();
     if (this.#hasResumed && !this.#isClosing) await this.#portFree();
     if (this.#isClosing) throw new Error('it was closed before it was open');
-    // Of the processes that share a node, only the one that gets the port may touch the file.
+    // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
       // The members restored at the start are not reported as facts, so the checkpoint has to follow the
@@ -201,7 +201,7 @@ export class EngineSession {
     });
   }
 
-  /** Requests the port, which the main thread has kept open since the last engine was lost. */
+  /** Asks the main thread to release the port, which it has kept open since the last engine was lost. */
   #portFree(): Promise<void> {
     return new Promise((resolve) => {
       this.#goOn = resolve;
@@ -227,7 +227,7 @@ export class EngineSession {
   }
 }
 
-/** The address to advertise; its port 0 stands for the bound port. */
+/** The address to advertise. If its port is 0, the bound port is used. */
 function advertisedAt(advertise: Address | undefined, bound: Address): Address {
   if (advertise === undefined) return bound;
   return { ip: advertise.ip, port: advertise.port === 0 ? bound.port : advertise.port };
@@ -245,7 +245,7 @@ function accessTo(
   file: string | undefined,
   changed: (keys: readonly Uint8Array[]) => void,
 ): KeyringAccess | undefined {
-  // As long as plain messages are accepted, anybody could list or replace the keys.
+  // No key queries while unencrypted messages are accepted, because anybody could then list or replace the keys.
   if (keyring === undefined || keyStage !== undefined) return undefined;
   return announcedKeyring(keyringAccess(keyring, file), () => changed(keyring.all));
 }

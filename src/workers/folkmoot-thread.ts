@@ -53,7 +53,7 @@ export async function startSession(
       },
       receipts: new Receipts(receipts),
       crashed: (error) => {
-        // Thrown from a socket or timer callback, this ends the thread, which the host notices.
+        // An error thrown from a socket or timer callback ends the thread, and the main thread notices that.
         throw error;
       },
       closed: () => port.close(),

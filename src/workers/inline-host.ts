@@ -28,8 +28,8 @@ export interface InlineOptions extends Pick<
 }
 
 /**
- * Starts an engine in this thread. Resolves once it listens and the listener has received the first
- * checkpoint and the facts of the start; so the listener is called before this resolves.
+ * Starts an engine in this thread. Resolves once the engine listens. By then the listener has received the first
+ * checkpoint and the facts of the start.
  *
  * @throws FolkmootError `ERR_BIND`, `ERR_OPTION`, or `ERR_WORKER` if the engine does not start.
  */

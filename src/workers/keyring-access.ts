@@ -5,7 +5,7 @@ import { errorMessage } from '../model/error-message.ts';
 import type { Keyring, KeyringChange } from '../wire/keyring.ts';
 import { saveKeyringFile } from './keyring-file.ts';
 
-/** The same texts as in Serf, because operators may search for them. */
+/** The same messages as in Serf, because operators may search for them. */
 const reasons = {
   'bad-size': 'key size must be 16, 24 or 32 bytes',
   'not-installed': 'requested key is not in the keyring',

@@ -10,7 +10,7 @@ import type { Samples } from '../model/samples.ts';
 import type { RuntimeMeasures } from './driver-tally.ts';
 import type { DriverStats } from './runtime.ts';
 
-/** The other numbers describe the present, such as the lengths of queues. */
+/** The statistics that are counters. The others are gauges, such as the lengths of queues. */
 const counters = [
   'packetsReceived',
   'packetsSent',
@@ -38,10 +38,10 @@ const catalogueCounters = [
 ] as const satisfies readonly (keyof CatalogueStats)[];
 
 export class LifetimeStats {
-  /** The engine instance whose statistics `#latest` has. */
+  /** The engine instance that `#latest` came from. */
   #instance: object | undefined;
   #latest: DriverStats | undefined;
-  /** The totals of earlier engines, as last read. What they counted after that was lost with them. */
+  /** The totals of earlier engines, as last read. Anything that they counted later is lost. */
   #earlier: DriverStats | undefined;
 
   /** Adds the totals of earlier engines to the statistics of the engine `instance`. */
@@ -81,7 +81,7 @@ function sums<Key extends string>(
 
 type Counts = Readonly<Record<string, number | undefined>>;
 
-/** Adds up two sets of counters, each of which has only those that are not zero. */
+/** Adds two sets of counters. Counters that are zero are absent from both sets. */
 function sumsOfAll(earlier: Counts, now: Counts): Record<string, number> {
   const names = new Set([...Object.keys(earlier), ...Object.keys(now)]);
   return Object.fromEntries(

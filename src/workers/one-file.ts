@@ -1,6 +1,6 @@
 /**
- * What a program bundled into one file uses instead of the files of this package and of RE2. Only
- * `thread-code.ts` imports it.
+ * The worker thread's script and RE2, for a program that was bundled and has no `node_modules`. Only `thread-code.ts`
+ * imports this module.
  */
 
 export { loadRe2 } from './re2-inside.ts';

@@ -1,8 +1,8 @@
 /**
- * Collects an engine's outputs into batches for the main thread (see {@link Batch}). A blocked main thread
- * costs a bounded amount of memory: once the allowed number of batches is unacknowledged and the next one is
- * full, facts are dropped, and a checkpoint replaces them as soon as the main thread continues. That costs
- * O(members), however long the thread was blocked.
+ * Collects an engine's outputs into batches for the main thread (see {@link Batch}).
+ *
+ * A blocked main thread costs a bounded amount of memory. When no more batches may be sent and the next batch is full,
+ * facts are dropped. A checkpoint replaces them once the main thread continues.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -20,7 +20,9 @@ import type { CommandAnswer, EngineMessage, PositionedMessage, Batch } from './p
 import type { Receipts } from './receipts.ts';
 import { RegistryOutbox } from './registry-outbox.ts';
 
-/** Maximum number of notes in one batch; further ones are only counted, in one more note. */
+/**
+ * Maximum number of log entries in one batch. Further entries are only counted, and one extra entry reports the count.
+ */
 export const notesPerBatchMax = 64;
 
 /**
@@ -54,7 +56,7 @@ export class Outbox {
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];
-  /** Whether facts were dropped, or nothing was sent yet: the next batch starts with a checkpoint. */
+  /** Whether the next batch must start with a checkpoint, because facts were dropped or nothing was sent yet. */
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;
@@ -128,12 +130,12 @@ export class Outbox {
     this.#schedule();
   }
 
-  /** Sends the next batch if there is credit. Otherwise call it again when a batch was acknowledged. */
+  /** Sends the next batch, unless too many batches are unacknowledged. Call it again after each acknowledgement. */
   flush(): void {
     if (this.#isEmpty()) return;
     if (!this.#mayPost()) {
       this.#options.receipts.await();
-      // Check again: the main thread does not report a batch that it acknowledged just before this request.
+      // Check again, because an acknowledgement just before this request causes no notification.
       if (!this.#mayPost()) return;
     }
     this.#post();
@@ -173,7 +175,7 @@ export class Outbox {
     return this.#untaken < batchesUntakenMax;
   }
 
-  /** Whether the batch is full of facts, and there is credit for it. */
+  /** Whether the batch is full of facts and may be sent now. */
   #mayPostFacts(): boolean {
     if (this.#facts.length < factsPerBatchMax) return false;
     const facts = this.#options.memberCount() * factsUntakenPerMember;

@@ -1,4 +1,4 @@
-/** Requests to the engine's side that wait for an answer. */
+/** Tracks the requests that were sent to the engine and have not been answered yet. */
 
 import { FolkmootError } from '../model/error.ts';
 import { requestsPendingMax } from './port-protocol.ts';

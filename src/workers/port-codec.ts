@@ -17,7 +17,7 @@ export class PortCodec<Message = ToHost> {
   readonly #packr = new Packr({
     // Preserves `Uint8Array`s, and errors in log entries.
     moreTypes: true,
-    // Otherwise the few bytes of a member's meta would keep the whole message in memory.
+    // Without a copy, the few bytes of a member's meta would keep the whole message in memory.
     copyBuffers: true,
   });
 

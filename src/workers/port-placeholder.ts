@@ -1,6 +1,6 @@
 /**
- * Keeps a node's port open while its engine restarts. Peers take a refused connection as a sign that the
- * process is dead. With this placeholder listening, they leave the decision to SWIM.
+ * Keeps a node's port open while its engine restarts. Peers take a refused connection as a sign that the process is
+ * dead. While this placeholder listens, only SWIM's probes can declare the node dead.
  */
 
 import type { Address } from '../model/address.ts';

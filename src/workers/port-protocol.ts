@@ -1,10 +1,7 @@
 /**
- * The messages between the main thread and an engine's thread: plain data. Those from the engine
- * are encoded by {@link ./port-codec.ts}; the few to the engine are cloned. They also pass between processes
- * that share a node, so a change may need a new version in `sharing/protocol.ts`.
- *
- * Reconsider if a main thread must miss no fact whatever it does (then the credit becomes a file),
- * or if Node learns to read clones as fast.
+ * The messages between the main thread and an engine's thread, all of them plain data. {@link ./port-codec.ts} encodes
+ * the messages from the engine; messages to the engine are cloned. Processes that share a node exchange the same
+ * messages, so a change may need a new version in `sharing/protocol.ts`.
  */
 
 import type {
@@ -35,8 +32,8 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * A large cluster has more credit, for batches that are full of facts. Otherwise a mass event would overrun a
- * main thread that is merely slower than the engine, and each checkpoint costs as much as all members.
+ * In a large cluster, this many facts per member may be unacknowledged. Otherwise a mass event would overrun a main
+ * thread that is only a little slower than the engine, and cause expensive checkpoints.
  */
 export const factsUntakenPerMember = 4;
 
@@ -71,7 +68,7 @@ export interface RegistrarAnswer {
 
 /** Updates about services, in the order of delivery. */
 export interface RegistryUpdates {
-  /** At most one delta per owner, which continues from the last one sent. */
+  /** At most one delta per owner. Each continues from the last delta that was sent for that owner. */
   readonly catalogue: readonly OwnerDelta[];
   readonly expiries: readonly Expiry[];
   /** Function checks that are due. */
@@ -80,9 +77,8 @@ export interface RegistryUpdates {
 }
 
 /**
- * A batch of everything that happened since the previous one. Its order of delivery is: `checkpoint`, if
- * earlier facts were dropped; facts and messages; services; answers. The main thread acknowledges batches by
- * {@link Receipts}.
+ * Everything that happened since the previous batch. It is delivered in this order: the checkpoint (if facts were
+ * dropped), facts and messages, services, answers. The main thread acknowledges batches through {@link Receipts}.
  */
 export interface Batch {
   readonly kind: 'batch';
@@ -109,7 +105,7 @@ export type ToHost =
       /** The members in the snapshot file, if there is one. */
       readonly remembered?: readonly JoinTarget[];
     }
-  /** A restarted engine needs the port of the previous one. The main thread answers `port-free`. */
+  /** A restarted engine asks for the port of the previous engine. The main thread answers `port-free`. */
   | { readonly kind: 'port-wanted' }
   | { readonly kind: 'stats'; readonly id: number; readonly stats: DriverStats }
   | {
@@ -117,13 +113,15 @@ export type ToHost =
       readonly id: number;
       readonly coordinates: CoordinateView;
     }
-  /** `bytes` is undefined if nothing is recorded. `id` is 0 if nobody asked, because the engine has crashed. */
+  /**
+   * `bytes` is undefined if nothing is recorded. `id` is 0 if the engine sends the recording unasked, after a crash.
+   */
   | {
       readonly kind: 'recording';
       readonly id: number;
       readonly bytes: Uint8Array | undefined;
     }
-  /** The keyring was changed; a restarted engine has to use these keys. A shared node counts its changes. */
+  /** The keyring has changed, and a restarted engine must use these keys. A shared node numbers the changes. */
   | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
 /** Messages to the engine. */
@@ -142,7 +140,7 @@ export type ToEngine =
   | { readonly kind: 'registrar'; readonly id: number; readonly request: RegistrarRequest }
   /** The result of a function check. */
   | { readonly kind: 'check-ran'; readonly result: CheckRunResult }
-  /** A batch was acknowledged, after the engine had asked by {@link Receipts} to be notified. */
+  /** A batch was acknowledged. Sent only if the engine has asked for this notification through {@link Receipts}. */
   | { readonly kind: 'taken' }
   /** The port is free: the placeholder socket is closed. */
   | { readonly kind: 'port-free' }

@@ -16,7 +16,7 @@ export class Receipts {
     this.#cells = new BigInt64Array(shared);
   }
 
-  /** The number of the last batch that was processed, like all before it; 0: none yet. */
+  /** The number of the last processed batch, or 0 before the first. Batches are processed in order. */
   get taken(): number {
     return Number(Atomics.load(this.#cells, taken));
   }

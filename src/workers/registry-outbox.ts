@@ -1,7 +1,7 @@
 /**
- * Service updates that are still to be sent to the main thread. For the catalogue only the names of changed
- * owners are kept, and their entries are read when a batch is posted. So a blocked main thread costs no
- * memory, and misses only intermediate states.
+ * Service updates that wait to be sent to the main thread. For the catalogue, only the names of changed owners are
+ * kept; their entries are read when a batch is sent. So a blocked main thread costs no memory, and misses only
+ * intermediate states.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -74,8 +74,8 @@ export class RegistryOutbox {
   }
 
   /**
-   * Queues a reply. It is sent after the catalogue changes that the request caused, which is why this node's
-   * own changes go first.
+   * Queues a reply. The reply must follow the catalogue changes that the request caused, so this node's own changes are
+   * sent first.
    */
   replied(id: number, reply: RegistrarReply): void {
     this.#replies.push({ id, reply });

@@ -32,7 +32,7 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
   readonly nodesMax: number;
   /** The state that the engine resumes from, if it replaces one that crashed. */
   readonly resume: Checkpoint | undefined;
-  /** The clock of {@link SnapshotKeeper.expire}. */
+  /** The clock that {@link SnapshotKeeper.expire} is called with. */
   now(): number;
   /** The engine's clocks. */
   clocks(): Clocks;
@@ -53,7 +53,7 @@ export class SnapshotKeeper {
   /** Attempts to open the file that failed. */
   #failures = 0;
   #hasLeft = false;
-  /** Notes buffered until the engine runs and its listener can receive them; `undefined` from then on. */
+  /** Log entries that are buffered until the engine runs; `undefined` from then on. */
   #notes: Note[] | undefined = [];
   #closed: Promise<void> | undefined;
 
@@ -71,7 +71,7 @@ export class SnapshotKeeper {
     else await within(snapshotPatienceMs, this.#openAtLeisure());
     if (this.#file === undefined) return undefined;
     const { memberTime, eventTime, queryTime } = this.#file.state;
-    // The file holds the latest times seen; a clock is one ahead of them.
+    // The file holds the latest Lamport times seen. Each clock starts one higher.
     return {
       memberTime: memberTime + 1,
       eventTime: eventTime + 1,
@@ -86,7 +86,7 @@ export class SnapshotKeeper {
     return rejoinTargets(state, { self: this.#options.self, random: Math.random });
   }
 
-  /** Called when the engine runs, so that its listener can receive notes. */
+  /** Called when the engine runs. From then on, log entries are passed to the listener. */
   begin(): void {
     const notes = this.#notes ?? [];
     this.#notes = undefined;
@@ -187,7 +187,9 @@ const noFile: SnapshotStats = {
   compactMs: noSamples,
 };
 
-/** Converts clocks to the newest times seen, which are one lower and what Serf writes. */
+/**
+ * Converts Lamport clocks to the latest times seen, which Serf writes to the file. Each is one lower than its clock.
+ */
 function lastSeen({ memberTime, eventTime, queryTime }: Clocks): Clocks {
   return { memberTime: memberTime - 1, eventTime: eventTime - 1, queryTime: queryTime - 1 };
 }

@@ -40,7 +40,7 @@ export class StreamServer {
   readonly #streams = new Map<number, Stream>();
   /** A small request can decompress to a large one, so reading is limited per event loop tick. */
   readonly #budget: TickBudget;
-  /** A batch of joins gets one reply, which is encoded once. */
+  /** Several joins that arrive together get the same reply, which is encoded only once. */
   readonly #sealedReplies = new WeakMap<StreamMessage, Uint8Array>();
   #nextStream = 1;
   #requestBytes = 0;
@@ -93,7 +93,7 @@ export class StreamServer {
     if (message !== null) {
       const { compressedBytesMin, tally } = this.#options;
       const security = stream.reader.replySecurity;
-      // While a label is being turned on, each reply has that of its request.
+      // While a label is being turned on, each reply carries the same label as its request.
       const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??

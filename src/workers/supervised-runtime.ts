@@ -1,6 +1,6 @@
 /**
- * A runtime that restarts its engine: when the engine is lost, the supervision machine decides whether and
- * when to start the next one, on the same port and from the state that the main thread knew last.
+ * A runtime that restarts a lost engine. The supervision machine decides whether and when. The next engine starts on
+ * the same port, from the last state that the main thread knew.
  */
 
 import { createActor, waitFor } from 'xstate';
@@ -81,12 +81,12 @@ export class SupervisedRuntime implements Runtime {
   readonly #recordings = new PendingRequests<Uint8Array | undefined>();
   readonly #registrar = new PendingRequests<RegistrarReply>();
   readonly #dispatcher: BatchDispatcher;
-  /** Everything that engines report, so that nothing overtakes a batch that was interrupted. */
+  /** All reports of engines pass through this queue, so that none overtakes a batch whose delivery was interrupted. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
   /** The recording of the last engine that was lost. */
   #lastWords: Uint8Array | undefined;
-  /** The current keys, once they were changed. */
+  /** The current keys; `undefined` until the keyring first changes. */
   #keys: readonly Uint8Array[] | undefined;
   #settleStart: { resolve(): void; reject(error: unknown): void } | undefined;
   #state: SupervisionState = 'starting';
@@ -346,7 +346,7 @@ export class SupervisedRuntime implements Runtime {
 
   #giveUp(): void {
     this.#stopTimer();
-    // A failed first start is reported only to the caller: there was nothing running to give up.
+    // A failed first start is reported only to the caller, not to the listener.
     if (this.#addresses === undefined)
       this.#settleStart?.reject(this.#loss?.error ?? this.#unavailable());
     else this.#notifySupervision('given-up');
@@ -377,7 +377,7 @@ export class SupervisedRuntime implements Runtime {
     this.#registrar.refuseAll(() => this.#unavailable());
   }
 
-  /** Resolves when an engine runs; rejects if there will not be one again. */
+  /** Resolves when an engine runs. Rejects if no engine will run again. */
   protected async running(): Promise<void> {
     await waitFor(this.#actor, ({ value }) => value !== 'starting' && value !== 'backing-off');
     if (this.#state !== 'running') throw this.#unavailable();

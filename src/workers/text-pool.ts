@@ -1,4 +1,6 @@
-/** Runs the worker thread from source text. Piscina runs it from a file, and needs files of its own for that. */
+/**
+ * Runs the worker thread from a string of source code, for bundled programs. Piscina can only run a thread from files.
+ */
 
 import { EventEmitter, once } from 'node:events';
 import { Worker } from 'node:worker_threads';

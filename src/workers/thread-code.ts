@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 import { loadRe2By } from '../wire/re2.ts';
 
-/** The URL of a module, or the text of a script. */
+/** The URL of a module, or the source code of a script. */
 export type ThreadCode = URL | string;
 
 /**

@@ -12,15 +12,14 @@ import type { TextPoolOptions } from './text-pool.ts';
 import type { ThreadCode } from './thread-code.ts';
 
 /**
- * Default heap limit of the thread in MiB. 10,000 members take some tens of MiB, and reading the largest
- * push/pull some 150. Without a limit, a leak would take gigabytes of memory and the CPU time of all cores,
- * and might end the whole process instead of the thread.
+ * Default heap limit of the thread in MiB. 10,000 members take tens of MiB, and reading the largest push/pull takes
+ * about 150. Without a limit, a leak could take gigabytes and end the whole process instead of the thread.
  */
 export const workerHeapMbMax = 512;
 
 /**
- * Default limit of the heap's young generation in MiB. V8 would let it grow to 48 MiB, and a thread that
- * keeps little of what it allocates would fill that with garbage: some 6 MB among a thousand members.
+ * Default limit of the heap's young generation in MiB. V8 would let it grow to 48 MiB and fill it with garbage, which
+ * costs about 6 MB at a thousand members.
  */
 export const workerYoungMbMax = 3;
 
@@ -55,9 +54,8 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
 }
 
 /**
- * The Node.js options for the thread. By default it inherits those of the process, but Node.js refuses
- * `--input-type`, which belongs to a program given on the command line, for a thread that runs a file. In
- * that case only options that load modules are passed on.
+ * The Node.js options for the thread. A thread inherits the options of the process, but Node.js refuses `--input-type`
+ * for a thread that runs a file. If the process has that option, only the options that load modules are passed on.
  * @returns `undefined` if the thread can inherit all options
  */
 function threadArguments(): string[] | undefined {

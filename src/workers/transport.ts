@@ -57,8 +57,8 @@ export interface TransportCounters {
   /** Connections rejected, and failures to accept one. */
   acceptErrors: number;
   /**
-   * Every event read from the network: packets, chunks, and connections that were accepted, opened or ended.
-   * As long as it increases from one event loop tick to the next, more data may be waiting in the kernel.
+   * Counts every event read from the network: packets, chunks, and connections that were accepted, opened or ended.
+   * While it keeps increasing from tick to tick, more data may be waiting in the kernel.
    */
   reads: number;
 }
@@ -79,7 +79,7 @@ export interface Transport {
   dial(to: Address, listener: ConnectionListener): Connection;
   /** Stops listening, destroys all connections, and resolves when the port is free. Idempotent. */
   close(): Promise<void>;
-  /** Whether an open transport keeps the process alive; it does at first. */
+  /** Makes an open transport keep the process alive, which is the default. */
   ref(): void;
   unref(): void;
 }

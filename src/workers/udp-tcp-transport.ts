@@ -20,7 +20,7 @@ import type {
   TransportListener,
 } from './transport.ts';
 
-/** Attempts to find a port: the one that the kernel chooses for UDP may be in use for TCP. */
+/** Maximum number of attempts to find a free port. The port that the kernel chooses for UDP may be in use for TCP. */
 export const bindAttemptsMax = 10;
 
 /** Maximum number of TCP connections open at once, accepted and dialled; further incoming ones are rejected. */
@@ -62,8 +62,7 @@ export class UdpTcpTransport implements Transport {
   }
 
   async open(bind: Address, listener: TransportListener): Promise<Address> {
-    // As Go does: an unspecified address of either family listens on both, a specific address only on its
-    // own.
+    // As in Go, `::` and `0.0.0.0` both listen on IPv4 and IPv6. A specific address listens only on its own family.
     this.#isDualStack = bind.ip === '::' || bind.ip === '0.0.0.0';
     this.#isIpv6 = this.#isDualStack || bind.ip.includes(':');
     for (let attempt = 1; ; attempt += 1) {

@@ -36,13 +36,13 @@ export interface WorkerOptions {
   readonly supervision?: Partial<SupervisionOptions>;
   /** The module to run in the thread; by default the one of this package. */
   readonly entry?: URL;
-  /** A pool that was started ahead, in place of one with `entry` and `resourceLimits`. */
+  /** A pool that was started in advance. If it is given, `entry` and `resourceLimits` are ignored. */
   readonly pool?: ThreadPool | undefined;
 }
 
 /**
- * Starts an engine in a worker thread. Resolves once it listens and the listener has received the first
- * checkpoint and the facts of the start; so the listener is called before this resolves.
+ * Starts an engine in a worker thread. Resolves once the engine listens. By then the listener has received the first
+ * checkpoint and the facts of the start.
  *
  * @throws FolkmootError `ERR_BIND`, `ERR_OPTION`, or `ERR_WORKER` if the thread does not start.
  */
@@ -144,8 +144,8 @@ class ThreadInstance implements EngineInstance {
       if (listener.encodedMessage === undefined) listener.message(codec.decode(bytes));
       else listener.encodedMessage(() => codec.decode(bytes));
     });
-    // A thread's last messages arrive before its port closes, and its sockets are closed once it has exited.
-    // So it is lost only after both.
+    // The engine counts as lost only when the port has closed and the thread has exited. By then its last messages have
+    // arrived and its sockets are closed.
     this.#exited = Promise.all([
       once(port, 'close'),
       new Promise<void>((resolve) => {
@@ -156,7 +156,7 @@ class ThreadInstance implements EngineInstance {
     this.ref();
   }
 
-  /** Waits for the start task, of which only a failure matters here, and then for the end of the thread. */
+  /** Waits for the start task and then for the end of the thread, and reports the loss of the engine. */
   async follow(started: Promise<StartResult>): Promise<void> {
     try {
       const result = await started;

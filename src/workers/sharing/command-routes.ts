@@ -1,11 +1,13 @@
-/** Numbers the commands of all processes for the engine, since each process counts its own from 1. */
+/**
+ * Gives the commands of all processes unique ids for the engine, because each process numbers its own commands from 1.
+ */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandResult } from '../../core/output.ts';
 import type { EngineClient } from '../engine-client.ts';
 import type { EngineMessage } from '../port-protocol.ts';
 
-/** Who sent a command, and under which id. */
+/** The process that sent a command, and the id that this process gave it. */
 export interface CommandRoute {
   readonly client: EngineClient;
   readonly id: number;
@@ -47,7 +49,7 @@ export class CommandRoutes {
       if (route.client === client && route.id === command.command)
         return { ...command, command: id };
     }
-    // The query is over, and no command has this id.
+    // The query has already ended. No command has the id 0, so the engine finds nothing.
     return { ...command, command: 0 };
   }
 }

@@ -1,4 +1,7 @@
-/** Listens on a Unix socket, and makes it anew when its file is removed, as by a cleaner of temporary files. */
+/**
+ * Listens on a Unix socket, and recreates the socket if its file is removed, for example by a cleaner of temporary
+ * files.
+ */
 
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync } from 'node:fs';
@@ -19,13 +22,13 @@ export class KeptSocket {
     this.#serve = serve;
   }
 
-  /** Rejects with the system's error. It does not keep the process alive. */
+  /** Starts to listen, or rejects with the system's error. The socket does not keep the process alive. */
   async open(): Promise<void> {
     this.#timer = setInterval(() => this.keep(), lookEveryMs).unref();
     await this.#listen();
   }
 
-  /** Makes the file anew if it is missing. What fails is tried again at the next look. */
+  /** Recreates the socket file if it is missing. After a failure, the next call tries again. */
   keep(): void {
     if (this.#timer === undefined || existsSync(this.#path)) return;
     this.#restore().catch(() => undefined);
@@ -47,18 +50,18 @@ export class KeptSocket {
   async #listen(): Promise<void> {
     const server = createServer(this.#serve).unref();
     this.#server = server;
-    // A connection that could not be accepted is made again.
+    // If a connection cannot be accepted, the other process connects again.
     server.on('error', () => undefined);
     await once(server.listen({ path: this.#path, exclusive: true }), 'listening');
     chmodSync(this.#path, 0o600);
   }
 }
 
-/** Makes the folder of a socket again, which was there when the node started. */
+/** Recreates the socket's folder, which existed when the node started. */
 export function restoreFolderOf(path: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   } catch {
-    // Listening there says what is wrong.
+    // The following `listen` fails too, and reports the cause.
   }
 }

@@ -1,7 +1,9 @@
 /**
- * Shows that a process has the state of a shared node: it listens on a socket of its own, beside the shared one.
- * The kernel accepts connections there while the process is blocked, and refuses them once it has died. A new
- * process leaves a takeover to those that are present, because it has neither the members nor the current keys.
+ * Shows that a process has the state of a shared node. The process listens on a socket of its own, beside the shared
+ * socket. The kernel accepts connections there while the process is blocked, and refuses them once it has died.
+ *
+ * A new process has neither the members nor the current keys, so it lets one of the present processes take over the
+ * node.
  */
 
 import { once } from 'node:events';
@@ -13,24 +15,27 @@ import { systemCode } from '../bind-error.ts';
 import type { Sharing } from '../runtime.ts';
 import { KeptSocket } from './kept-socket.ts';
 
-/** Bytes of the path of a Unix socket, on Linux and on other systems. */
+/** The maximum length in bytes of a Unix socket's path, on Linux and on other systems. */
 const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
-/** What follows the shared path: the id of a process. */
+/** The process's id, which is appended to the path of the shared socket. */
 const suffix = /^\.[\da-f]{8}$/;
 
-/** Returns the socket, whose end ends the presence. Never rejects: a node works without it. */
+/**
+ * Returns the socket; the process counts as present until it is closed. Never rejects, because a node also works
+ * without this socket.
+ */
 export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;
   if (Buffer.byteLength(path) > pathBytesMax) return undefined;
   const socket = new KeptSocket(path, (connection) => connection.destroy());
   await socket.open().catch(() => undefined);
-  // Otherwise those of killed workers would pile up for as long as the node lives.
+  // Removes the sockets of killed processes, which would otherwise pile up.
   void presentProcesses(sharing.path);
   return socket;
 }
 
-/** The sockets of the processes that are present. Removes those of dead ones. Never rejects. */
+/** Returns the sockets of the processes that are present, and removes the sockets of dead processes. Never rejects. */
 export async function presentProcesses(sharedPath: string): Promise<readonly string[]> {
   const shared = basename(sharedPath);
   const names = await readdir(dirname(sharedPath)).catch(() => []);
