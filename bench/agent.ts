@@ -19,6 +19,8 @@ export interface AgentOptions {
   readonly profile: Profile;
   /** Of both kinds: `-join=…`, `-tag=…`. */
   readonly flags?: readonly string[];
+  /** The command of another version of Folkmoot. */
+  readonly script?: string;
 }
 
 export interface Agent extends AsyncDisposable {
@@ -40,13 +42,17 @@ const readyEveryMs = 1;
 
 /** Starts the process, and waits for nothing. */
 export async function launch(options: AgentOptions): Promise<Agent> {
-  const { kind, peer, name, profile, flags: own = [] } = options;
+  const { kind, peer, name, profile, flags: own = [], script } = options;
   // What operators run: neither side spends time on debug lines.
   const flags = ['-log-level=info', ...own];
   const started =
     kind === 'go'
       ? await launchGoAgent({ peer, name, profile, flags })
-      : await launchOurAgent({ name, flags: [`-profile=${profile}`, ...flags] });
+      : await launchOurAgent({
+          name,
+          flags: [`-profile=${profile}`, ...flags],
+          ...(script !== undefined && { script }),
+        });
   return {
     kind,
     name,

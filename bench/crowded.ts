@@ -15,6 +15,8 @@ export interface CrowdedOptions {
   readonly profile: Profile;
   /** Itself included. */
   readonly members: number;
+  /** The command of another version of Folkmoot. */
+  readonly script?: string;
 }
 
 export interface Crowded {
@@ -56,15 +58,17 @@ export interface EmbeddedUse {
   /** 0: nothing is embedded. */
   readonly members: number;
   readonly settleMs: number;
+  /** The URL of another version's main entry. */
+  readonly entry?: string;
 }
 
 /** Runs a program that embeds a node among a crowd, lets it settle, and looks at its process. */
 export async function withEmbedded<T>(
-  { profile, members, settleMs }: EmbeddedUse,
+  { members, settleMs, ...options }: EmbeddedUse,
   look: (pid: number) => T,
 ): Promise<T> {
   const crowd = await startCrowd(Math.max(members - 1, 0));
-  const child = launchEmbedded({ name: 'embedded', profile, isBare: members === 0 });
+  const child = launchEmbedded({ ...options, name: 'embedded', isBare: members === 0 });
   try {
     const { address } = await embeddedRuns(child);
     if (members > 0) await crowd.join(address);

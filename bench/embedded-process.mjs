@@ -1,14 +1,14 @@
 /** A program that embeds a node: it says in a line of JSON how long that took, and runs until it is ended. */
 
 const [options = '{}'] = process.argv.slice(2);
-const { name, profile, join = [], isBare = false } = JSON.parse(options);
+const { name, profile, join = [], isBare = false, entry = 'folkmoot' } = JSON.parse(options);
 
 if (isBare) {
   // What Node itself costs.
   setInterval(() => undefined, 60_000);
   console.log('{}');
 } else {
-  const { createNode } = await import('folkmoot');
+  const { createNode } = await import(entry);
   const startedAtMs = performance.now();
   const node = await createNode({ name, profile, bind: '127.0.0.1:0' });
   const createMs = performance.now() - startedAtMs;

@@ -11,6 +11,8 @@ export interface EmbeddedOptions {
   readonly join?: readonly string[];
   /** A Node process alone, for what that costs. */
   readonly isBare?: boolean;
+  /** The URL of another version's main entry. */
+  readonly entry?: string;
 }
 
 export interface Embedded {

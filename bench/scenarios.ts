@@ -12,6 +12,7 @@ import { events } from './scenarios/events.ts';
 import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { memoryUse } from './scenarios/memory.ts';
+import { price } from './scenarios/price.ts';
 import { pushPull } from './scenarios/push-pull.ts';
 import { queries } from './scenarios/queries.ts';
 import { registry } from './scenarios/registry.ts';
@@ -25,6 +26,7 @@ export const scenarios: readonly Scenario[] = [
   start,
   idle,
   memoryUse,
+  price,
   join,
   detection,
   changes,
