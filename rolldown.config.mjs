@@ -4,8 +4,10 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { defineConfig, rolldown } from 'rolldown';
+import { esmExternalRequirePlugin } from 'rolldown/plugins';
 import { listInlined } from './scripts/inlined-packages.mjs';
 import { root } from './scripts/run.mjs';
 
@@ -87,6 +89,23 @@ const commonJsFolder = {
   },
 };
 
+const exportsOf = (name) => Object.keys(createRequire(import.meta.url)(name));
+
+/**
+ * Makes a file for each of these CommonJS packages that requires the installed package and exports it again. If an ES
+ * module imports such a package directly, Node.js 20 scans its text for exports, which takes 7 MB for good.
+ */
+const forwarders = {
+  name: 'forwarders',
+  buildStart() {
+    for (const name of ['ipaddr.js', 'xstate']) {
+      const lines = exportsOf(name).map((key) => `exports.${key} = installed.${key};\n`);
+      const source = `const installed = require('${name}');\n${lines.join('')}`;
+      this.emitFile({ type: 'asset', fileName: `packages/${name}.cjs`, source });
+    }
+  },
+};
+
 const common = { platform: 'node', transform: { target: 'es2023' } };
 const plugins = [generatedModules, oneFile, listInlined];
 const dependencies = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
@@ -96,11 +115,18 @@ const library = {
   ...common,
   input: libraryEntries,
   external: packages(dependencies),
-  plugins,
-  output: { ...plainOutput, dir: 'dist', chunkFileNames: 'chunks/[name].js', sourcemap: true },
+  plugins: [...plugins, forwarders],
+  output: {
+    ...plainOutput,
+    dir: 'dist',
+    chunkFileNames: 'chunks/[name].js',
+    sourcemap: true,
+    // The packages that `imports` in package.json names.
+    paths: Object.fromEntries(Object.keys(manifest.imports).map((id) => [id.slice(1), id])),
+  },
 };
 
-/** CommonJS, because a thread that imports CommonJS packages from an ES module takes 6 MB more on Node.js 20. */
+/** CommonJS, so that Node.js need not start its loader of ES modules in the thread. */
 const thread = {
   ...common,
   input: './src/workers/folkmoot-thread.ts',
@@ -133,11 +159,30 @@ const command = {
   },
 };
 
-const fallbackForBundlers = {
+const threadForBundlers = {
   ...common,
   input: './src/workers/one-file.ts',
   plugins,
   output: { ...plainOutput, dir: 'dist/workers' },
 };
 
-export default defineConfig([library, thread, command, fallbackForBundlers]);
+/** dns-packet calls `require('buffer')`, which throws in an ES module made by esbuild. This copy imports it. */
+const dnsPacketForBundlers = {
+  ...common,
+  input: { 'dns-packet': 'virtual:dns-packet' },
+  plugins: [
+    esmExternalRequirePlugin({ external: ['buffer'] }),
+    {
+      name: 'named-exports',
+      resolveId: { filter: { id: /^virtual:/ }, handler: (id) => id },
+      load: {
+        filter: { id: /^virtual:/ },
+        handler: () => `export { default, ${exportsOf('dns-packet').join()} } from 'dns-packet';`,
+      },
+    },
+    listInlined,
+  ],
+  output: { ...plainOutput, dir: 'dist/packages' },
+};
+
+export default defineConfig([library, thread, command, threadForBundlers, dnsPacketForBundlers]);

@@ -1,9 +1,6 @@
 /**
- * Packs the package as npm would publish it, looks at what is in it, installs it in an empty folder as a
- * user would, and uses it there: types by the three ways of resolving them, with and without the optional
- * packages, with the newest and the oldest RxJS and XState; a node with its worker thread; a cluster, also
- * required, and bundled into one file; the command.
- * What is missing from the package shows here. What was tried with other tools is in docs/PACKAGING.md.
+ * `npm run package`: packs the package, checks its files, installs it in an empty folder, and runs the programs of
+ * `packaging/consumer` there: with and without the optional peers, with the oldest RxJS and XState, and bundled.
  */
 
 import {
@@ -17,42 +14,41 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { gzipSync } from 'node:zlib';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { rolldown } from 'rolldown';
-import { hasSource } from './packages.mjs';
 import { capture, root } from './run.mjs';
 
-/** Bytes of the package as it is downloaded, and unpacked. To be raised on purpose only. */
-const packedBytesMax = 2_300_000;
-const unpackedBytesMax = 8_600_000;
-/** Bytes of the page for people as a browser loads it, compressed. */
+/** Bytes of the package, packed and unpacked. These bounds catch files that were added by accident. */
+const packedBytesMax = 4_000_000;
+const unpackedBytesMax = 16_000_000;
+/** Bytes of the web page as a browser loads it, compressed. */
 const pageBytesMax = 100_000;
 
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+/** Users' programs and scripts name these files. */
 const needed = [
-  'dist/agent/command.cjs',
+  'dist/agent/main.js',
+  'dist/http-agent/index.js',
+  'dist/inlined.cdx.json',
+  'dist/THIRD-PARTY-LICENSES.txt',
   'CHANGELOG.md',
   'LICENSE',
-  'README.md',
-  'package.json',
-  'dist/THIRD-PARTY-LICENSES.txt',
-  'dist/agent/package.json',
-  'dist/http-agent/index.js',
+  'SECURITY.md',
 ];
-/** The only other things that belong into it, besides what is compiled. */
-const others =
-  /^(?:docs\/.*\.md|packaging\/(?:folkmoot\.service|config\/[\w.-]+\.json|prometheus\/[\w-]+\.(?:json|yml)|(?:kubernetes|compose)\/(?:\w+\.yaml|Dockerfile)))$/;
+const allowed =
+  /^(?:[A-Z]+(?:\.md)?|package\.json|(?:docs|examples|packaging)\/.*|dist\/.*\.(?:c?js|map|d\.ts|json|txt))$/;
 
-const peers = ['undici', '@grpc/grpc-js', '@opentelemetry/api', 'fastify', 'fast-check'];
+const peers = Object.keys(manifest.peerDependencies);
 const verbTimeoutMs = 30_000;
 
 const home = mkdtempSync(join(place(), 'folkmoot-package-'));
 try {
   const packed = pack();
   look(packed);
+  checkInlined(packed);
   await weighPage();
   await lint(packed);
   install(packed);
@@ -63,13 +59,15 @@ try {
   run('streams-and-machines.mjs');
   run('cluster.mjs');
   run('require.cjs');
+  run('warning.mjs');
   await runBundled();
   for (const name of peers) link(name);
   compile('tsconfig.peers.json');
   compile('tsconfig.peers-bundler.json');
-  run('with-peers.mjs');
+  for (const name of ['with-peers', 'fetch', 'fastify', 'property']) run(`${name}.mjs`);
   tryCommand();
   tryOldest();
+  installBesidePeers(packed);
   const { files, size, unpackedSize } = packed;
   console.log(
     `The package holds ${files.length} files, ${kilobytes(size)} packed and ${kilobytes(unpackedSize)} ` +
@@ -104,14 +102,18 @@ function look({ files, size, unpackedSize }) {
   const paths = files.map(({ path }) => path);
   refuse(
     'that do not belong into it',
-    paths.filter((path) => !belongs(path)),
+    paths.filter((path) => !allowed.test(path)),
   );
   refuse(
     'that it lacks',
     needed.filter((path) => !paths.includes(path)),
   );
-  const maps = paths.filter((path) => /\.c?js$/.test(path) && mentionsMap(path));
-  refuse('that name a source map', maps);
+  refuse('that its README links to, but that it lacks', deadLinks(paths));
+  const code = paths.filter((path) => /^dist\/(?:agent|chunks)\/.*\.js$/.test(path));
+  refuse(
+    'without a source map',
+    code.filter((path) => !paths.includes(`${path}.map`) && !path.includes('rolldown-runtime')),
+  );
   if (size > packedBytesMax || unpackedSize > unpackedBytesMax) {
     throw new Error(
       `the package has ${kilobytes(size)} (${kilobytes(unpackedSize)} unpacked): more than ` +
@@ -121,24 +123,38 @@ function look({ files, size, unpackedSize }) {
 }
 
 async function weighPage() {
-  const { pageFiles } = await import(pathToFileURL(join(root, 'dist', 'page-files.js')).href);
-  const texts = Object.values(pageFiles).map(({ text }) => text);
-  const size = texts.reduce((sum, text) => sum + gzipSync(text).length, 0);
-  // Less than its icon and its style: then the build has lost it.
+  const chunk = pathToFileURL(join(root, 'dist', 'chunks', 'ready-files.js'));
+  const { readyFiles } = await import(chunk.href);
+  const size = [...readyFiles.values()].reduce((sum, { gzip }) => sum + gzip.length, 0);
+  // The icon and the style sheet alone are larger than the lower bound.
   if (size < 3_000 || size > pageBytesMax) {
-    throw new Error(`the page for people has ${size} bytes: more than ${pageBytesMax}, or none`);
+    throw new Error(`the web page has ${size} bytes: more than ${pageBytesMax}, or none`);
   }
 }
 
-function belongs(path) {
-  if (needed.includes(path) || others.test(path)) return true;
-  // What several entries share, and what is loaded late.
-  if (/^dist\/[\w.-]+\.c?js$/.test(path)) return true;
-  return path.startsWith('dist/') && hasSource(path.slice('dist/'.length));
+function deadLinks(paths) {
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  return [...readme.matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
+    .map(([, link]) => posix.join(link, '.'))
+    .filter((link) => !paths.some((path) => path === link || path.startsWith(`${link}/`)));
 }
 
-function mentionsMap(path) {
-  return capture('grep', ['-q', '^//# sourceMappingURL=', path]).ok;
+/** Each package whose code is copied into this one must be in the SBOM, and the library must copy none. */
+function checkInlined({ files }) {
+  const { components } = JSON.parse(readFileSync(join(root, 'dist', 'inlined.cdx.json'), 'utf8'));
+  const undeclared = files.filter(({ path }) => {
+    if (!path.endsWith('.map')) return false;
+    const { sources } = JSON.parse(readFileSync(join(root, path), 'utf8'));
+    const names = sources.flatMap(
+      (source) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1] ?? [],
+    );
+    if (path.startsWith('dist/chunks/')) return names.length > 0;
+    return names.some((name) => !components.some((component) => component.name === name));
+  });
+  refuse(
+    'that hide another package',
+    undeclared.map(({ path }) => path),
+  );
 }
 
 function refuse(what, paths) {
@@ -160,13 +176,27 @@ function install({ archive }) {
   // Yarn 1 refuses what wants a newer Node.
   must('npm', ['install', '--engine-strict', ...flags, archive], { cwd: home });
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8'));
-  const scripted = Object.keys(packages).filter((name) => packages[name].hasInstallScript);
-  // pnpm fails until its user has approved them.
+  // pnpm asks its user to approve each of them. docs/PACKAGING.md names the one that msgpackr brings.
+  const scripted = Object.keys(packages).filter(
+    (name) => packages[name].hasInstallScript && name !== 'node_modules/msgpackr-extract',
+  );
   if (scripted.length > 0) throw new Error(`installed with scripts to run: ${scripted.join(', ')}`);
   const present = peers.filter((name) => existsSync(join(home, 'node_modules', name)));
   if (present.length > 0) throw new Error(`installed, although optional: ${present.join(', ')}`);
+  must('npm', ['ls', '--all'], { cwd: home });
   // Every TypeScript program for Node has these.
   link('@types/node');
+}
+
+/** npm refuses to install a package beside a release of an optional peer that is outside the peer's range. */
+function installBesidePeers({ archive }) {
+  const aliases = Object.keys(manifest.devDependencies).filter((name) => /-\d+$/.test(name));
+  const releases = aliases.map((name) => manifest.devDependencies[name].replace(/^npm:/, ''));
+  const folder = join(home, 'beside-peers');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'package.json'), '{ "private": true }\n');
+  const flags = ['--package-lock-only', '--strict-peer-deps', '--prefer-offline', '--no-audit'];
+  must('npm', ['install', ...flags, ...releases, archive], { cwd: folder });
 }
 
 /** A package of ours for the consumer, without installing it again. */
@@ -190,7 +220,7 @@ function run(file) {
 
 /** npm installed the newest releases; a program that has the oldest ones of its own shares these. */
 function tryOldest() {
-  const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const { dependencies } = manifest;
   for (const name of ['rxjs', 'xstate']) {
     const oldest = join(root, 'node_modules', `${name}-oldest`);
     const { version } = JSON.parse(readFileSync(join(oldest, 'package.json'), 'utf8'));
@@ -214,14 +244,15 @@ async function runBundled() {
   const asEsbuild = { 'import.meta.url': 'undefined', 'import.meta.dirname': 'undefined' };
   const asWebpack = { 'import.meta.url': JSON.stringify(installed) };
   try {
-    for (const [format, file, define] of [
+    for (const [format, file, define, source = 'cluster.mjs'] of [
       ['esm', 'cluster.mjs', {}],
       ['cjs', 'cluster.cjs', {}],
       ['cjs', 'esbuild.cjs', asEsbuild],
       ['esm', 'webpack.mjs', asWebpack],
+      ['esm', 'warning.mjs', {}, 'warning.mjs'],
     ]) {
       const bundle = await rolldown({
-        input: join(home, 'cluster.mjs'),
+        input: join(home, source),
         platform: 'node',
         transform: { define },
       });

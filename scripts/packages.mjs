@@ -20,7 +20,8 @@ const lastBuilt = join(root, 'build', 'workers', 'folkmoot-thread.cjs');
 export function ensurePackages() {
   if (arePackagesInstalled()) return;
   console.log('Installing the npm packages …');
-  if (!show('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'])) {
+  // On Windows npm is a batch file, which only a shell can run.
+  if (!show('npm ci --no-audit --no-fund --loglevel=error', [], { shell: true })) {
     throw new Error('npm ci failed; its output is above');
   }
 }
@@ -56,17 +57,11 @@ function shareThread() {
   writeFileSync(lastBuilt, text);
 }
 
-/** Programs that name the file of `folkmoot/http` itself find it where commit 4aefce7 had it. */
+/** Programs that name the file of `folkmoot/http` itself find it where 0.1.0 had it. */
 function keepReleasedFile() {
   const folder = join(root, 'dist', 'http-agent');
   mkdirSync(folder);
   writeFileSync(join(folder, 'index.js'), "export * from '../http/index.js';\n");
-}
-
-/** Whether a file of `dist` is made of the one in `src` that has its name. */
-export function hasSource(file) {
-  const base = file.replace(/(?:\.d\.ts|\.js)$/, '');
-  return base !== file && existsSync(join(root, 'src', `${base}.ts`));
 }
 
 /** Compiles the example of the distributed log, which runs on Nodes that do not read TypeScript. */
@@ -113,8 +108,8 @@ function isBuilt() {
       join(root, folder, path),
     ),
   );
-  // The packages that are used are inside.
   const others = [
+    'package.json',
     'package-lock.json',
     'rolldown.config.mjs',
     'tsconfig.build.json',

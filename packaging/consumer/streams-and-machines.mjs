@@ -2,16 +2,17 @@
 
 import { createNode } from 'folkmoot';
 import { followMember, lifecycleMachine } from 'folkmoot/machines';
-import { firstValueFrom, from, isObservable, map, merge, toArray } from 'rxjs';
-import { createActor, setup, toPromise } from 'xstate';
+import { Observable, firstValueFrom, from, map, merge, toArray } from 'rxjs';
+import { StateMachine, createActor, setup, toPromise } from 'xstate';
 
+must(lifecycleMachine instanceof StateMachine, true);
 const life = createActor(lifecycleMachine).start();
 life.send({ type: 'alive', incarnation: 1 });
 life.send({ type: 'leave-intent', time: 7 });
 must(life.getSnapshot().value, 'leaving');
 
 const node = await createNode({ name: 'own', bind: '127.0.0.1:0', profile: 'local' });
-must(isObservable(node.member$), true);
+must(node.member$ instanceof Observable, true);
 must(await firstValueFrom(node.members$.pipe(map(([{ name }]) => name))), 'own');
 
 const told = firstValueFrom(

@@ -18,7 +18,7 @@ const found = [
 ];
 if (!found.every((one) => typeof one === 'function')) throw new Error('they are not functions');
 
-// Two entries that share no module: the registry takes a simulated node all the same.
+// The registry accepts a simulated node, which comes from another entry point.
 const cluster = await startCluster({ nodes: 2 }, (node) => createRegistry(node));
 await cluster.call('n1', (registry) => registry.register({ service: 'web', port: 80 }));
 await cluster.until(() => cluster.apps.get('n2').resolve('web').length === 1);

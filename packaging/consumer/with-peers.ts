@@ -2,7 +2,7 @@
 
 import { credentials } from '@grpc/grpc-js';
 import { metrics } from '@opentelemetry/api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fastify } from 'fastify';
 import type { FolkmootNode } from 'folkmoot';
 import folkmoot from 'folkmoot/fastify';

@@ -1,0 +1,93 @@
+/**
+ * `npm run runtimes [name …]`: tries the built package on other versions of Node.js, on Deno, on Bun, and on Node.js
+ * for Windows under Wine. Prints the table of docs/PACKAGING.md. Ends with exit code 1 after an unexpected failure.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { installFromCondaForge } from './conda-forge.mjs';
+import { ensureBuilt } from './packages.mjs';
+import { capture, find, root } from './run.mjs';
+import { Project } from './runtimes/project.mjs';
+import { trials } from './runtimes/trials.mjs';
+
+const node = (major) => ({ id: `node-${major}`, spec: `nodejs=${major}`, program: 'bin/node' });
+const runtimes = [
+  node(20),
+  node(22),
+  node(24),
+  node(26),
+  { id: 'deno', spec: 'deno', program: 'bin/deno', flags: ['run', '--allow-all'] },
+  { id: 'bun', spec: 'bun', program: 'bin/bun' },
+  { id: 'node-windows', spec: 'nodejs=22', program: 'node.exe', platform: 'win-64' },
+];
+
+/** The trials that fail for a reason which docs/PACKAGING.md gives. */
+const knownFailures = {
+  'node-20': ['`fetch`, undici 8', 'simulator, fast-check 5'],
+  deno: ['`fetch`, undici 7', '`fetch`, undici 8'],
+  bun: ['`fetch`, undici 7', '`fetch`, undici 8'],
+};
+
+const wanted = process.argv.slice(2);
+const unknown = wanted.filter((name) => !runtimes.some(({ id }) => id === name));
+if (unknown.length > 0) {
+  console.error(
+    `No such runtime: ${unknown.join(', ')}. Give some of ${runtimes.map(({ id }) => id).join(', ')}.`,
+  );
+  process.exit(2);
+}
+
+ensureBuilt();
+const columns = [];
+for (const runtime of runtimes) {
+  if (wanted.length === 0 || wanted.includes(runtime.id)) columns.push(await tryOn(runtime));
+}
+const line = (cells) => console.log(`| ${cells.join(' | ')} |`);
+line(['trial', ...columns.map(({ title }) => title)]);
+line(['---', ...columns.map(() => '---')]);
+for (const name of Object.keys(trials))
+  line([name, ...columns.map(({ cells }) => cells[name] ?? 'not tried')]);
+
+async function tryOn(runtime) {
+  const { id } = runtime;
+  const cells = {};
+  const { command, reason } = install(runtime);
+  if (command === undefined) {
+    console.error(`${id} is not tried: ${reason}`);
+    process.exitCode = 1;
+    return { title: id, cells };
+  }
+  const version = await Project.use(command, (project) => project.version());
+  for (const [name, trial] of Object.entries(trials)) {
+    try {
+      await Project.use(command, trial);
+      cells[name] = 'works';
+    } catch (error) {
+      cells[name] = 'fails';
+      console.error(`${id}, ${name}: ${error.message}\n`);
+      if (!knownFailures[id]?.includes(name)) process.exitCode = 1;
+    }
+  }
+  return { title: `${id.replace(/-\d+$/, '')} ${version}`, cells };
+}
+
+/** Returns the command line that runs a script, or the reason why there is none. */
+function install({ id, spec, program, flags = [], platform }) {
+  const wine = platform === undefined ? [] : [find('wine')];
+  if (wine.includes(undefined)) return { reason: 'Wine is not installed (apt-get install wine)' };
+  const folder = join(root, '.cache', 'runtimes', id);
+  if (!existsSync(join(folder, program))) {
+    // Node.js for Windows is linked statically. The others need the libraries that their packages name.
+    const options = platform === undefined ? [] : ['--no-deps', `--platform=${platform}`];
+    const reason = installFromCondaForge(spec, folder, options);
+    if (reason !== undefined) return { reason };
+  }
+  if (wine.length > 0) {
+    process.env.WINEPREFIX = join(folder, 'wine');
+    process.env.WINEDEBUG = '-all';
+    // Node.js refuses to start on the Windows 7 that older releases of Wine claim to be.
+    capture(wine[0], ['winecfg', '-v', 'win10'], { stdio: 'ignore' });
+  }
+  return { command: [...wine, join(folder, program), ...flags] };
+}
