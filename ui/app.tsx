@@ -71,8 +71,7 @@ export function App(): JSX.Element {
       {state.kind === 'lost' && (
         <p class="banner bad" role="alert">
           {state.reason}{' '}
-          {lastHeard.current > 0 &&
-            `This data is from ${timeOfDay(new Date(lastHeard.current))}. `}
+          {lastHeard.current > 0 && `This data is from ${timeOfDay(new Date(lastHeard.current))}. `}
           Trying again.
         </p>
       )}

@@ -35,7 +35,8 @@ export function NodesThen({ cluster, route, at }: ThenProps): JSX.Element {
       </div>
       {error === undefined ? (
         <p class="sum">
-          {found.length} nodes, {changed === 0 ? 'none changed since then' : `${changed} changed since then`}
+          {found.length} nodes,{' '}
+          {changed === 0 ? 'none changed since then' : `${changed} changed since then`}
           {value !== undefined && later > 0 && `; ${later} came later`}
         </p>
       ) : (
@@ -83,9 +84,7 @@ function Neighbours({ at, steps }: { readonly at: number; readonly steps: readon
       {before !== undefined && (
         <a href={linkTo(['nodes'], { at: String(before.at) })}>Previous change</a>
       )}
-      {after !== undefined && (
-        <a href={linkTo(['nodes'], { at: String(after.at) })}>Next change</a>
-      )}
+      {after !== undefined && <a href={linkTo(['nodes'], { at: String(after.at) })}>Next change</a>}
     </>
   );
 }

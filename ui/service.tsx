@@ -36,9 +36,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
         items={found.toSorted(worstFirst)}
         columns={['Status', 'Node', 'Address', 'Checks', 'Tags']}
         caption={`Instances of ${service}, the worst first`}
-        none={
-          all.length === 0 ? 'No instance is registered.' : 'No instance matches the search.'
-        }
+        none={all.length === 0 ? 'No instance is registered.' : 'No instance matches the search.'}
         row={(instance) => <InstanceRows key={placeOf(instance)} instance={instance} />}
       />
     </>

@@ -113,7 +113,10 @@ class Reference {
 
 /** The signatures without their members. What remains names the types that an interface extends. */
 function headsOf(signatures: readonly Signature[]): readonly Signature[] {
-  return signatures.map((signature) => ({ ...signature, code: signature.code.replace(/\{.*/s, '') }));
+  return signatures.map((signature) => ({
+    ...signature,
+    code: signature.code.replace(/\{.*/s, ''),
+  }));
 }
 
 function indexOf(subpaths: readonly Subpath[]): string {

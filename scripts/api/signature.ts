@@ -47,7 +47,7 @@ function classCode(module: SourceModule, node: ESTree.Class): string {
   const lines = node.body.body.flatMap((member, index, members) => {
     if (member.type !== 'MethodDefinition' && member.type !== 'PropertyDefinition') return [];
     if (!isPublic(member) || isInternal(module, member)) return [];
-    if (member.type === 'PropertyDefinition') {
+    if (member.type !== 'MethodDefinition') {
       const value = member.typeAnnotation ? member.value : null;
       return [memberCode(module, member, upTo(module, member, value))];
     }
@@ -59,7 +59,11 @@ function classCode(module: SourceModule, node: ESTree.Class): string {
 }
 
 /** A computed key is a private symbol, unless it is a well-known one such as `Symbol.asyncDispose`. */
-function isPublic({ key, computed, accessibility }: ESTree.MethodDefinition | ESTree.PropertyDefinition): boolean {
+function isPublic({
+  key,
+  computed,
+  accessibility,
+}: ESTree.MethodDefinition | ESTree.PropertyDefinition): boolean {
   if (key.type === 'PrivateIdentifier' || (computed && key.type === 'Identifier')) return false;
   return accessibility !== 'private' && accessibility !== 'protected';
 }
