@@ -47,7 +47,8 @@ function classCode(module: SourceModule, node: ESTree.Class): string {
   const lines = node.body.body.flatMap((member, index, members) => {
     if (member.type !== 'MethodDefinition' && member.type !== 'PropertyDefinition') return [];
     if (!isPublic(member) || isInternal(module, member)) return [];
-    if (member.type !== 'MethodDefinition') {
+    const isMethod = 'kind' in member;
+    if (!isMethod) {
       const value = member.typeAnnotation ? member.value : null;
       return [memberCode(module, member, upTo(module, member, value))];
     }
