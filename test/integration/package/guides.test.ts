@@ -92,14 +92,15 @@ describe.concurrent('the guide', () => {
     const setUp = `trap 'kill -9 $(jobs -p) 2>/dev/null || true' EXIT; cd "${bin}"; PATH="${bin}:$PATH"`;
     const shell = new Child({ command: 'bash', args: ['-ec', `${setUp}\n${script}`] });
     try {
-      await waitFor(() => shell.hasEnded, { describe: 'the script ends', deadlineMs });
+      await expectLine(shell, 'Ready.');
+      await expectLine(shell, '127.0.0.1:8080');
+      await waitFor(() => shell.hasEnded, { describe: 'both agents leave and exit', deadlineMs });
     } finally {
       shell.signal('SIGTERM'); // Unlike SIGKILL, this lets the shell end its agents.
     }
     expect(shell.process.exitCode, shell.text()).toBe(0);
     expect(shell.text()).toMatch(/^web-1 .* alive/m);
     expect(shell.text()).toMatch(/^proxy-1 .* alive/m);
-    expect(shell.lines).toContain('127.0.0.1:8080');
   });
 
   it('MOVING offers its service on gossip', async () => {
@@ -111,13 +112,14 @@ describe.concurrent('the guide', () => {
 
   it('TESTING-YOUR-SERVERS has tests that pass, and that find the bug which it suggests', async () => {
     const [first = '', kept = ''] = blocksOf('TESTING-YOUR-SERVERS');
-    const tests = `${first}${kept}fc.configureGlobal({ seed: 1 });`;
+    // Shrinking a failure takes seconds, and the kept test replays its result.
+    const tests = `${first}${kept}fc.configureGlobal({ seed: 1, endOnFailure: true });`;
     await using correct = paste(tests, {});
     await using broken = paste(tests.replace('peers.delete(member.name)', '{}'), {});
     await Promise.all([correct.ended, broken.ended]);
     expect(correct.text()).toMatch(/ pass 3$/m);
     expect(broken.text()).toMatch(/ fail 3$/m);
-    expect(broken.text()).toMatch(/Counterexample: \[3 servers; n\d crashes \(seed \d+\)\]/);
+    expect(broken.text()).toContain('Counterexample: [3 servers; ');
   });
 
   it('TROUBLESHOOTING pings a member, or names the likely cause of a failed join', async () => {
