@@ -1,16 +1,19 @@
 /** Estimates the work of compiling a regular expression, which the size of its program does not show. */
 
 const ignoresCase = /\(\?[A-Za-z-]*i/;
-/** The upper end of what may be a range of characters. */
+/** Matches the upper end of anything that looks like a character range, such as the `z` in `a-z`. */
 const rangeEnd = /-(?=\\x\{(?<digits>[\da-f]+)\}|(?<character>[^]))/giu;
 const unicodeClass = /\\p/gi;
 
-/** The tables of a class such as `\pL` are copied and sorted. */
+/** The cost of a class such as `\pL`, whose tables RE2 copies and sorts. */
 const unicodeClassSteps = 5_000;
-/** No character beyond this one has another case. */
+/** The highest code point that has an upper-case or lower-case counterpart. */
 const foldedMax = 0x1_e9_43;
 
-/** In steps of some 50 ns. Where case is ignored, RE2 looks up the other case of each character of each range. */
+/**
+ * Returns the work in steps of about 50 ns. In a case-insensitive expression, RE2 looks up the other case of every
+ * character in every range.
+ */
 export function compilingSteps(expression: string): number {
   let steps = (expression.match(unicodeClass)?.length ?? 0) * unicodeClassSteps;
   if (!ignoresCase.test(expression)) return steps;

@@ -1,6 +1,6 @@
 /**
- * Reads memberlist's messages, each by hand: one schema for reading and writing would take 5 to 25 % longer to decode
- * the messages that come by the thousand.
+ * Reads memberlist's messages. Each has a hand-written reader, because a shared schema would decode these frequent
+ * messages 5 to 25% more slowly.
  */
 
 import type {

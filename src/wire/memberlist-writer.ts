@@ -43,7 +43,7 @@ const pushPullHead = encodeHead(messageTypes.pushPull, 3, 'Join');
 const nodeEntryHead = Uint8Array.of(0x87, ...encodeKey('Addr'));
 const userHead = encodeHead(messageTypes.user, 1, 'UserMsgLen');
 
-/** The number of fields without those of the address to reply to, which are omitted when empty. */
+/** The number of fields that are always written. The fields of the reply address are omitted when they are empty. */
 const pingFieldsMin = 2;
 const indirectPingFieldsMin = 5;
 

@@ -1,6 +1,6 @@
 /**
- * Loads RE2 when the first expression is compiled, because most nodes never need it, and it costs some 6 MB
- * and 30 ms in each of their two threads.
+ * Loads RE2 only when the first expression is compiled. Most nodes never need it, and it costs about 6 MB and 30 ms in
+ * each thread.
  */
 
 import { createRequire } from 'node:module';

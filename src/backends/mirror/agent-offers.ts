@@ -91,9 +91,7 @@ export class AgentOffers implements CopyTarget {
   async #update(id: string, change: ServiceChange): Promise<void> {
     const input = { ...this.#inputs.get(id), ...change } as ServiceInput; // Registered before.
     await this.#change(id, input);
-    // `null` resets a field in an update, but is not valid in a later registration.
-    const fields = Object.entries(input).filter(([, value]) => value !== null);
-    this.#inputs.set(id, Object.fromEntries(fields) as unknown as ServiceInput);
+    this.#inputs.set(id, input);
   }
 
   async #change(id: string, input: ServiceInput): Promise<void> {

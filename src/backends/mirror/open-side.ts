@@ -32,7 +32,7 @@ export async function openSide(text: string, tools: SideTools): Promise<Side> {
   const kind = Object.hasOwn(servers, scheme) ? servers[scheme] : undefined;
   if (kind === undefined) {
     const known = [gossip, ...Object.keys(servers).map((name) => `${name}://host:port`)];
-    throw urlError(text, `is no registry: give ${known.join(' or ')}.`);
+    throw urlError(text, `is not the URL of a registry: give ${known.join(' or ')}.`);
   }
   const location = locationOf(text, rest, kind);
   const options = { logger, ...(services !== undefined && { services }) };
@@ -53,7 +53,7 @@ function locationOf(
   const names = ['tls', ...known];
   const unknown = [...settings.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) {
-    throw urlError(text, `has the setting '${unknown}': there are ${names.join(', ')}.`);
+    throw urlError(text, `has the unknown setting '${unknown}'. The settings are ${names.join(', ')}.`);
   }
   const given = hosts === '' ? ['127.0.0.1'] : hosts.split(',');
   const withPorts = given.map((host) => (/:\d+$/.test(host) ? host : `${host}:${port}`));

@@ -1,4 +1,4 @@
-/** How to connect to each kind of server, by the scheme of its URL. Each kind is one entry of a table. */
+/** The table of server kinds, by URL scheme. Each entry says how to connect to that kind of server. */
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
@@ -13,18 +13,18 @@ import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 export interface ServerLocation {
-  /** Each with its port. */
+  /** Each host includes its port. */
   readonly hosts: readonly string[];
   readonly isTls: boolean;
   readonly settings: ReadonlyMap<string, string>;
 }
 
 export interface ServerKind {
-  /** Its usual port. */
+  /** The default port. */
   readonly port: number;
-  /** What its URL can set, beside `tls`. */
+  /** The query parameters that the URL may have, besides `tls`. */
   readonly settings: readonly string[];
-  /** Secrets are taken from the variables that the server's own command line reads. */
+  /** Reads secrets from the same environment variables as the server's own command-line tool. */
   connect(
     place: ServerLocation,
     options: ServerRegistryOptions,
@@ -67,7 +67,7 @@ export const servers: Readonly<Record<string, ServerKind>> = {
   zookeeper: {
     port: 2181,
     settings: ['path', 'curatorPath'],
-    // Its own command line reads no such variables.
+    // ZooKeeper's command-line tool has no such variables, so these names are Folkmoot's own.
     connect: ({ hosts, isTls, settings }, options, environment) => {
       const [path, curatorPath] = [settings.get('path'), settings.get('curatorPath')];
       return connectZooKeeper({
@@ -86,7 +86,7 @@ function urlsOf({ hosts, isTls }: ServerLocation): readonly string[] {
   return hosts.map((host) => `http${isTls ? 's' : ''}://${host}`);
 }
 
-/** `user`: also with the password after a colon, as `etcdctl` takes it. */
+/** As with `etcdctl`, `user` may have the form `name:password`. */
 function loginOf(
   user = '',
   password?: string,
@@ -98,7 +98,7 @@ function loginOf(
 /** Maximum size of a file of CA certificates. A system's whole bundle has about a quarter of that. */
 export const caFileBytesMax = 1024 * 1024;
 
-/** The certificate of the authority, whose file a variable names. */
+/** Reads the CA certificate from the file that the environment variable names. */
 function tlsOf(environment: Variables, variable: string): { readonly tls?: CheckTlsInput } {
   const path = environment[variable] ?? '';
   if (path === '') return {};

@@ -22,7 +22,7 @@ function mirror() {
     const { id } = body;
     if (link.loses === 'request') throw new Error('no connection');
     if (command === 'folkmoot-register') {
-      if (services.has(id) || Object.values<unknown>(body).includes(null)) throw refusal();
+      if (services.has(id)) throw refusal();
       services.set(id, { ...body });
     } else if (!services.has(id)) throw refusal();
     if (command === 'folkmoot-deregister') services.delete(id);

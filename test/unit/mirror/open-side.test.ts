@@ -10,12 +10,12 @@ const tools = {
 };
 
 it.each([
-  ['redis://127.0.0.1', /is no registry: give gossip or consul:/],
-  ['127.0.0.1:8500', /is no registry/],
-  ['constructor://x', /is no registry/],
+  ['redis://127.0.0.1', /is not the URL of a registry: give gossip or consul:/],
+  ['127.0.0.1:8500', /is not the URL of a registry/],
+  ['constructor://x', /is not the URL of a registry/],
   ['consul://a b', /is not valid/],
   ['consul://a/path', /is not valid/],
-  ['consul://a?datacenter=x', /has the setting 'datacenter': there are tls, dc/],
+  ['consul://a?datacenter=x', /has the unknown setting 'datacenter'. The settings are tls, dc/],
   ['consul://a', /\$CONSUL_CACERT cannot be read/],
 ])('refuses %s', async (url, reason) => {
   const opening = openSide(url, tools);
