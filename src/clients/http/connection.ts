@@ -15,17 +15,16 @@ export class Connection extends InFlight {
   isReusable = false;
   /** Whether the connection is in the agent's pool of idle connections. */
   isIdle = false;
-  /** Set while the connection is being established. Afterwards the request is written, and cannot move. */
-  #onUnreachable: (() => void) | undefined;
+  isConnecting = true;
+  /** The value of {@link received} at the end of the previous request. */
+  receivedBefore = 0;
+  /** Moves the current request to another instance, if that is possible. */
+  move: (() => void) | undefined;
 
   constructor(socket: Duplex, instance: ServiceInstance, chooser: Chooser) {
     super(instance);
     this.socket = socket;
     this.chooser = chooser;
-  }
-
-  get isConnecting(): boolean {
-    return this.#onUnreachable !== undefined;
   }
 
   get received(): number {
@@ -38,7 +37,7 @@ export class Connection extends InFlight {
   }
 
   unreachable(): void {
-    this.#onUnreachable?.();
+    this.move?.();
   }
 
   lost(error: FolkmootError): void {
@@ -46,12 +45,11 @@ export class Connection extends InFlight {
   }
 
   /** Resolves when the connection is established, including TLS. */
-  async established(timeoutMs: number, onUnreachable: () => void): Promise<void> {
+  async established(timeoutMs: number): Promise<void> {
     const { socket } = this;
     const timer = setTimeout(() => {
       socket.destroy(new Error(`No connection within ${timeoutMs} ms.`));
     }, timeoutMs);
-    this.#onUnreachable = onUnreachable;
     try {
       await new Promise((resolve, reject) => {
         // This listener remains: nothing else listens for errors until a request gets the socket.
@@ -60,7 +58,7 @@ export class Connection extends InFlight {
       });
     } finally {
       clearTimeout(timer);
-      this.#onUnreachable = undefined;
+      this.isConnecting = false;
     }
   }
 

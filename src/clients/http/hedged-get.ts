@@ -1,6 +1,5 @@
 /**
- * Hedging for `node:http` and `node:https`. This is a function and not an agent option, because an agent cannot send a
- * request twice.
+ * Hedging for `node:http` and `node:https`. An agent cannot repeat every kind of read, so this is a function.
  */
 
 import { get } from 'node:http';

@@ -2,6 +2,7 @@
 
 import { Agent } from 'node:http';
 import type { ClientRequest, ClientRequestArgs } from 'node:http';
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 import { addressOf } from '../address-of.ts';
@@ -21,6 +22,7 @@ import { Connection } from './connection.ts';
 import { judgeRequest } from './judge-request.ts';
 import { limitRequest } from './limit-request.ts';
 import { observeRequest } from './observe-request.ts';
+import { resend, resendableHead } from './resend.ts';
 
 /** Maximum number of connections that one agent establishes at one time; further requests fail. */
 const connectingMax = 4_096;
@@ -56,7 +58,7 @@ export class ServiceSockets {
       throw optionError(
         'hedging',
         options.hedging,
-        'Give it to hedgedGet: an agent cannot send a request twice.',
+        'Give it to hedgedGet: an agent does not hedge requests.',
       );
     }
     const { rendezvousKey } = options;
@@ -119,6 +121,7 @@ export class ServiceSockets {
     const connection = this.#connections.get(socket);
     if (connection === undefined) return true;
     this.#router.silences.delete(connection);
+    connection.receivedBefore = connection.received;
     connection.isIdle = connection.isReusable;
     return connection.isReusable;
   }
@@ -198,10 +201,12 @@ export class ServiceSockets {
         // The agent pools a connection under the name of the chosen instance, so a connection to any other instance
         // must not be reused.
         connection.isReusable = chosen !== undefined && addressOf(chosen) === addressOf(tried);
-        await connection.established(this.#options.connectTimeoutMs, () => {
+        connection.move = () => {
           other ??= chooser.instead(tried, failures, this.#key);
           if (other !== undefined) connection.lost(unreachableError(tried));
-        });
+        };
+        await connection.established(this.#options.connectTimeoutMs);
+        connection.move = () => this.#resend(connection, open);
         this.#router.ejections.delete(tried);
         this.#departures.add(connection);
         return connection.socket;
@@ -218,6 +223,23 @@ export class ServiceSockets {
       }
     }
     throw chooser.noInstance(failures);
+  }
+
+  /** Sends a written read to a second instance, unless its response has begun. */
+  #resend(connection: Connection, open: Open): void {
+    const { socket, chooser, instance, received, receivedBefore } = connection;
+    if (!(socket instanceof Socket) || received !== receivedBefore) return;
+    const head = resendableHead(socket);
+    const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
+    if (head === undefined || other === undefined) return;
+    // The request is sent again only once. If the original instance answers after all, `release` resets this.
+    connection.receivedBefore = -1;
+    try {
+      const spare = this.#open(chooser, other, open);
+      resend(socket, spare.socket, head, () => this.#router.silences.delete(connection));
+    } catch {
+      // No spare connection could be started. The request goes on waiting for the original instance.
+    }
   }
 
   #open(chooser: Chooser, instance: ServiceInstance, open: Open): Connection {

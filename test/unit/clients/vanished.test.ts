@@ -1,10 +1,10 @@
 /** What each client does with real connections to an instance whose node does not answer pings. */
 
+import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';
-import type { ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer as createTlsServer, request as httpsRequest } from 'node:https';
 import { createServer as createTcpServer } from 'node:net';
-import type { Server } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -161,7 +161,7 @@ describe('node:http', () => {
     });
   }
 
-  it('avoids the instance, and lets a written request go on', async () => {
+  it('avoids the instance, and lets a written POST go on', async () => {
     const { gone, held, wake, cluster } = await twoInstances();
     cluster.isGone = false;
     const agent = new RegistryAgent(cluster.asRegistry());
@@ -173,6 +173,79 @@ describe('node:http', () => {
     expect(await send(agent)).toBe('well');
     wake();
     expect([await first, gone.requests.length]).toEqual(['gone', 1]);
+  });
+
+  function read(cluster: Cluster): Promise<IncomingMessage> {
+    const agent = new RegistryAgent(cluster.asRegistry());
+    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    return new Promise((resolve, reject) => {
+      httpRequest(url, { agent, headers: { 'x-tenant': 'ä' } }, resolve)
+        .on('error', reject)
+        .end();
+    });
+  }
+
+  it('sends a written GET again, with backpressure, and discards the late response of the first instance', async () => {
+    const { gone, held, wake, cluster } = await twoInstances();
+    const body = 'record '.repeat(300_000);
+    const well = await start('well', (_request, response) => response.end(body));
+    cluster.set([gone.instance]);
+    const answer = read(cluster);
+    await waitFor(() => held.length === 1);
+    cluster.add(well.instance);
+    const response = await answer;
+    wake();
+    await waitFor(() => response.socket.bytesRead > 0);
+    expect(response.complete).toBe(false);
+    expect((await text(response)) === body).toBe(true);
+    expect(well.requests.map(({ rawHeaders }) => rawHeaders)).toEqual([
+      gone.requests[0]?.rawHeaders,
+    ]);
+    await waitFor(() => gone.connections.open.size + well.connections.open.size === 0);
+  });
+
+  it.each([
+    ['is slower', () => undefined],
+    ['breaks the connection', ({ socket }: IncomingMessage) => void socket.destroy()],
+  ])('takes the response of the first instance if the second %s', async (_name, listener) => {
+    const { gone, held, wake, cluster } = await twoInstances();
+    const other = await start('other', listener);
+    cluster.set([gone.instance, other.instance]);
+    const answer = read(cluster);
+    await waitFor(() => held.length === 1 && other.requests.length === 1);
+    await cluster.pingTimedOut();
+    wake();
+    expect(await text(await answer)).toBe('gone');
+    await waitFor(() => other.connections.open.size === 0);
+    expect(other.requests).toHaveLength(1);
+  });
+
+  it('reports a response of the second instance that breaks off', async () => {
+    const { gone, cluster } = await twoInstances();
+    const other = await start('other', (_request, response) => response.write('half'));
+    cluster.set([gone.instance, other.instance]);
+    const body = text(await read(cluster));
+    void other.kill();
+    await expect(body).rejects.toMatchObject({ code: 'ECONNRESET' });
+  });
+
+  it('sends a GET again over TLS', async () => {
+    const tls = { cert: testCertificate, key: testKey };
+    const gone = await served('gone', createTlsServer(tls));
+    const well = await served(
+      'well',
+      createTlsServer(tls, (_request, response) => response.end('well')),
+    );
+    open.push(gone, well);
+    const cluster = new Cluster(gone.instance);
+    gone.server.on('request', () => cluster.add(well.instance));
+    const agent = new RegistryHttpsAgent(cluster.asRegistry(), { ca: testCertificate });
+    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    const [response] = await once(
+      httpsRequest(url.replace('http', 'https'), { agent }).end(),
+      'response',
+    );
+    expect(await text(response as IncomingMessage)).toBe('well');
   });
 
   it('moves a request that is still connecting', async () => {
