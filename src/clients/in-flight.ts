@@ -2,9 +2,11 @@
 
 import type { FolkmootError } from '../model/error.ts';
 import type { ServiceInstance } from '../registry/api.ts';
+import type { Listed } from './roster.ts';
 
-export abstract class InFlight {
+export abstract class InFlight implements Listed {
   readonly instance: ServiceInstance;
+  position = -1;
   /** The value of {@link received} at the last check of the ping watch. */
   lastReceived = 0;
   /** The number of whole ticks of the ping watch in which nothing was received. */

@@ -8,6 +8,8 @@ import type { ServiceInstance } from '../registry/api.ts';
 import { addressOf } from './address-of.ts';
 import { Latencies } from './latencies.ts';
 import type { ResolvedOutlierDetection } from './outlier-options.ts';
+import { Roster } from './roster.ts';
+import type { Listed } from './roster.ts';
 
 /**
  * The result of a request. `unknown` means that the caller cancelled it: the elapsed time counts as a latency, but the
@@ -23,7 +25,8 @@ export interface Trial {
   end(verdict: TrialResult): void;
 }
 
-interface Running {
+interface Running extends Listed {
+  readonly host: Host;
   readonly startedAt: number;
   /** Whether the request's latency was recorded already. */
   isTimed: boolean;
@@ -34,7 +37,6 @@ class Host {
   successes = 0;
   failures = 0;
   readonly latencies = new Latencies();
-  readonly running = new Set<Running>();
   failuresInARow = 0;
   ejectedUntil = 0;
   /** The number of ejections. It decreases by one for each interval without an ejection. */
@@ -50,7 +52,10 @@ export class OutlierDetector {
   readonly #options: ResolvedOutlierDetection;
   readonly #now: () => number;
   readonly #hosts = new Map<string, Host>();
+  readonly #running = new Roster<Running>();
   #compareAt: number;
+  /** Whether any instance may still be ejected. If not, a choice needs no lookup. */
+  #hasEjections = false;
   /** The number of instances, ejected ones included. */
   #instances = 0;
 
@@ -67,6 +72,7 @@ export class OutlierDetector {
     if (late < 0) return;
     const intervals = 1 + Math.floor(late / this.#options.intervalMs);
     this.#compareAt += intervals * this.#options.intervalMs;
+    this.#hasEjections = this.#countEjected() > 0;
     this.#forgetOthers(new Set(instances.map(addressOf)));
     this.#countRunning();
     this.#ejectFailing();
@@ -89,7 +95,7 @@ export class OutlierDetector {
   }
 
   isEjected(address: string): boolean {
-    const host = this.#hosts.get(address);
+    const host = this.#hasEjections ? this.#hosts.get(address) : undefined;
     return host !== undefined && this.#isOut(host);
   }
 
@@ -98,25 +104,25 @@ export class OutlierDetector {
     const known = this.#hosts.get(address);
     const host = known ?? new Host();
     if (known === undefined) this.#hosts.set(address, host);
-    const running = { startedAt: this.#now(), isTimed: false };
-    host.running.add(running);
+    const running = { host, startedAt: this.#now(), isTimed: false, position: -1 };
+    this.#running.add(running);
     return {
       answered: () => {
-        this.#time(host, running);
+        this.#time(running);
       },
       end: (verdict) => {
-        if (!host.running.delete(running)) return;
+        if (!this.#running.delete(running)) return;
         // An error that comes quickly does not make an instance fast.
-        if (verdict !== 'failure') this.#time(host, running);
+        if (verdict !== 'failure') this.#time(running);
         this.#note(host, verdict);
       },
     };
   }
 
-  #time({ latencies }: Host, running: Running): void {
+  #time(running: Running): void {
     if (running.isTimed) return;
     running.isTimed = true;
-    latencies.add(this.#now() - running.startedAt);
+    running.host.latencies.add(this.#now() - running.startedAt);
   }
 
   #note(host: Host, verdict: TrialResult): void {
@@ -149,10 +155,8 @@ export class OutlierDetector {
    */
   #countRunning(): void {
     const before = this.#now() - this.#options.intervalMs / 2;
-    for (const host of this.#hosts.values()) {
-      for (const running of host.running) {
-        if (running.startedAt <= before) this.#time(host, running);
-      }
+    for (const running of this.#running) {
+      if (running.startedAt <= before) this.#time(running);
     }
   }
 
@@ -184,6 +188,7 @@ export class OutlierDetector {
   #eject(host: Host): void {
     if (this.#isOut(host) || this.#countEjected() >= this.#ejectedMax) return;
     const { baseEjectionTimeMs, maxEjectionTimeMs } = this.#options;
+    this.#hasEjections = true;
     host.ejections += 1;
     host.failuresInARow = 0;
     const time = Math.min(baseEjectionTimeMs * host.ejections, maxEjectionTimeMs);

@@ -30,14 +30,14 @@ interface Peer {
 
 export class PingWatch {
   readonly #reachability: Reachability;
-  readonly #requests: ReadonlySet<InFlight>;
+  readonly #requests: Iterable<InFlight>;
   /** The peers by node name. A node is added when a tick finds a silent request to it. */
   readonly #peers = new BoundedMap<string, Peer>(peersMax);
   /** The names of the nodes whose ack is overdue. */
   readonly avoided = new Set<string>();
   #tick = 0;
 
-  constructor(reachability: Reachability, requests: ReadonlySet<InFlight>) {
+  constructor(reachability: Reachability, requests: Iterable<InFlight>) {
     this.#reachability = reachability;
     this.#requests = requests;
   }

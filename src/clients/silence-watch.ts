@@ -6,6 +6,7 @@ import { addressOf } from './address-of.ts';
 import type { ServiceReader } from './client-options.ts';
 import type { InFlight } from './in-flight.ts';
 import { PingWatch } from './ping-watch.ts';
+import { Roster } from './roster.ts';
 
 /** Longest interval between two checks for requests to failed nodes. */
 const checkMsMax = 1_000;
@@ -20,7 +21,7 @@ export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #silenceMs: number;
   readonly #now: () => number;
-  readonly #requests = new Set<InFlight>();
+  readonly #requests = new Roster<InFlight>();
   /** `undefined` on a backend without gossip. */
   readonly #pings: PingWatch | undefined;
   #timers: NodeJS.Timeout[] = [];
@@ -53,7 +54,7 @@ export class SilenceWatch {
   }
 
   close(): void {
-    this.#requests.clear();
+    for (const request of this.#requests) this.#requests.delete(request);
     for (const timer of this.#timers.splice(0)) clearInterval(timer);
   }
 

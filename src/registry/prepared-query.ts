@@ -7,7 +7,7 @@ import { resolveRequest } from './resolve-request.ts';
 import type { ResolveRequest } from './resolve-request.ts';
 import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
-import { firstInOrder } from './strategies.ts';
+import { firstInOrder, inOrder } from './strategies.ts';
 
 /** Needs no subscription, and so no disposal: the index has a new array of instances after each change. */
 export class PreparedQuery {
@@ -19,6 +19,11 @@ export class PreparedQuery {
   #instances: readonly ServiceInstance[] = [];
   /** The most reliable of the instances. The strategy chooses among these. */
   #best: readonly ServiceInstance[] | undefined;
+
+  /** For the strategy `random`: the instances of the current round that were not picked yet. */
+  #round: ServiceInstance[] = [];
+  /** For the strategy `round-robin`: the number of earlier picks. */
+  #turns = 0;
 
   /** @throws FolkmootError `ERR_OPTION`. */
   constructor(target: ReadTarget<ServiceMeta>, options: ResolveOptions, tools: ResolveTools) {
@@ -38,11 +43,19 @@ export class PreparedQuery {
     return this.#instances;
   }
 
+  /**
+   * The strategy `random` picks every instance once, in random order, before it picks any instance again. Independent
+   * draws would often hit a busy instance while others are idle, and each such hit needs another connection.
+   */
   pick(): ServiceInstance | undefined {
     this.#refresh();
-    if (this.#best === undefined) return undefined;
+    if (this.#round.length > 0 || this.#best === undefined) return this.#round.pop();
+    const { strategy } = this.#request;
+    if (strategy === 'round-robin') return this.#best[this.#turns++ % this.#best.length];
     const context = orderContext(this.#target.service, this.#request, this.#tools);
-    return firstInOrder(this.#request.strategy, this.#best, context);
+    if (strategy !== 'random') return firstInOrder(strategy, this.#best, context);
+    this.#round = [...inOrder(strategy, this.#best, context)];
+    return this.#round.pop();
   }
 
   #refresh(): void {
@@ -54,5 +67,6 @@ export class PreparedQuery {
     this.#listed = listed;
     this.#instances = new Array<ServiceInstance>().concat(...levels);
     this.#best = levels[0];
+    this.#round = [];
   }
 }

@@ -141,9 +141,9 @@ function outermost(server: FastifyInstance): FastifyInstance {
   return owner;
 }
 
-// Metadata for Fastify: the plugin applies to the server on which it is registered, and needs version 4 or later.
+// Metadata for Fastify: the plugin applies to the server on which it is registered, and supports versions 4 and 5.
 Object.assign(folkmoot, {
   [Symbol.for('skip-override')]: true,
   [Symbol.for('fastify.display-name')]: 'folkmoot',
-  [Symbol.for('plugin-meta')]: { name: 'folkmoot', fastify: '>=4' },
+  [Symbol.for('plugin-meta')]: { name: 'folkmoot', fastify: '4.x || 5.x' },
 });

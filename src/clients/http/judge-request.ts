@@ -10,7 +10,8 @@ import type { Trial } from '../outlier-detector.ts';
 /** Despite its name, Node publishes to this channel when the response headers arrive. */
 const answerChannel = 'http.client.response.finish';
 
-const trials = new WeakMap<ClientRequest, Trial>();
+/** The latest trial of each connection. A new entry for each request would be expensive for the garbage collector. */
+const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
 /**
@@ -21,11 +22,8 @@ function followAnswers(): void {
   if (isSubscribed) return;
   isSubscribed = true;
   subscribe(answerChannel, (message) => {
-    const { request, response } = message as {
-      readonly request: ClientRequest;
-      readonly response: IncomingMessage;
-    };
-    trials.get(request)?.end((response.statusCode ?? 0) >= 500 ? 'failure' : 'success');
+    const { socket, statusCode = 0 } = (message as { readonly response: IncomingMessage }).response;
+    trials.get(socket)?.end(statusCode >= 500 ? 'failure' : 'success');
   });
 }
 
@@ -41,7 +39,7 @@ export function judgeRequest(
   request.on('socket', (socket) => {
     const trial = begin(socket);
     if (trial === undefined) return;
-    trials.set(request, trial);
+    trials.set(socket, trial);
     // After a timeout, most programs destroy the request. The resulting error does not mention the timeout.
     request.on('timeout', () => {
       trial.end('failure');

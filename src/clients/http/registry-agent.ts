@@ -30,7 +30,8 @@ export class RegistryAgent extends Agent {
 
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryAgentOptions = {}) {
-    super({ ...agentDefaults, ...options });
+    // Plain HTTP has no use for a TLS server name. Without this default, Node would compute one for each request.
+    super({ ...agentDefaults, servername: '', ...options } as AgentOptions);
     this.#sockets = new ServiceSockets(this, registry, options);
   }
 

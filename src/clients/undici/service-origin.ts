@@ -57,10 +57,10 @@ export class ServiceOrigin {
       const authority = host === 'service' ? this.#authority : host(instance, target);
       options.headers = withHost(options.headers, authority);
     }
-    if (this.#isTls) {
-      const name = typeof servername === 'function' ? servername(instance, target) : servername;
-      options.servername = name ?? target.host;
-    }
+    const name =
+      this.#isTls && typeof servername === 'function' ? servername(instance, target) : servername;
+    // Plain HTTP ignores the server name, but undici would otherwise derive one from the `Host` header.
+    options.servername = this.#isTls && typeof name === 'string' ? name : target.host;
     return options;
   }
 
