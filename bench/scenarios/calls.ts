@@ -1,0 +1,92 @@
+/** What a call by name costs its caller, compared with a call by address. */
+
+import { fileURLToPath } from 'node:url';
+import { Child } from '../../test/support/child.ts';
+import { Crew } from '../../test/support/crew.ts';
+import { waitFor } from '../../test/support/wait-for.ts';
+import type { Plan } from '../calls/cpu-times.ts';
+import type { Case, Figure, Samples, Scenario } from '../scenario.ts';
+
+const program = fileURLToPath(new URL('../calls-process.mjs', import.meta.url));
+const baseline = 'by address';
+
+const clients = [
+  {
+    client: 'undici',
+    protocol: 'http',
+    requestsPerRound: 1_000,
+    sides: ['floor', 'shuffled', 'by name', 'round-robin', 'guarded', 'interceptor'],
+  },
+  {
+    client: 'node:http',
+    protocol: 'http',
+    requestsPerRound: 1_000,
+    sides: ['floor', 'by name', 'guarded'],
+  },
+  { client: 'gRPC', protocol: 'grpc', requestsPerRound: 500, sides: ['by name', 'guarded'] },
+] as const;
+
+const figures: Record<string, Figure> = {};
+for (const { client, sides } of clients) {
+  figures[`${client}, ${baseline}`] = { unit: 'µs', better: 'lower' };
+  for (const side of sides) figures[`${client}, ${side}`] = { unit: '×', better: 'lower' };
+}
+
+export const calls: Scenario = {
+  name: 'calls',
+  title: 'Clients: the cost of a call by name',
+  about: [
+    "The caller's CPU time for one small request, with 32 requests in flight and the servers in another process.",
+    "The baseline calls the addresses in turn, with undici's `Agent`, Node's `Agent`, or the `round_robin` balancer of grpc-js.",
+    'The other rows are multiples of the baseline, measured in the same process in alternating rounds.',
+    "The floor is an undici interceptor that does nothing, or Node's `Agent` with the idle timeout that `RegistryAgent` sets.",
+    '"Shuffled" calls by address in random order, which makes worse use of CPU caches. "By name" uses random order too, and "round-robin" calls by name in the order of the baseline.',
+    '"Guarded" adds `outlierDetection` and, for HTTP, `retryBudget`. "Interceptor" is `registryInterceptor` instead of `registryDispatcher`.',
+  ].join(' '),
+  kinds: ['ours'],
+  figures,
+  cases: [caseOf(10), caseOf(1_000)],
+  quickCases: [caseOf(10)],
+  async run({ isQuick, case: { nodes } }) {
+    const rounds = isQuick ? { warmUpRounds: 0, rounds: 1 } : { warmUpRounds: 6, rounds: 10 };
+    const samples: Samples[] = [];
+    for (const { client, protocol, requestsPerRound } of clients) {
+      samples.push(await measure({ client, requestsPerRound, ...rounds }, protocol, nodes));
+    }
+    return Object.assign({}, ...samples) as Samples;
+  },
+};
+
+async function measure(
+  plan: Omit<Plan, 'ports'>,
+  protocol: string,
+  count: number,
+): Promise<Samples> {
+  const crew = new Crew();
+  const ask = <Result>(...args: string[]): Promise<Result> =>
+    resultOf(crew.add(new Child({ command: process.execPath, args: [program, ...args] })));
+  try {
+    const ports = await ask<number[]>('serve', protocol, String(count));
+    const times = await ask<Record<string, number>>('call', JSON.stringify({ ...plan, ports }));
+    const entries = Object.entries(times).map(([side, time]) => [
+      `${plan.client}, ${side}`,
+      side === baseline ? time : time / (times[baseline] ?? Number.NaN),
+    ]);
+    return Object.fromEntries(entries) as Samples;
+  } finally {
+    await crew[Symbol.asyncDispose]();
+  }
+}
+
+/** The first line of JSON that the process prints. */
+async function resultOf<Result>(child: Child): Promise<Result> {
+  const find = (): string | undefined => child.lines.find((line) => /^[[{]["\d]/.test(line));
+  await waitFor(() => child.hasEnded || find() !== undefined, { deadlineMs: 300_000 });
+  const line = find();
+  if (line === undefined) throw new Error(`the process broke off: ${child.text()}`);
+  return JSON.parse(line) as Result;
+}
+
+function caseOf(nodes: number): Case {
+  return { label: `${nodes.toLocaleString('en')} instances`, nodes, profile: 'lan' };
+}
