@@ -12,21 +12,21 @@ import type { Bytes } from './message.ts';
 
 /** The fixed limits of these messages. No option can raise them. */
 export const catalogueBounds = {
-  /** Bytes of an owner's name or an instance's id. */
+  /** Maximum size of an owner's name, and of an instance's id. */
   nameBytesMax: 255,
-  /** Bytes of one encoded record. */
+  /** Maximum size of one encoded record. */
   recordBytesMax: 4096,
-  /** Bytes of the encoded check outputs of one instance. */
+  /** Maximum size of the encoded check outputs of one instance. */
   outputsBytesMax: 256 * 1024,
-  /** Checks of one service. */
+  /** Maximum number of checks of one service. */
   recordItemsMax: 256,
-  /** Services of one owner, not counting the record of its node. */
+  /** Maximum number of services of one owner. The record of the node itself does not count. */
   servicesMax: 1024,
-  /** Deletions of one owner that are remembered. */
+  /** Maximum number of deletions that are remembered for one owner. */
   tombstonesMax: 1024,
-  /** Entries of all owners in one message. */
+  /** Maximum number of entries in one message, for all owners together. */
   messageEntriesMax: 262_144,
-  /** Owners in one message, whether as deltas or as heads. */
+  /** Maximum number of deltas or heads in one message. */
   messageOwnersMax: 65_536,
 } as const;
 
@@ -54,7 +54,7 @@ export interface CatalogueEntry {
   readonly version: number;
   /** The time of the owner's event clock at the change; for display only, not for ordering. */
   readonly time: LamportTime;
-  /** The encoded record; `null`: deleted. */
+  /** The encoded record, or `null` if the instance was deleted. */
   readonly body: Bytes | null;
   /** Whether the entry exceeds the limits of releases before 0.3.0. Those releases do not receive it. */
   readonly isWide?: boolean;
@@ -69,7 +69,7 @@ export interface OwnerDelta {
   readonly epoch: number;
   readonly from: number;
   readonly to: number;
-  /** At most one per id, in order of version. No deletions if `from` is 0. */
+  /** The changed entries in order of version, at most one per id. If `from` is 0, there are no deletions. */
   readonly entries: readonly CatalogueEntry[];
   /** Whether the delta lacks its wide entries, because a release before 0.3.0 has forwarded it. */
   readonly isNarrowed?: boolean;
@@ -79,14 +79,14 @@ export interface OwnerDelta {
 export interface CatalogueDeltas {
   readonly kind: 'catalogue-deltas';
   readonly deltas: readonly OwnerDelta[];
-  /** The owners whose services this answer may lack. Only answers to a complete pull have it, since 0.3.0. */
+  /** The owners whose services this answer may lack. It is set only in the answer to a complete pull, since 0.3.0. */
   readonly unsure?: readonly string[];
 }
 
 /** Lets two nodes check that they know the same versions. It has an 8-byte hash for each of 16 buckets of owners. */
 export interface CatalogueDigest {
   readonly kind: 'catalogue-digest';
-  /** 128 bytes. */
+  /** The hashes of all buckets, 128 bytes in total. */
   readonly hashes: Bytes;
 }
 

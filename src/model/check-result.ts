@@ -4,7 +4,7 @@ import type { CheckStatus } from './service.ts';
 
 /** What a check function or a health function may return. */
 export type CheckResult =
-  /** `true` or nothing: passing. `false`: critical. */
+  /** `true` or no return value means passing. `false` means critical. */
   | boolean
   | void
   /** A status, or a synonym such as `ok` or `down`. Any other string means critical, and describes the problem. */
@@ -22,7 +22,7 @@ const words: ReadonlyMap<string, CheckStatus> = new Map([
   ),
 ]);
 
-/** The status that a boolean or a word stands for; `undefined` if it is not a status. */
+/** Converts a boolean or a word such as `ok` to a status. Returns `undefined` for any other value. */
 export function checkStatusOf(said: unknown): CheckStatus | undefined {
   if (typeof said === 'boolean') return said ? 'passing' : 'critical';
   return typeof said === 'string' ? words.get(said.trim().toLowerCase()) : undefined;

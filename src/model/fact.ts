@@ -35,7 +35,7 @@ export interface Grounds {
   readonly by?: string;
   /** The member's earlier leave intent: its Lamport time, and the `ip:port` of the node that forwarded it. */
   readonly intent?: { readonly time: LamportTime; readonly via: string | undefined };
-  /** Whether a force-leave made the member leave or removed its record. */
+  /** Whether `forceLeave` caused this fact. */
   readonly forced?: boolean;
 }
 
@@ -187,7 +187,7 @@ export interface MemberTimeAdvanced extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: the member has left. `forced`: it had failed, and was then removed by force-leave. */
+/** Serf: the member has left. `forced` means that it had failed, and `forceLeave` changed its status. */
 export interface MemberLeft extends FactAbout {
   readonly kind: 'member-left';
   readonly statusTime: LamportTime;

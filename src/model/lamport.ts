@@ -1,4 +1,4 @@
-/** Lamport clocks: the order of intents, user events and queries (Lamport 1978; as Serf uses them). */
+/** Lamport clocks, by which Serf orders intents, user events and queries. */
 
 declare const lamportTime: unique symbol;
 

@@ -6,31 +6,28 @@
 /** A byte string, as on the wire. */
 export type Bytes = Uint8Array;
 
-/** An unsigned 64-bit number: `bigint` only above the safe integers. */
+/** An unsigned 64-bit number. It is a `bigint` only if it is too large for a safe integer. */
 export type Uint64 = number | bigint;
 
-/** The address for the answer, instead of the packet's source. Empty and 0 mean "not given". */
+/** Where to send the answer, instead of to the packet's source address. An empty address or port 0 means "not set". */
 export interface ReplyTo {
   readonly sourceAddress: Bytes;
   readonly sourcePort: number;
   readonly sourceNode: string;
 }
 
-/** "Are you there?" `node` is the name of the receiver; empty means whichever node gets it. */
+/** Asks for an ack. `node` is the name of the intended receiver. If it is empty, any node answers. */
 export interface Ping extends ReplyTo {
   readonly kind: 'ping';
   readonly sequence: number;
   readonly node: string;
-  /** Fills the packet up to a given size. Only written: all receivers skip it, Serf included. */
+  /** Pads the packet to a given size. All receivers ignore this field, including Serf. */
   readonly padding?: Bytes;
-  /**
-   * On a stream, the request to keep the connection open: the version of the tether protocol. For
-   * Serf it is an ordinary ping.
-   */
+  /** Asks to keep the TCP connection open as a tether. The value is the tether protocol's version. Serf ignores it. */
   readonly tethers?: number;
 }
 
-/** "Ping `node` at `target`:`port` for me, and also report if it does not answer (`nack`)." */
+/** Asks the receiver to ping `node` at `target`:`port`. With `nack`, the receiver also reports a missing answer. */
 export interface IndirectPing extends ReplyTo {
   readonly kind: 'indirect-ping';
   readonly sequence: number;
@@ -40,25 +37,22 @@ export interface IndirectPing extends ReplyTo {
   readonly nack: boolean;
 }
 
-/** "I am here." `payload` belongs to the application (network coordinates for Serf). */
+/** The answer to a ping. Serf puts its network coordinate into `payload`. */
 export interface Ack {
   readonly kind: 'ack';
   readonly sequence: number;
   readonly payload: Bytes | null;
-  /**
-   * The answer to a ping that asked for a tether: the version of the tether protocol, or 0 if there
-   * is no room.
-   */
+  /** Accepts a tether with this protocol version. 0 refuses the tether, because the node has too many. */
   readonly tethers?: number;
 }
 
-/** "I pinged the node for you, and it has not answered in time." */
+/** Reports that the target of an indirect ping did not answer in time. */
 export interface Nack {
   readonly kind: 'nack';
   readonly sequence: number;
 }
 
-/** "`from` suspects that `node` has failed." */
+/** Announces that `from` suspects `node` of having failed. */
 export interface Suspect {
   readonly kind: 'suspect';
   readonly incarnation: number;
@@ -71,7 +65,7 @@ export interface Suspect {
   readonly isProvisional?: true;
 }
 
-/** "`node` is here": the only message that can bring a node up, by a higher incarnation. */
+/** Announces that `node` is alive. Only this message, with a higher incarnation, can bring a node back. */
 export interface Alive {
   readonly kind: 'alive';
   readonly incarnation: number;
@@ -82,7 +76,7 @@ export interface Alive {
   readonly versions: Bytes | null;
 }
 
-/** "`node` is gone": it left if `from` is `node`, else `from` has declared it failed. */
+/** Announces that `node` is gone. If `from` equals `node`, it has left. Otherwise `from` has declared it failed. */
 export interface Dead {
   readonly kind: 'dead';
   readonly incarnation: number;
@@ -90,7 +84,7 @@ export interface Dead {
   readonly from: string;
 }
 
-/** The application's bytes: for Serf, one of {@link ./serf-message.ts}. */
+/** A message of the layer above memberlist. Here, the payload is an encoded `SerfMessage`. */
 export interface UserMessage {
   readonly kind: 'user';
   readonly payload: Bytes;
@@ -121,10 +115,10 @@ export interface StreamError {
   readonly text: string;
 }
 
-/** What travels in packets (compounds, compression, checksums and encryption already removed). */
+/** The messages in UDP packets, after decryption and decompression, and after compound messages are split. */
 export type PacketMessage = Ping | IndirectPing | Ack | Nack | Suspect | Alive | Dead | UserMessage;
 
-/** What travels on streams. */
+/** The messages on TCP streams. */
 export type StreamMessage = Ping | Ack | PushPull | UserMessage | StreamError;
 
 /** Any memberlist message. */

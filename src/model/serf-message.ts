@@ -19,7 +19,7 @@ export interface LeaveIntent {
   readonly prune: boolean;
 }
 
-/** The user events of one Lamport time, as a push/pull replays them. */
+/** The user events that have the same Lamport time, as a push/pull carries them. */
 export interface EventSlot {
   readonly time: Uint64;
   readonly events: readonly { readonly name: string; readonly payload: Bytes | null }[] | null;
@@ -45,7 +45,7 @@ export interface UserEventMessage {
   readonly coalesce: boolean;
 }
 
-/** A query to the cluster at `time` of the query clock. `timeoutNs` counts from its receipt. */
+/** A query to the cluster. `time` is its Lamport time, and the timeout starts when a node receives it. */
 export interface Query {
   readonly kind: 'query';
   readonly time: Uint64;
@@ -74,7 +74,7 @@ export interface QueryResponse {
 /** Bits of a query's and a response's `flags`. */
 export const queryFlags = { ack: 1, noBroadcast: 2 } as const;
 
-/** The record of a member, as sent in a vote about a name. `status`: 0 none … 4 failed. */
+/** The record of a member, as it is sent in the vote on a name conflict. `status` is Serf's number, from 0 to 4. */
 export interface ConflictMember {
   readonly name: string;
   readonly address: Bytes | null;

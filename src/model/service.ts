@@ -96,7 +96,7 @@ export function serviceStatus(checks: readonly CheckSummary[]): CheckStatus {
   return checks.some(({ status }) => status === 'warning') ? 'warning' : 'passing';
 }
 
-/** The status of an instance: the worst of its own checks and those of its node. */
+/** The status of an instance: the worst status among its own checks and its node's checks. */
 export function recordStatus({
   checks,
   nodeHealth,

@@ -3,7 +3,7 @@
 import { sameBytes } from './bytes.ts';
 import type { Versions } from './member.ts';
 
-/** The versions that Folkmoot supports. Like Serf, it understands memberlist 1 to 5, and speaks version 2. */
+/** The protocol versions of Folkmoot. Like Serf, it understands memberlist's versions 1 to 5, and sends version 2. */
 export const ownVersions: Versions = {
   protocolMin: 1,
   protocolMax: 5,

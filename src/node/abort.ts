@@ -10,9 +10,10 @@ export interface WaitOptions {
 }
 
 /**
- * Validates a signal before a wait. As in `fetch`, `null` means no signal.
+ * Validates a signal before a wait. As in `fetch`, `null` means no signal. If the signal is already aborted, this
+ * throws the signal's reason.
  *
- * @throws FolkmootError `ERR_OPTION` if the value is not a signal. If the signal is already aborted, its reason.
+ * @throws FolkmootError `ERR_OPTION` if the value is not a signal.
  */
 export function admitSignal(signal: AbortSignal | null | undefined): void {
   if (signal === undefined || signal === null) return;

@@ -44,10 +44,7 @@ export interface AddressOptions {
 /** Maximum number of addresses in one call of `join`. */
 const joinAddressesMax = 1_024;
 
-/**
- * Maximum number of IP addresses tried for one host name: a name that lists a whole fleet must not make a
- * join endless.
- */
+/** Maximum number of IP addresses that are tried for one host name. A name may list thousands of machines. */
 export const hostAddressesMax = 64;
 
 /** How long resolved addresses wait for slower look-ups, so that they can be joined in one batch. */
@@ -61,7 +58,7 @@ const srvName = /^_[^.]+\._(?:tcp|udp)(?:\.|$)/i;
  * `nodename/`. All names are looked up in parallel, and each IP address becomes a target. Usually there is one batch,
  * in the order of `addresses`. The result of a slow look-up comes in a later batch.
  *
- * @throws FolkmootError `ERR_OPTION` for an invalid address. If the signal is aborted, its reason.
+ * @throws FolkmootError `ERR_OPTION` for an invalid address.
  */
 export async function* resolveInBatches(
   addresses: readonly string[],

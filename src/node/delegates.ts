@@ -62,7 +62,9 @@ export interface Delegates {
     | undefined;
   /** How long to wait for `merge` and `alive`, in milliseconds. Default 5,000. */
   readonly timeoutMs?: number | undefined;
-  /** The verdict if `merge` or `alive` does not answer in time. Default `'refuse'`: a refused node tries again. */
+  /**
+   * The result if `merge` or `alive` does not answer in time. Default `'refuse'`, because a refused node tries again.
+   */
   readonly onTimeout?: 'accept' | 'refuse' | undefined;
   /**
    * Returns how long to keep a member that has failed or left, in milliseconds. `defaultMs` is the value of
@@ -165,7 +167,7 @@ function ask(
   }
 }
 
-/** Untyped programs may return anything: only `true` or `{ accept: true }` accepts. */
+/** JavaScript callers may return any value. Only `true` and `{ accept: true }` count as acceptance. */
 function verdictOf(said: unknown): Verdict {
   if (said === true) return { accept: true };
   if (typeof said !== 'object' || said === null || !('accept' in said)) return refusal;

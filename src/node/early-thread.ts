@@ -1,4 +1,4 @@
-/** Starts the thread of a node before the node, so that it loads the engine while the main thread loads the rest. */
+/** Starts a node's worker thread early, so that it loads the engine while the main thread is still loading. */
 
 import { threadCode } from '../workers/thread-code.ts';
 import { createPool } from '../workers/thread-pool.ts';
@@ -6,10 +6,10 @@ import type { ThreadPool } from '../workers/thread-pool.ts';
 
 export type { ThreadPool };
 
-/** The thread ends after `use`, also if that never made a node. */
+/** Calls `use` with a started thread. The thread ends when `use` settles, even if no node has used it. */
 export async function withEarlyThread<T>(use: (pool: ThreadPool) => Promise<T>): Promise<T> {
   const pool = createPool(await threadCode());
-  // A thread that cannot start fails again when the node needs it, and is reported then.
+  // Ignore errors here. If the thread cannot start, it fails again when the node needs it, and that is reported.
   pool.on('error', () => {});
   try {
     return await use(pool);

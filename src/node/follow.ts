@@ -60,7 +60,7 @@ export class Followers<Peer> implements Following<Peer> {
   readonly #leaves = new Map<string, Promise<void>>();
   readonly #stopped = new AbortController();
 
-  /** @throws FolkmootError `ERR_OPTION`. If the signal is already aborted, its reason. */
+  /** Throws `ERR_OPTION` for an invalid follower, and the signal's reason if the signal is already aborted. */
   constructor(follower: Follower<Peer>, { signal }: FollowOptions, log: NodeLogger) {
     this.#handler = handlerOf(follower);
     this.#log = log;

@@ -90,15 +90,14 @@ export interface NodeInternals {
   doctor?: unknown;
 }
 
-/** `undefined` in a program that esbuild bundled as CommonJS; all entry points are in its one file. */
+/** The URL of this module. It is `undefined` if esbuild has bundled the program into one CommonJS file. */
 const here = import.meta.url as string | undefined;
 
 /** The folder of this copy of the package. Its entry points are bundled separately, and share no module. */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 
 /**
- * The property of a node that holds its {@link NodeInternals}: the same symbol in all entry points of one
- * copy of the package.
+ * The key under which a node stores its {@link NodeInternals}. All entry points of one copy of the package share it.
  */
 export const internals: unique symbol = Symbol.for(`folkmoot.internals ${home}`);
 

@@ -1,4 +1,4 @@
-/** Recognises a node's own addresses among those to join, so that all machines can use the same list of seeds. */
+/** Recognises a node's own addresses, so that a join can skip them and all machines can use the same seeds. */
 
 import { networkInterfaces } from 'node:os';
 

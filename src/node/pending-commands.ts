@@ -26,7 +26,7 @@ export class PendingCommands {
   /**
    * Resolves when the node can accept a command. It waits while the worker thread is restarting.
    *
-   * @throws FolkmootError the error that ended the node, or `ERR_STATE`. If the signal is aborted, its reason.
+   * @throws FolkmootError the error that ended the node, or `ERR_STATE`.
    */
   async admit(what: string, signal: AbortSignal | undefined): Promise<void> {
     const lifecycle = this.#lifecycle;

@@ -9,7 +9,7 @@ import type { ResolvedOptions } from './options.ts';
 /** Starts a runtime; resolves when it listens. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;
 
-/** Returns the function that starts the runtime which the options select. `pool`: a thread that was started ahead. */
+/** Returns the function that starts the runtime that the options select. `pool` has a thread that was started early. */
 export function runtimeStarter(
   { runtimeKind, transport }: ResolvedOptions,
   pool?: ThreadPool,

@@ -46,7 +46,7 @@ export function followAliases(
         const text = `${outcome.status} ${outcome.output}`;
         if (told.get(probe) === text) continue;
         told.set(probe, text);
-        // If the report is lost, the next change repeats it.
+        // If the report fails, it is sent again at the next change.
         registration.tell(name, outcome).catch(() => told.delete(probe));
       }
     }

@@ -150,7 +150,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     source: memberSource({ node, internals, ask, store }),
     readiness,
     reachability: reachabilityOf(internals),
-    // It has internals, so it is a whole node.
+    // The cast is safe, because only a node from `createNode` has internals.
     host: { log, node: node as FolkmootNode },
     typed: new TypedInstances(log),
     tools: {

@@ -53,10 +53,7 @@ type MetaIn<Schema> =
         : ServiceMeta
     : never;
 
-/**
- * The same keys with strings as values, because metadata is sent as strings, even if the schema converts one
- * to a number.
- */
+/** The input type of a schema, with string values. Metadata is sent as strings, even if the schema converts them. */
 type TextsOf<In> = {
   readonly [Key in keyof In]: Extract<In[Key], string> extends infer Text extends string
     ? [Text] extends [never]

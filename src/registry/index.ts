@@ -1,9 +1,6 @@
 /** The public exports of `folkmoot/registry`: services registered, checked, resolved and watched. */
 
-/**
- * The key of the tag that marks members with a registry. Its value belongs to one process instance of a node,
- * so it must not be stored in files.
- */
+/** The key of the tag that marks members with a registry. Its value changes with each restart, so do not store it. */
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
 export { readinessOf } from '../serving/readiness.ts';
 export { stopOnSignals } from '../serving/stop-on-signals.ts';

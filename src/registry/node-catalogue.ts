@@ -104,7 +104,7 @@ export function catalogueOf(node: NodeInternals): NodeCatalogue {
 
 const limitNames = Object.keys(catalogueDefaults) as (keyof CatalogueLimits)[];
 
-/** The limits of the catalogue, without those that only concern the registry. */
+/** Picks the catalogue's limits from the registry's limits. */
 function catalogueLimitsOf(limits: CatalogueLimits): CatalogueLimits {
   return Object.fromEntries(
     limitNames.map((name) => [name, limits[name]]),

@@ -39,7 +39,7 @@ export class OwnRegistrations {
     followAliases(registrations.aliased, registrations.aliased$, {
       self: tools.node,
       isAlive: (node) => {
-        // A registry on a server knows a node only by its services.
+        // A registry on Consul, etcd or ZooKeeper has no member list, so a node counts as alive if it has services.
         if (host?.node === undefined) return index.offeredBy(node).length > 0;
         const { status = 'left' } = host.node.members.get(node) ?? {};
         return status !== 'left' && status !== 'failed';
@@ -65,7 +65,7 @@ export class OwnRegistrations {
     return this.#parts.registrations.maintenanceReason;
   }
 
-  /** The node's own record, if it has one, and all services. */
+  /** All registrations: the node's own record, if it exists, and then the services. */
   get all(): readonly LocalRegistration[] {
     return this.#parts.registrations.all;
   }

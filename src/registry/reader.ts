@@ -13,14 +13,14 @@ import type { Selection } from './selection.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import { watch } from './watch.ts';
 
-/** A service to be read, as its definition shows it. */
+/** A service to read, optionally through a definition that parses its metadata. */
 export interface ReadTarget<Meta> {
   readonly service: string;
-  /** From the definition, or else from the registry's options. */
+  /** The minimum from the definition, or else from the registry's options. */
   readonly minHealthy: number;
-  /** All instances that the definition can read, by node and id. */
+  /** All instances whose metadata matches the definition, ordered by node and id. */
   read(): readonly ServiceInstance<Meta>[];
-  /** An instance of the service as the definition reads it; `undefined` if it cannot. */
+  /** Parses one instance with the definition. Returns `undefined` if its metadata does not match. */
   readOne(instance: ServiceInstance): ServiceInstance<Meta> | undefined;
 }
 

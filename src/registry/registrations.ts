@@ -70,7 +70,7 @@ export class Registrations {
     return this.#node;
   }
 
-  /** The record of the node, if it has one, and all services. */
+  /** All registrations: the node's own record, if it exists, and then the services. */
   get all(): readonly LocalRegistration[] {
     return [...(this.#node === undefined ? [] : [this.#node]), ...this.#byId.values()];
   }

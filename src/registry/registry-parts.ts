@@ -1,4 +1,4 @@
-/** The parts of an open registry: what differs between gossip and a server is behind these. */
+/** The interfaces that hide whether a registry runs on gossip, or on a backend such as Consul. */
 
 import type { Observable } from 'rxjs';
 

@@ -1,4 +1,4 @@
-/** Resolves a service to its instances: selects them, adds others up to the minimum, and orders them. */
+/** Resolves a service: selects its instances, adds unhealthy instances up to `minHealthy`, and orders them. */
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Random } from '../model/random.ts';
@@ -44,7 +44,7 @@ export function resolve<T extends ServiceInstance<unknown>>(
   return missing <= 0 ? resolved : resolved.concat(ordered(others).slice(0, missing));
 }
 
-/** The first instance that {@link resolve} would return; the others are not put in order. */
+/** The first instance that {@link resolve} would return. It avoids ordering the other instances. */
 export function pick<T extends ServiceInstance<unknown>>(
   service: string,
   instances: readonly T[],
@@ -58,7 +58,7 @@ export function pick<T extends ServiceInstance<unknown>>(
   return firstInOrder(request.strategy, level, orderContext(service, request, tools));
 }
 
-/** The instances that match the selection, including its requested state, in the same order. */
+/** The instances that match the filters and the `healthy` option of the selection, in their original order. */
 export function selected<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   selection: Selection,

@@ -20,8 +20,8 @@ export function serviceParser(setting: ServiceSetting): ServiceParser {
 }
 
 /**
- * Refuses metadata that does not fit the service's own definition: clients that use the definition could not
- * see the service.
+ * Refuses metadata that does not match the service's definition. Clients that use the definition would skip the
+ * instance.
  */
 function demandMeta(
   definition: ServiceDefinition<ServiceMeta, unknown>,

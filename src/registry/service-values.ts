@@ -34,7 +34,7 @@ export function parseServiceName(name: unknown): string {
   );
 }
 
-/** Whether a value is a string that can be converted to UTF-8 and back: one without an unpaired surrogate. */
+/** Whether a value is a well-formed string. A string with an unpaired surrogate would not survive UTF-8 encoding. */
 export function isText(value: unknown): value is string {
   return typeof value === 'string' && !/\p{Surrogate}/u.test(value);
 }

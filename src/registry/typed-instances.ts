@@ -9,7 +9,7 @@ import type { ServiceDefinition } from './service-definition.ts';
 type AnyDefinition = ServiceDefinition<never, unknown>;
 
 interface Typed {
-  /** The parsed instances; `undefined` for those whose metadata does not fit the definition. */
+  /** The parsed form of each instance. It is `undefined` if the metadata does not match the definition. */
   readonly instances: WeakMap<ServiceInstance, ServiceInstance<unknown> | undefined>;
   /** Caches the last input array of `read`, and its result. */
   latest?: {

@@ -30,7 +30,7 @@ export class WatchedInstances<Meta> {
     this.#touched.set(`${node.length} ${node} ${id}`, { node, id });
   }
 
-  /** Reads the touched instances again; `undefined` if none of them has changed. */
+  /** Reads the touched instances again, and returns the changes. Returns `undefined` if nothing has changed. */
   update(): Difference<Meta> | undefined {
     const keys = [...this.#touched.values()].sort(byNodeAndId);
     this.#touched.clear();

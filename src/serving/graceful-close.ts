@@ -10,7 +10,7 @@ type Close = Server['close'];
 
 const closer = Symbol.for('folkmoot.closer');
 
-/** The one {@link GracefulClose} of a server, which all its services share. */
+/** Returns the {@link GracefulClose} of a server, and creates it on first use. All services of the server share it. */
 export function gracefulCloseOf(server: Server & { [closer]?: GracefulClose }): GracefulClose {
   return (server[closer] ??= new GracefulClose(server));
 }
@@ -43,7 +43,7 @@ export class GracefulClose {
   }
 
   /**
-   * Called when a service has drained. If it is the last, closes the server and waits for its requests.
+   * Called when a service has drained. After the last service, it closes the server and waits for running requests.
    *
    * @throws FolkmootError `ERR_TIMEOUT` if requests were cut off at the deadline.
    */

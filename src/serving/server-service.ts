@@ -17,7 +17,7 @@ export type OwnCheck =
   | { readonly path: string; readonly isTls: boolean; readonly isHttp2: boolean }
   | { readonly run: HealthFunction };
 
-/** Stands in for the address of a server that does not listen yet, so that its options can be checked. */
+/** A placeholder address, for validating the options of a server that is not listening yet. */
 export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', port: 1 };
 
 export function serviceOptionsOf(
@@ -43,7 +43,7 @@ export function serviceOptionsOf(
   if (eventLoopCheck !== false) {
     own.push({ name: 'event-loop', eventLoop: true, ...eventLoopCheck });
   }
-  // A server on all addresses gets that of the node.
+  // A server that listens on all interfaces is registered at the node's address.
   const address = options.address ?? (isWildcard(listening.address) ? '' : listening.address);
   return {
     ...input,
@@ -54,9 +54,9 @@ export function serviceOptionsOf(
 }
 
 /**
- * The address on which a server listens, from the result of its `address()`.
+ * Validates the result of a server's `address()`.
  *
- * @throws FolkmootError `ERR_OPTION` if it has no port.
+ * @throws FolkmootError `ERR_OPTION` if the server does not listen on a port.
  */
 export function addressInfo(address: AddressInfo | string | null | undefined): AddressInfo {
   // A string is the path of a Unix socket.
@@ -69,14 +69,14 @@ export function addressInfo(address: AddressInfo | string | null | undefined): A
 function probeOf(ownCheck: OwnCheck, listening: AddressInfo): CheckInput {
   if ('run' in ownCheck) return ownCheck;
   const { path, isTls, isHttp2 } = ownCheck;
-  // The check connects to the address on which the server listens, not to the one at which others reach it.
+  // The check connects to the local address of the server, which may differ from the registered address.
   const endpoint = addressOf({ address: localAddress(listening), port: listening.port });
   return {
     http: `${isTls ? 'https' : 'http'}://${endpoint}${path}`,
     headers: { [ownCheckHeader]: '1' },
     // TLS negotiates the version of HTTP; without TLS, the check has to know it.
     ...(!isTls && isHttp2 && { http2: true }),
-    // The certificate is for the name that others use, not for this address.
+    // The certificate is for the server's public name, so it would not match this local address.
     ...(isTls && { tls: { skipVerify: true } }),
   };
 }

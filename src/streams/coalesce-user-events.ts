@@ -1,4 +1,4 @@
-/** Keeps the newest user events of each name: Serf's user event coalescer. */
+/** Coalesces user events as Serf does: it keeps the newest events of each name. */
 
 import type { LamportTime } from '../model/lamport.ts';
 

@@ -42,7 +42,7 @@ export interface MemberReapEvent extends EventAbout {
 export type MemberEvent =
   MemberJoinEvent | MemberLeaveEvent | MemberFailedEvent | MemberUpdateEvent | MemberReapEvent;
 
-/** A member does not answer. It will fail unless it refutes the suspicion in time. */
+/** A member is suspected because it does not answer. It will fail unless it refutes the suspicion in time. */
 export interface MemberSuspectEvent extends EventAbout {
   readonly kind: 'member-suspect';
 }

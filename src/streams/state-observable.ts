@@ -1,7 +1,4 @@
-/**
- * A changing value as an observable that emits its current value immediately, and as a store for user
- * interfaces.
- */
+/** An observable of a changing value, which also works as an external store for React. */
 
 import { Observable } from 'rxjs';
 
@@ -36,7 +33,7 @@ export function stateObservable<T>(
       next: emit,
       complete: () => subscriber.complete(),
     });
-    // The subscriber may have changed the value when it received the first one.
+    // Check again, because the subscriber may have changed the value during the first emission.
     emit();
     return subscription;
   });

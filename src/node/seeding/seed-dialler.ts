@@ -28,7 +28,7 @@ export interface DiallerSetting {
 
 const firstWave = 2;
 
-/** Each wave is this many times larger than the last. Few large waves give a busy seed time to answer. */
+/** Each wave is this many times larger than the last. A high factor means fewer waves, so each can wait longer. */
 const growth = 4;
 
 export class SeedDialler {

@@ -164,7 +164,7 @@ export class Seeder implements NodeSeeder {
     const isTried =
       !dialler.hasNewRunning && this.#searches.every(({ hasAnswered }) => hasAnswered);
     const isInDoubt = live.isAlone && this.#searches.some((search) => search.isInDoubt);
-    // Once a seed has answered, silent seeds only get the timeout of a probe.
+    // Once a seed has answered, the node waits only `probeTimeoutMs` for the silent seeds.
     const givenUpAt = this.#hasJoined
       ? this.#progressedAt + engine.probeTimeoutMs
       : Math.max(this.#startedAt, this.#progressedAt) + engine.streamTimeoutMs;
