@@ -53,5 +53,5 @@ function limitsTable(
       ],
     ];
   });
-  return tableOf(['name', 'default', 'maximum', 'description'], rows);
+  return tableOf(['name', 'default', 'highest allowed value', 'description'], rows);
 }

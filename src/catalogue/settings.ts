@@ -10,21 +10,21 @@ export type NarrowLimits = Pick<
 
 /** The limits on the size of the catalogue and on its traffic. `registryDefaults.limits` has the defaults. */
 export interface CatalogueLimits {
-  /** The UDP traffic that the registry sends per second; further changes wait. */
+  /** The maximum UDP traffic that the registry sends per second; further changes wait. */
   readonly bytesPerSecondMax: number;
   /** The UDP traffic that the registry may send at once after an idle period. */
   readonly burstBytesMax: number;
   /** How many times per second the node pushes its own changes; further changes wait for the next push. */
   readonly changeSetsPerSecondMax: number;
-  /** How many such pushes may be sent at once after an idle period. */
+  /** How many pushes of its own changes the node may send at once after an idle period. */
   readonly changeSetsBurstMax: number;
-  /** The size of one encoded service record. */
+  /** The maximum size of one encoded service record. */
   readonly recordBytesMax: number;
-  /** The number of services of one node. */
+  /** The maximum number of services of one node. */
   readonly servicesPerNodeMax: number;
-  /** The total size of the service records of one node. */
+  /** The maximum total size of the service records of one node. */
   readonly nodeBytesMax: number;
-  /** The total size of the service records of all nodes. */
+  /** The maximum total size of the service records of all nodes. */
   readonly catalogueBytesMax: number;
   /** How many deleted services are remembered for each node. */
   readonly tombstonesMax: number;

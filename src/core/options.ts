@@ -9,7 +9,7 @@ import type { DelegateSettings } from './delegate-request.ts';
 
 /** The timing of the protocol, as the option `profile` sets it. In the formulas, `n` is the number of members. */
 export interface ProtocolTiming {
-  /** The time between two probes of random members, which grows while this node is unhealthy. */
+  /** The time between two probes. Each probe goes to one member. The interval grows while this node is unhealthy. */
   readonly probeIntervalMs: number;
   /** How long a probe waits for an ack before it asks other members to probe indirectly. */
   readonly probeTimeoutMs: number;
@@ -28,7 +28,8 @@ export interface ProtocolTiming {
   /** A suspicion that no other member confirms lasts this many times its minimum duration. */
   readonly suspicionMaxTimeoutMult: number;
   /**
-   * The time between two exchanges of the full state with a random member, or 0 for none; it grows above 32 members.
+   * The time between two exchanges of the full state with a random member (0 turns them off). The interval grows in
+   * clusters of more than 32 members.
    */
   readonly pushPullIntervalMs: number;
   /** The timeout for opening a TCP connection, and for each exchange on it. */
@@ -44,19 +45,18 @@ export interface ProtocolLimits {
   /** Whether an unanswered probe is also tried over TCP, for networks that lose only UDP packets. */
   readonly streamProbes: boolean;
   /**
-   * How long after its failure a member may return at a new address without a check of the old address; 0 always
-   * checks.
+   * After this time, a failed member may return at a new address without a check of its old address (0 means never).
    */
   readonly deadNodeReclaimMs: number;
   /** The networks in which members may be. An empty array allows all networks. */
   readonly allowedCidrs: readonly Cidr[];
-  /** The size of a UDP packet, including the label and the encryption overhead. */
+  /** The maximum size of a UDP packet, including the label and the encryption overhead. */
   readonly packetBytesMax: number;
   /** The number of bytes that the label and encryption add to a packet. */
   readonly packetOverheadBytes: number;
   /**
-   * How long `leave`, `forceLeave` and `setTags` wait for their broadcast; then `leave` continues, and the other two
-   * reject with `ERR_TIMEOUT`.
+   * How long `leave`, `forceLeave` and `setTags` wait for their broadcast. After that, `leave` continues, and the other
+   * two reject with `ERR_TIMEOUT`.
    */
   readonly broadcastTimeoutMs: number;
   /** How long `leave` waits after its broadcast, so that the message can spread. */
@@ -71,23 +71,23 @@ export interface ProtocolLimits {
   readonly tombstoneTimeoutMs: number;
   /** How long the node keeps a join or leave intent for a member that it does not know yet. */
   readonly recentIntentTimeoutMs: number;
-  /** For how many Lamport times the node remembers user events; it drops older events. */
+  /** The node drops a user event that is more than this many Lamport times old. */
   readonly eventSlots: number;
-  /** For how many Lamport times the node remembers queries; it drops older queries. */
+  /** The node drops a query that is more than this many Lamport times old. */
   readonly querySlots: number;
   /** The default timeout of a query is `gossipIntervalMs × queryTimeoutMult × ceil(log10(n + 1))`. */
   readonly queryTimeoutMult: number;
-  /** The size of an encoded user event (`ERR_EVENT_SIZE`). */
+  /** The maximum size of an encoded user event (`ERR_EVENT_SIZE`). */
   readonly userEventBytesMax: number;
-  /** The size of an encoded query (`ERR_QUERY_SIZE`). */
+  /** The maximum size of an encoded query (`ERR_QUERY_SIZE`). */
   readonly queryBytesMax: number;
-  /** The size of an encoded answer to a query (`ERR_RESPONSE_SIZE`). */
+  /** The maximum size of an encoded answer to a query (`ERR_RESPONSE_SIZE`). */
   readonly queryResponseBytesMax: number;
-  /**
-   * The number of messages in each of the four gossip queues; a full queue drops the message that was sent most often.
-   */
+  /** The maximum number of messages in each gossip queue; a full queue drops the message that was sent most often. */
   readonly broadcastQueueMax: number;
-  /** The number of known members, including failed and left members; further members are dropped (`overload`). */
+  /**
+   * The maximum number of known members, including failed and left members; further members are dropped (`overload`).
+   */
   readonly membersMax: number;
   /** Whether nodes exchange network coordinates, which `rtt`, `nearest` and the option `near` need. */
   readonly coordinates: boolean;

@@ -20,19 +20,22 @@ import {
 
 /** The limits of the catalogue, and of the parts of one service record. */
 export interface RegistryLimits extends CatalogueLimits {
-  /** The size of a service id. */
+  /** The maximum size of a service id. */
   readonly serviceIdBytesMax: number;
-  /** The total size of the keys and values in a service's metadata. */
+  /** The maximum total size of the keys and values in a service's metadata. */
   readonly metaBytesMax: number;
-  /** The number of tags of a service. */
+  /** The maximum number of tags of a service. */
   readonly tagsMax: number;
-  /** The number of checks of a service. */
+  /** The maximum number of checks of a service. */
   readonly checksMax: number;
 }
 
 /** The options of `createRegistry`. */
 export interface RegistryOptions {
-  /** The zone of this node, which its services inherit and the strategy `zone-first` prefers. Default `''`. */
+  /**
+   * The zone of this node. It is the default zone of the node's services, and the zone that the strategy `zone-first`
+   * prefers. Default `''`.
+   */
   readonly zone?: string;
   /**
    * Limits on the size of services and on the registry's traffic. Default: `registryDefaults.limits`. More:
@@ -50,7 +53,7 @@ export interface RegistryOptions {
    * docs/REGISTRY.md#freezing.
    */
   readonly freezeShare?: number;
-  /** Failures within this many milliseconds count as failing at once. Default 10,000. */
+  /** The time window in which failures count towards `freezeShare`, in milliseconds. Default 10,000. */
   readonly freezeWindowMs?: number;
   /** The maximum duration of a freeze, in milliseconds. Default 60,000. */
   readonly freezeMsMax?: number;

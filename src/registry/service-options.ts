@@ -58,8 +58,8 @@ export interface ServiceInput {
   /** The zone of the instance, for the strategy `zone-first`. Default: the registry's zone. */
   readonly zone?: string;
   /**
-   * The health checks of the instance, whose worst status becomes its status. Without checks, the instance is as
-   * healthy as its node. Default: none. More: docs/CHECKS.md.
+   * The health checks of the instance. The instance has the worst status among them. Without checks, it is as healthy
+   * as its node. Default: none. More: docs/CHECKS.md.
    */
   readonly checks?: readonly CheckInput[];
   /** The initial mode: `'serving'`, `'maintenance'` or `'draining'`. Default `'serving'`. */
