@@ -24,6 +24,12 @@ export const readyMsMax = 900;
 /** Maximum number of queries that wait for that. Further ones get SERVFAIL at once. */
 export const unreadyQueriesMax = 1_024;
 
+/** Maximum size of a query. A name has at most 255 bytes; the rest is room for EDNS options, such as padding. */
+export const queryBytesMax = 4_096;
+
+/** Maximum number of questions and records in a query. Resolvers send one question and one EDNS record. */
+export const queryRecordsMax = 8;
+
 /** The port of Consul's DNS server. */
 export const dnsPort = 8_600;
 

@@ -3,8 +3,10 @@
 import type { Random } from '../../model/random.ts';
 import { rcodes } from './message.ts';
 import type { DnsAnswer, DnsQuery, Filled, ReadyRecords } from './message.ts';
-import { dnssecOkFlag } from './read-query.ts';
 import { ednsBytes, headerBytes, ResponseWriter } from './response-writer.ts';
+
+/** One of the EDNS flags. */
+const dnssecOkFlag = 0x8000;
 
 /**
  * Writes the response to a query, in at most `bytesMax` bytes. If answers do not fit, they are left out and

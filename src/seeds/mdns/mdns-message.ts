@@ -22,6 +22,9 @@ export interface MdnsService {
 /** How long others may cache an answer, in seconds. Serf's agents use the same value. */
 const timeToLive = 120;
 
+/** Maximum number of questions that a response repeats. A simple querier sends only one. */
+const questionsRepeatedMax = 4;
+
 /** DNS names are case-insensitive. */
 export function sameName(a: string, b: string): boolean {
   return a.toLowerCase() === b.toLowerCase();
@@ -33,7 +36,11 @@ export function questionOf(name: string, type: RecordType): Buffer {
 
 /** The answers to those questions that are about this service. */
 export function answersTo(questions: readonly Question[], service: MdnsService): readonly Answer[] {
-  return questions.flatMap((question) => answersToOne(question, service));
+  const answers = questions.flatMap((question) => answersToOne(question, service));
+  // Each record is sent once, so that repeating a question does not make the response larger.
+  return [
+    ...new Map(answers.map((one) => [`${one.type} ${one.name.toLowerCase()}`, one])).values(),
+  ];
 }
 
 /**
@@ -48,7 +55,9 @@ export function responseOf(
     type: 'response',
     id: legacy?.id ?? 0,
     flags: AUTHORITATIVE_ANSWER,
-    questions: (legacy?.questions ?? []).map(({ name, type }) => ({ name, type, class: 'IN' })),
+    questions: (legacy?.questions ?? [])
+      .slice(0, questionsRepeatedMax)
+      .map(({ name, type }) => ({ name, type, class: 'IN' })),
     answers: [...answers],
   });
 }

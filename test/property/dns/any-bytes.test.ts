@@ -39,9 +39,12 @@ const label = fc.oneof(
   word.map((text) => [text.length, ...Buffer.from(text)]),
   fc.array(fc.integer({ min: 0, max: 255 }), { maxLength: 6 }),
 );
+const edns = [0, 0, 41, 2, 0, 0, 0, 0, 0, 0, 0];
 const end = fc.constantFrom(
   [0, 0, 1, 0, 1],
-  [0, 0, 33, 0, 1],
+  [0, 0, 1, 0, 1, ...edns],
+  [0, 0, 33, 0, 1, ...edns],
+  [0, 0, 255, 0, 1, ...edns],
   [0, 0, 255, 0, 1, 0, 0, 41, 2, 0],
   [],
 );

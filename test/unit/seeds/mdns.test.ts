@@ -1,7 +1,7 @@
 /** What discovery reads from mDNS answers, and what it answers. */
 
 import type { Answer } from 'dns-packet';
-import { decode, encode } from 'dns-packet';
+import { decode } from 'dns-packet';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
@@ -97,6 +97,12 @@ describe('a question', () => {
     expect(types(`other.${service}`, 'SRV')).toEqual([]);
   });
 
+  it('gets a small response, however often it is repeated in one message', () => {
+    const questions = Array.from({ length: 200 }, () => ({ name: service, type: 'PTR' as const }));
+    const response = decode(responseOf(answersTo(questions, own), { id: 1, questions }));
+    expect([response.questions?.length, response.answers?.length]).toEqual([4, 4]);
+  });
+
   it('is answered for any name that a node may have', () => {
     fc.assert(
       fc.property(fc.string({ minLength: 1, maxLength: 128, unit: 'grapheme' }), (nodeName) => {
@@ -111,31 +117,13 @@ describe('a question', () => {
 });
 
 describe('a message', () => {
-  it('is read as a general reader of DNS reads it, as far as it is of interest', () => {
-    const questions = [{ name: `a.${service}`, type: 'SRV' as const }];
-    const answers: Answer[] = [
-      ptr('a'),
-      srv('a', 'box'),
-      { type: 'TXT', name: 'box', data: 'x' },
-      host('box', '10.0.0.1'),
-      host('box', 'fd00::1'),
-    ];
-    const bytes = encode({ type: 'response', id: 9, questions, answers, additionals: [ptr('b')] });
-    const message = readMessage(bytes);
-    const whole = decode(bytes);
-    expect(message).toMatchObject({ type: 'response', id: 9, questions });
-    const kept = whole.answers?.filter(({ type }) => type !== 'TXT') ?? [];
-    expect(message?.answers).toMatchObject(kept.map(essence));
-    expect(message?.additionals).toMatchObject((whole.additionals ?? []).map(essence));
-  });
-
   it('may refer to names that stood before', () => {
     const name = Buffer.from(questionOf('box.local', 'A')).subarray(12, -4);
     const header = Buffer.from('000084000000000200000000', 'hex');
     const record = Buffer.from('000100010000007800040a000001', 'hex');
     const bytes = Buffer.concat([header, name, record, Buffer.from('c00c', 'hex'), record]);
     const both = { type: 'A', name: 'box.local', data: '10.0.0.1' };
-    expect(readMessage(bytes)?.answers).toEqual([both, both]);
+    expect(readMessage(bytes)?.answers).toMatchObject([both, both]);
   });
 
   it('with names that go round and round, or with more than anybody needs, is none', () => {
@@ -147,7 +135,7 @@ describe('a message', () => {
     expect(readMessage(Buffer.alloc(mdnsMessageBytesMax + 1))).toBeUndefined();
   });
 
-  // It kept a general reader of DNS busy for 0.3 s.
+  // Without a limit on its counts, it keeps dns-packet busy for 0.3 s.
   it('found by fuzzing takes no time', () => {
     const bytes = Buffer.from(busyMessage, 'base64');
     const startedAt = cpuTimeMs();
@@ -160,15 +148,6 @@ const busyMessage = [
   'AAC13wABAM/Pz8+oAAAKAQAAAAAAAAoBAAAAAAMACgEAAAAAAAAKAQAAAAAAAAoA/wAAAAAACgEAAAAAAABhAWIK',
   'X3NlcmZfYmwAJgRfdGNwBWxvY2FsAAAQAAEACgHff////wAAAAAACgEAAAAAAAAK',
 ].join('');
-
-/** What discovery looks at. */
-function essence(answer: Answer): object {
-  const { type, name } = answer;
-  if (answer.type === 'SRV') {
-    return { type, name, data: { port: answer.data.port, target: answer.data.target } };
-  }
-  return 'data' in answer ? { type, name, data: answer.data } : { type, name };
-}
 
 it('junk is no message, and nothing is found in it', () => {
   fc.assert(

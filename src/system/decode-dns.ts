@@ -1,0 +1,28 @@
+/** Decodes DNS messages from untrusted senders. */
+
+import { decode } from 'dns-packet';
+import type { DecodedPacket } from 'dns-packet';
+
+export const dnsHeaderBytes = 12;
+
+/** The offsets of the header's four counts: questions, answers, authority records and additional records. */
+const countOffsets = [4, 6, 8, 10];
+
+/**
+ * Returns `undefined` for a message that is malformed or exceeds a limit. dns-packet trusts the counts in the header,
+ * so without `recordsMax` a message of 100 bytes can keep it busy for 0.3 s.
+ */
+export function decodeDns(
+  bytes: Uint8Array,
+  { bytesMax, recordsMax }: { readonly bytesMax: number; readonly recordsMax: number },
+): DecodedPacket | undefined {
+  if (bytes.length < dnsHeaderBytes || bytes.length > bytesMax) return undefined;
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const records = countOffsets.reduce((sum, offset) => sum + buffer.readUInt16BE(offset), 0);
+  if (records > recordsMax) return undefined;
+  try {
+    return decode(buffer);
+  } catch {
+    return undefined;
+  }
+}
