@@ -5,8 +5,8 @@ import type { FolkmootNode, PingFault } from '../../index.ts';
 import { dialMsMax, echoMsMax, fullBytes, pingTriesMax, visitMsMax } from './limits.ts';
 import { echoQuery, readReport, visitQuery } from './visit.ts';
 import type { VisitReport } from './visit.ts';
-import { smallBytes, tryWays } from './ways.ts';
-import type { Ways } from './ways.ts';
+import { smallBytes, testReachability } from './reachability.ts';
+import type { Reachability } from './reachability.ts';
 
 type TestingNode = Pick<FolkmootNode, 'query' | 'ping' | 'name'>;
 
@@ -14,7 +14,7 @@ type TestingNode = Pick<FolkmootNode, 'query' | 'ping' | 'name'>;
 export interface PeerTest {
   readonly name: string;
   /** The way to the member, as tested by this node. */
-  readonly out: Ways;
+  readonly out: Reachability;
   /** Whether the member acknowledged or answered the query, directly or through a relay. */
   readonly isHeard: boolean;
   /** The way back, as tested by the member; `undefined`: it cannot test it, or did not answer. */
@@ -25,7 +25,10 @@ export interface PeerTest {
 const relayFactor = 2;
 
 export async function testPeer(node: TestingNode, member: Member): Promise<PeerTest> {
-  const [out, visit] = await Promise.all([tryWays(node, member), askToVisit(node, member.name)]);
+  const [out, visit] = await Promise.all([
+    testReachability(node, member),
+    askToVisit(node, member.name),
+  ]);
   return { name: member.name, out, ...visit };
 }
 

@@ -7,7 +7,7 @@ import { dial } from './dial.ts';
 import { dialMsMax, fullBytes, pingMsMax, pingTriesMax, streamBytes } from './limits.ts';
 
 /** The results of testing a connection. */
-export interface Ways {
+export interface Reachability {
   /** The address that was dialled, which is the member's address as the tester knows it. */
   readonly dialled: string;
   /** The error of the TCP connection; empty: none. */
@@ -22,11 +22,11 @@ export interface Ways {
 export const smallBytes = 1;
 
 /** Tests TCP and UDP at the same time. Rejects only if the node ends. */
-export async function tryWays(
+export async function testReachability(
   node: Pick<FolkmootNode, 'ping'>,
   member: Member,
   everyMs = pingMsMax,
-): Promise<Ways> {
+): Promise<Reachability> {
   const [{ tcp, stream }, udp] = await Promise.all([
     tryTcp(node, member),
     tryUdp(node, member.name, everyMs),
@@ -37,7 +37,7 @@ export async function tryWays(
 async function tryTcp(
   node: Pick<FolkmootNode, 'ping'>,
   member: Member,
-): Promise<Pick<Ways, 'tcp' | 'stream'>> {
+): Promise<Pick<Reachability, 'tcp' | 'stream'>> {
   const tcp = await dial(member, dialMsMax);
   if (tcp !== undefined) return { tcp, stream: undefined };
   const options = { over: 'tcp', bytes: streamBytes, timeoutMs: dialMsMax } as const;

@@ -8,8 +8,8 @@
 import type { FolkmootNode } from '../../index.ts';
 import { isObject } from '../../model/is-object.ts';
 import { echoMsMax, visitsMax } from './limits.ts';
-import { tryWays } from './ways.ts';
-import type { Ways } from './ways.ts';
+import { testReachability } from './reachability.ts';
+import type { Reachability } from './reachability.ts';
 
 /** The query that asks for a {@link VisitReport}. */
 export const visitQuery = 'folkmoot:doctor';
@@ -17,7 +17,7 @@ export const visitQuery = 'folkmoot:doctor';
 export const echoQuery = 'folkmoot:doctor-echo';
 
 /** A member's report on its connection to the asker. */
-export interface VisitReport extends Omit<Ways, 'stream'> {
+export interface VisitReport extends Omit<Reachability, 'stream'> {
   /** The error for a message of many packets over TCP; empty: none. */
   readonly stream: string;
   /**
@@ -59,9 +59,9 @@ export function receiveVisits(node: VisitingNode): void {
 async function visit(node: VisitingNode, name: string): Promise<VisitReport> {
   const asker = node.members.get(name);
   if (asker === undefined) return { ...nothing, tcp: 'not a member here' };
-  const { stream, ...ways } = await tryWays(node, asker);
-  const hears = ways.udp > 0 || (await isEchoed(node, name));
-  return { ...ways, stream: stream?.text ?? '', hears, busy: false };
+  const { stream, ...reach } = await testReachability(node, asker);
+  const hears = reach.udp > 0 || (await isEchoed(node, name));
+  return { ...reach, stream: stream?.text ?? '', hears, busy: false };
 }
 
 async function isEchoed(node: VisitingNode, name: string): Promise<boolean> {

@@ -2,6 +2,7 @@
 
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
+import { parseHostPort } from '../../model/host-port.ts';
 
 export class AddressBook {
   readonly #names = new Map<string, string>();
@@ -47,6 +48,5 @@ export class AddressBook {
 }
 
 function ipOf(address: string): string {
-  const end = address.lastIndexOf(':');
-  return address.slice(0, end).replace(/^\[(.*)\]$/, '$1');
+  return parseHostPort(address)?.host ?? address;
 }

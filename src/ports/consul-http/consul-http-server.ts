@@ -5,11 +5,10 @@ import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'n
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 
-import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
-import { FolkmootError } from '../../model/error.ts';
 import { optionError } from '../../node/option-values.ts';
 import { isAmongLast } from '../../system/descriptors.ts';
+import { listen } from '../../system/listen.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { resolveServerTls } from './server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from './server-tls.ts';
@@ -42,11 +41,11 @@ export class ConsulHttpServer implements AsyncDisposable {
   #address: Address;
 
   constructor(
-    { listen, tls, connectionsMax }: ServerSetting,
+    { listen: address, tls, connectionsMax }: ServerSetting,
     answer: RequestListener,
     closed: () => void,
   ) {
-    this.#address = listen;
+    this.#address = address;
     this.#answer = answer;
     this.#closed = closed;
     this.#connectionsMax = connectionsMax;
@@ -114,19 +113,8 @@ export class ConsulHttpServer implements AsyncDisposable {
   /** @throws FolkmootError `ERR_BIND` */
   async open(): Promise<void> {
     const { ip, port } = this.#address;
-    await new Promise<void>((resolve, reject) => {
-      const onError = (cause: NodeJS.ErrnoException): void => {
-        const reason = cause.code ?? cause.message;
-        const address = formatAddress(this.#address);
-        const text = `Cannot listen for HTTP on ${address}: ${remedies[reason] ?? reason}`;
-        reject(new FolkmootError('ERR_BIND', text, { address, reason }, { cause }));
-      };
-      this.#server.once('error', onError);
-      this.#server.listen({ host: ip, port, backlog }, () => {
-        this.#server.off('error', onError);
-        resolve();
-      });
-    });
+    const server = this.#server;
+    await listen('HTTP', this.#address, server, () => server.listen({ host: ip, port, backlog }));
     this.#address = { ip, port: (this.#server.address() as AddressInfo).port };
   }
 
@@ -163,9 +151,3 @@ export class ConsulHttpServer implements AsyncDisposable {
     response.end(`More than ${this.#connectionsMax} connections are open already`);
   }
 }
-
-const remedies: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'another process listens there; choose another port, or stop it',
-  EADDRNOTAVAIL: 'this machine does not have that address',
-  EACCES: 'not permitted; choose a port above 1023',
-};

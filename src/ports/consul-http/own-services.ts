@@ -1,12 +1,11 @@
 /** The outputs of this node's checks, which other nodes do not get, and the main thread has to ask for. */
 
-import { setTimeout as pause } from 'node:timers/promises';
-
 import type { CheckOutput } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ServiceChanges } from '../../registry/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { processNow } from '../../system/process-now.ts';
+import { within } from '../../system/within.ts';
 
 type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
@@ -104,7 +103,7 @@ export class OwnServices {
       this.#asking = asking;
     }
     if (this.#asking === undefined) return;
-    await Promise.race([this.#asking, pause(outputsWaitMsMax, undefined, { ref: false })]);
+    await within(outputsWaitMsMax, this.#asking);
   }
 
   /** Whether this node has neither services nor checks. */

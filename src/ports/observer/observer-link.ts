@@ -3,11 +3,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
 
+import { backOffMs } from '../../model/back-off.ts';
 import { reasonOf } from '../../model/check-result.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { RpcClient } from '../rpc/client/rpc-client.ts';
 import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
-import { rpcLimits } from '../rpc/limits.ts';
+import { reconnectBackOff } from '../rpc/limits.ts';
 import { isNotReady } from '../../model/not-ready.ts';
 import { decodeObservation } from '../rpc/observation.ts';
 import type { Observation, ObserverCursor } from '../rpc/observation.ts';
@@ -77,18 +78,17 @@ export class ObserverLink {
 
   async #follow(): Promise<void> {
     const { signal } = this.#closing;
-    const { reconnectDelayMsMin, reconnectDelayMsMax } = rpcLimits;
-    for (let delayMs: number = reconnectDelayMsMin; !signal.aborted;) {
+    for (let failures = 0; !signal.aborted;) {
       try {
         await this.#poll();
-        delayMs = reconnectDelayMsMin;
+        failures = 0;
       } catch (error) {
         if (signal.aborted) return;
         this.#lost(error);
         await this.#turnToNext();
         // The random part keeps the observers of one member from all arriving at the next one together.
-        await pause(delayMs * Math.random(), undefined, { signal }).catch(() => undefined);
-        delayMs = Math.min(2 * delayMs, reconnectDelayMsMax);
+        const delayMs = backOffMs((failures += 1), reconnectBackOff, Math.random);
+        await pause(delayMs, undefined, { signal }).catch(() => undefined);
       }
     }
   }

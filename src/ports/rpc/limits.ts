@@ -5,8 +5,12 @@ export const rpcLimits = {
   requestBytesMax: 1024 * 1024,
   /** Size of a request header or body before the client has authenticated. */
   strangerBytesMax: 16 * 1024,
-  /** Tags in the member filter of one request. */
+  /** Tags in the member filter of one request, or in the filter of a query. */
   filterTagsMax: 64,
+  /** Total length of the regular expressions of one request, and length of a stream's event filter. */
+  filterLengthMax: 16_384,
+  /** Work of compiling all regular expressions of one request, in steps of about 50 ns. */
+  filterCompileStepsMax: 1_000_000,
   /** Instructions in the compiled program of each regular expression in a member filter. */
   filterProgramMax: 500,
   /**
@@ -66,3 +70,8 @@ export const rpcLimits = {
   reconnectDelayMsMin: 100,
   reconnectDelayMsMax: 5_000,
 } as const;
+
+export const reconnectBackOff = {
+  firstMs: rpcLimits.reconnectDelayMsMin,
+  maxMs: rpcLimits.reconnectDelayMsMax,
+};

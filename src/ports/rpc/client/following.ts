@@ -1,7 +1,8 @@
 /** A stream that a client follows. After a lost connection it is started again. */
 
+import { backOffMs } from '../../../model/back-off.ts';
 import { FolkmootError } from '../../../model/error.ts';
-import { rpcLimits } from '../limits.ts';
+import { reconnectBackOff } from '../limits.ts';
 import type { ValueShape } from '../shape.ts';
 import type { Link } from './link.ts';
 import { callOf } from './rpc-connection.ts';
@@ -30,7 +31,7 @@ export class Following<T> {
   readonly #options: FollowOptions<T>;
   #stream: { readonly connection: RpcConnection; readonly seq: number } | undefined;
   #retry: NodeJS.Timeout | undefined;
-  #delayMs: number = rpcLimits.reconnectDelayMsMin;
+  #failures = 0;
   #hasBegun = false;
   #hasEnded = false;
   #isAgreed = false;
@@ -68,7 +69,7 @@ export class Following<T> {
       this.#agree();
       this.#stream = { connection, seq };
       this.#hasBegun = isStoppable;
-      this.#delayMs = rpcLimits.reconnectDelayMsMin;
+      this.#failures = 0;
       // The stream may have been stopped before the agent accepted it.
       if (this.#hasEnded) this.#leave();
     } catch (error) {
@@ -95,9 +96,9 @@ export class Following<T> {
       this.#options.ended(error);
       return;
     }
+    this.#failures += 1;
     // `#begin` never rejects.
-    this.#retry = setTimeout(() => void this.#begin(), this.#delayMs);
-    this.#delayMs = Math.min(2 * this.#delayMs, rpcLimits.reconnectDelayMsMax);
+    this.#retry = setTimeout(() => void this.#begin(), backOffMs(this.#failures, reconnectBackOff));
   }
 
   #leave(): void {

@@ -1,11 +1,11 @@
 /** The options of an RPC client. */
 
-import { rpcPort, portMax } from '../../../model/default-ports.ts';
+import { rpcPort } from '../../../model/default-ports.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { refuseMistyped } from '../../../model/known-options.ts';
 import { timerMsMax } from '../../../model/timer.ts';
-import { isPartOfAddress } from '../../../model/host-port.ts';
-import { parseBoolean } from '../../../model/parse-option.ts';
+import { parseHostPort } from '../../../model/host-port.ts';
+import { parseBoolean, parseInteger } from '../../../model/parse-option.ts';
 import { optionError } from '../../../node/option-values.ts';
 import type { RpcAddress } from './dial.ts';
 
@@ -46,11 +46,13 @@ export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
   return {
     address: parseAddress(address),
     authKey: parseAuthKey(authKey),
-    timeoutMs: parseTimeout('timeoutMs', timeoutMs),
-    responseTimeoutMs: parseTimeout('responseTimeoutMs', responseTimeoutMs),
+    timeoutMs: parseInteger('timeoutMs', timeoutMs, timeoutRule),
+    responseTimeoutMs: parseInteger('responseTimeoutMs', responseTimeoutMs, timeoutRule),
     reconnect: parseBoolean('reconnect', reconnect),
   };
 }
+
+const timeoutRule = { min: 1, max: timerMsMax };
 
 const optionNames = [
   'address',
@@ -64,23 +66,15 @@ const optionNames = [
 /** Validates an auth key, for clients and servers. */
 export function parseAuthKey(authKey: unknown): string {
   if (typeof authKey === 'string') return authKey;
-  throw optionError('authKey', '(hidden)', "Give a text; '' for none.");
+  throw optionError('authKey', '(hidden)', "Give a string, or '' for none.");
 }
 
 function parseAddress(address: unknown): RpcAddress {
-  const text = typeof address === 'string' ? address : '';
-  const match = /^(?:\[(?<v6>[^\]]+)\]|(?<host>[^:]+))(?::(?<port>\d{1,5}))?$/.exec(text);
-  const port = Number(match?.groups?.['port'] ?? rpcPort);
-  const host = match?.groups?.['v6'] ?? match?.groups?.['host'];
-  if (host === undefined || isPartOfAddress(host) || port < 1 || port > portMax) {
+  const parsed = typeof address === 'string' ? parseHostPort(address) : undefined;
+  const { host = '', port = rpcPort } = parsed ?? {};
+  if (host === '' || port === 0) {
     const message = `'${String(address)}' is no RPC address: give host:port, such as 127.0.0.1:7373 or [::1]:7373.`;
     throw new FolkmootError('ERR_OPTION', message, { option: 'address', value: address });
   }
   return { host, port };
-}
-
-function parseTimeout(option: string, value: number): number {
-  if (Number.isInteger(value) && value > 0 && value <= timerMsMax) return value;
-  const text = `Option ${option} is not valid: ${value}. Give whole milliseconds, from 1 to ${timerMsMax}.`;
-  throw new FolkmootError('ERR_OPTION', text, { option, value });
 }

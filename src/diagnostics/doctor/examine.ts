@@ -1,0 +1,121 @@
+/** Runs all checks of `folkmoot doctor` on a node: its connections to other members, and its own statistics. */
+
+import { networkInterfaces } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+
+import { processNow } from '../../system/process-now.ts';
+import { formatAddress } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import { shuffle } from '../../model/random.ts';
+import type { FolkmootNode, NodeStats } from '../../index.ts';
+import { internalsOf } from '../../node/internals.ts';
+import { receiveBufferBytesDefault } from '../../node/profiles.ts';
+import { restingCost } from '../../node/sizing.ts';
+import type { Registry } from '../../registry/api.ts';
+import { advertiseFinding } from './advertise.ts';
+import type { Disputes } from './disputes.ts';
+import { worstOf } from './examination.ts';
+import type { Examination } from './examination.ts';
+import { missingMax, watchMs } from './limits.ts';
+import { lookFor, missingFindings } from './missing.ts';
+import {
+  bufferFinding,
+  freezeFindings,
+  hasStrangers,
+  healthFinding,
+  membersFinding,
+  pauseFinding,
+  restartFindings,
+  wireFindings,
+} from './own-findings.ts';
+import { peerFindings } from './peer-findings.ts';
+import { callByTcp, testPeer } from './peer-tests.ts';
+import { addressFindings, seedFindings } from './seed-findings.ts';
+import { sizeFindings } from './size-findings.ts';
+import type { NodeUsage } from './size-findings.ts';
+
+export interface Subject {
+  readonly node: FolkmootNode;
+  readonly registry: Registry | undefined;
+  readonly disputes: Disputes;
+  /** How many members to test. */
+  readonly count: number;
+  /** Whether the process runs nothing but the node. */
+  readonly isAgent: boolean;
+}
+
+export async function examine(subject: Subject): Promise<Examination> {
+  const { node, registry, disputes, count } = subject;
+  const before = await node.stats();
+  const peers = chosen(node, count);
+  const [tests, missing, self] = await Promise.all([
+    Promise.all(peers.map((peer) => testPeer(node, peer))),
+    Promise.all(gone(node).map((member) => lookFor(node, member))),
+    callByTcp(node, node.name),
+  ]);
+  // A node with another key or label keeps probing, about once a second. Waiting shows whether one
+  // still does.
+  if (hasStrangers(before)) await delay(watchMs);
+  const after = await node.stats();
+  const address = formatAddress(node.address);
+  const members = Array.from(node.members.values());
+  const nameOf = ({ name }: Member): string => name;
+  const findings = [
+    membersFinding(
+      members.filter(({ status }) => status === 'alive' || status === 'suspect').length,
+      members.filter(({ status }) => status === 'failed').map(nameOf),
+    ),
+    ...seedFindings(after),
+    ...missingFindings(missing),
+    ...peerFindings(tests, address),
+    advertiseFinding(tests, { address, ip: node.address.ip, ownIps: ownIps(), self }),
+    ...addressFindings(after, node.address.ip),
+    ...wireFindings({ before, after }),
+    ...disputes.findings(processNow()),
+    bufferFinding(after, receiveBufferBytesDefault),
+    healthFinding(after),
+    pauseFinding(after),
+    ...restartFindings(after),
+    ...sizeFindings(usageOf(subject, after)),
+    ...(registry === undefined ? [] : freezeFindings(registry.freeze)),
+  ];
+  const verdict = worstOf(findings);
+  return { node: node.name, address, peers: peers.map(nameOf), verdict, findings };
+}
+
+function usageOf(
+  { node, registry, isAgent }: Subject,
+  { members, bytesSent, catalogue }: NodeStats,
+): NodeUsage {
+  const { timing, startedAt } = internalsOf(node);
+  const { user, system } = process.cpuUsage();
+  return {
+    members,
+    expected: restingCost({ members, instances: catalogue?.services ?? 0 }, timing),
+    uptimeMs: processNow() - startedAt,
+    bytesSent,
+    process: isAgent
+      ? { memoryMb: process.memoryUsage.rss() / 2 ** 20, cpuMs: (user + system) / 1_000 }
+      : undefined,
+    catalogue: catalogue &&
+      registry && { bytes: catalogue.bytes, bytesMax: registry.limits.catalogueBytesMax },
+  };
+}
+
+/** Random members among those that should be reachable, so that another examination tests others. */
+function chosen({ members, name: own }: FolkmootNode, count: number): readonly Member[] {
+  const isPeer = ({ name, status }: Member): boolean =>
+    name !== own && (status === 'alive' || status === 'suspect');
+  return shuffle(Array.from(members.values()).filter(isPeer), Math.random).slice(0, count);
+}
+
+/** Random members among those that have failed. */
+function gone({ members }: FolkmootNode): readonly Member[] {
+  const failed = Array.from(members.values()).filter(({ status }) => status === 'failed');
+  return shuffle(failed, Math.random).slice(0, missingMax);
+}
+
+function ownIps(): ReadonlySet<string> {
+  const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
+  return new Set(all.map(({ address }) => address));
+}
