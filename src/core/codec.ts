@@ -103,5 +103,13 @@ export interface Codec {
   matchesFilters(
     filters: readonly Uint8Array[] | null,
     self: { readonly name: string; readonly tags: Tags },
+    budget?: FilterBudget,
   ): boolean;
+}
+
+/** The work that regular expressions may still cause, in steps of about 50 ns. Matching subtracts from it. */
+export interface FilterBudget {
+  steps: number;
+  /** The results so far, so that a filter that many queries share is paid for once. */
+  readonly results: Map<string, boolean>;
 }

@@ -18,12 +18,17 @@ import { LamportWindow } from './lamport-window.ts';
 /** Queries of this node that run at once. */
 export const runningQueriesMax = 1024;
 
+/** Maximum work for the filters of all queries in one packet, in steps of about 50 ns. Later filters match nothing. */
+export const packetFilterStepsMax = 1_000_000;
+
 const queryIdBytes = 4;
 
 export class Queries {
   readonly #seen: LamportWindow<number>;
   readonly #own = new OwnQueries();
   readonly #received = new ReceivedQueries();
+  /** All messages of a packet are handled at the same time, so they share a budget. */
+  #filterBudget = { at: Number.NaN, steps: 0, results: new Map<string, boolean>() };
 
   constructor(slots: number) {
     this.#seen = new LamportWindow<number>({
@@ -82,11 +87,14 @@ export class Queries {
     ctx.queryClock.witness(time);
     if (!this.#seen.add(time, query.id, ctx.queryClock.time)) return false;
     const self = { name: ctx.options.name, tags: ctx.tags };
-    if (ctx.codec.matchesFilters(query.filters, self)) {
+    if (query.filters !== null && this.#filterBudget.at !== ctx.now) {
+      this.#filterBudget = { at: ctx.now, steps: packetFilterStepsMax, results: new Map() };
+    }
+    if (ctx.codec.matchesFilters(query.filters, self, this.#filterBudget)) {
       if ((query.flags & queryFlags.ack) !== 0) acknowledge(ctx, query);
       if (isInternalQuery(query.name)) answerInternal(ctx, query);
       else this.#received.emit(ctx, query);
-    }
+    } else if (this.#filterBudget.steps <= 0) ctx.drop('too-large');
     // Rebroadcast even if the filters exclude this node, because they may select others.
     return (query.flags & queryFlags.noBroadcast) === 0;
   }

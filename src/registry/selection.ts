@@ -19,7 +19,7 @@ export function selectionOf({
   healthy = true,
 }: Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'>): Selection {
   return {
-    tags: typeof tag === 'string' ? [nameKey(tag)] : tag.map(nameKey),
+    tags: typeof tag === 'string' ? [nameKey(tag)] : [...new Set(tag.map(nameKey))],
     zone,
     hasPort,
     healthy,

@@ -38,7 +38,7 @@ export const codec: Codec = {
   encodeTags,
   readMeta: (meta) => metas.read(meta),
   encodeFilter,
-  matchesFilters: (filters, self) => matcher.matches(filters, self),
+  matchesFilters: (filters, self, budget) => matcher.matches(filters, self, budget),
 };
 
 function decodeSerf(bytes: Uint8Array): Decoded<SerfMessage> {

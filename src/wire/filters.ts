@@ -5,8 +5,10 @@
 
 import type { RE2JS } from 're2js';
 
+import type { FilterBudget } from '../core/codec.ts';
 import type { Tags } from '../model/member.ts';
 import type { QueryFilter } from '../model/serf-message.ts';
+import { compilingSteps } from './compiling-steps.ts';
 import { expressionSize } from './expression-size.ts';
 import { encodeKey, StructFields } from './fields.ts';
 import { limits } from './limits.ts';
@@ -21,6 +23,9 @@ const filterTypes = { nodes: 0, tag: 1 } as const;
 const tagFields = new StructFields('Tag', 'Expr');
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
+
+/** The work of compiling one instruction of a program, in steps of matching. */
+const stepsPerInstruction = 50;
 
 /** The node that filters are matched against. */
 export interface FilterSubject {
@@ -95,30 +100,43 @@ export class FilterMatcher {
   }
 
   /**
-   * Whether the subject matches all filters. A filter that is unreadable, of unknown type or has an invalid
-   * expression matches nothing.
+   * Whether the subject matches all filters. A filter matches nothing if it is unreadable, of unknown type, has an
+   * invalid expression, or is reached after `budget` is spent.
    */
-  matches(filters: readonly Uint8Array[] | null, subject: FilterSubject): boolean {
-    return filters === null || filters.every((filter) => this.#matchesOne(filter, subject));
+  matches(
+    filters: readonly Uint8Array[] | null,
+    subject: FilterSubject,
+    budget?: FilterBudget,
+  ): boolean {
+    return filters === null || filters.every((filter) => this.#matchesOne(filter, subject, budget));
   }
 
-  #matchesOne(bytes: Uint8Array, subject: FilterSubject): boolean {
+  #matchesOne(bytes: Uint8Array, subject: FilterSubject, budget?: FilterBudget): boolean {
     const filter = tryReadFilter(bytes);
     if (filter === undefined) return false;
     switch (filter.kind) {
       case 'nodes':
         return filter.names.includes(subject.name);
       case 'tag':
-        return this.#finds(filter.expression, subject.tags.get(filter.tag) ?? '');
+        return this.#finds(filter.expression, subject.tags.get(filter.tag) ?? '', budget);
       default:
         return filter satisfies never;
     }
   }
 
-  #finds(expression: string, value: string): boolean {
+  #finds(expression: string, value: string, budget?: FilterBudget): boolean {
     if (expression.length > limits.filterExpressionLengthMax) return false;
     const subject = replaceInvalid(value.slice(0, limits.filterSubjectLengthMax));
-    return this.#compile(expression)?.matcher(subject).find() ?? false;
+    const find = (): boolean => this.#compile(expression)?.matcher(subject).find() ?? false;
+    if (budget === undefined) return find();
+    const key = JSON.stringify([expression, subject]);
+    if (!budget.results.has(key) && budget.steps > 0) {
+      // Compiling is counted even if the expression is cached, so that a replay has the same result.
+      const size = Math.min(expressionSize(expression), limits.filterProgramMax);
+      budget.steps -= compilingSteps(expression) + size * (stepsPerInstruction + subject.length);
+      budget.results.set(key, find());
+    }
+    return budget.results.get(key) ?? false;
   }
 
   #compile(expression: string): RE2JS | null {

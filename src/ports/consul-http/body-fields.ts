@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../model/error-message.ts';
 import { parseGoDuration } from '../../model/go-duration.ts';
-import { isObject } from '../../registry/service-values.ts';
+import { isObject } from '../../model/is-object.ts';
 import { parseJson } from '../../system/parse-json.ts';
 import { decodeText } from '../../system/read-text.ts';
 import { ConsulError } from './consul-request.ts';
@@ -108,6 +108,7 @@ export function textsAt(fields: Fields, name: string): readonly string[] {
  */
 export function durationAt(fields: Fields, name: string): number | undefined {
   const value = fields.get(name.toLowerCase()) ?? 0;
+  if (typeof value === 'object') throw wrongType(value, name, 'time.Duration');
   const fromText = typeof value === 'string' ? parseGoDuration(value) : undefined;
   const ms = typeof value === 'number' ? value / 1_000_000 : fromText;
   if (ms !== undefined) return ms > 0 ? ms : undefined;

@@ -85,7 +85,7 @@ function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
 
 /** Returns a filter for instances that have all requested tags, and whose node has all requested metadata. */
 export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
-  const tags = query.getAll('tag').map(nameKey);
+  const tags = [...new Set(query.getAll('tag').map(nameKey))];
   const isAnyNode = !query.has('node-meta');
   return (instance: ServiceInstance): boolean =>
     tags.every((tag) => instance.tags.some((each) => nameKey(each) === tag)) &&
@@ -94,7 +94,7 @@ export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
 
 /** Whether the tags of a member have all requested metadata. */
 export function hasMeta(tags: ReadonlyMap<string, string>, query: URLSearchParams): boolean {
-  return query.getAll('node-meta').every((pair) => {
+  return [...new Set(query.getAll('node-meta'))].every((pair) => {
     const [key = '', ...value] = pair.split(':');
     return metaOf(tags)[key] === value.join(':');
   });

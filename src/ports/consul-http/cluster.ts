@@ -19,6 +19,7 @@ import { EntryTexts } from './entry-texts.ts';
 import { EventLog } from './event-log.ts';
 import { Indexes } from './indexes.ts';
 import { keysOfChange, keysOfHealth, keysOfOffer } from './keys-of-change.ts';
+import { OpenResponses } from './open-responses.ts';
 import { OwnServices } from './own-services.ts';
 import { ReadyAnswers } from './ready-answers.ts';
 import { ServiceList } from './service-list.ts';
@@ -43,6 +44,7 @@ export class ConsulCluster {
   readonly entryTexts: EntryTexts;
   readonly ready: ReadyAnswers;
   readonly events = new EventLog();
+  readonly responses = new OpenResponses();
   /** `undefined` for a node that is embedded in a program. */
   readonly actions: AgentActions | undefined;
   readonly scriptChecks: boolean;

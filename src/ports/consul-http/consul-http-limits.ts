@@ -8,6 +8,12 @@ export const consulHttpLimits = {
   /** How long a request waits for a node that does not know its cluster yet. */
   readyMsMax: 2_000,
   connectionsMax: 25_000,
+  /** Maximum number of pipelined requests that wait behind another one on a connection. */
+  pipelinedMax: 64,
+  /** Maximum total size of the bodies that are being received, or that clients have not read yet. */
+  heldBytesMax: 128 * 1024 * 1024,
+  /** Maximum number of query parameters in a URL. */
+  parametersMax: 256,
   /** Maximum size of the URL and the headers of a request. */
   headerBytesMax: 16_384,
   /** How long a client may take to send them. */

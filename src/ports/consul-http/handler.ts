@@ -7,7 +7,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { agentRoutes } from './agent-routes.ts';
-import { Answer, json, text, wrongMethod } from './answer.ts';
+import { Answer, json, ReadyBody, text, wrongMethod } from './answer.ts';
 import { catalogRoutes } from './catalog-routes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
@@ -61,10 +61,22 @@ export async function handle(
 ): Promise<void> {
   const gone = new AbortController();
   response.once('close', () => gone.abort());
+  cluster.responses.hold(response, announcedBytes(request));
   const answer = await answerTo(request, cluster, gone.signal);
   if (gone.signal.aborted) return answer.sent();
   response.once('close', answer.sent);
+  const { body } = answer;
+  if (body instanceof ReadyBody) cluster.responses.hold(response, body.bytes.length, body);
+  else if (typeof body === 'string') cluster.responses.hold(response, body.length);
+  else cluster.responses.hold(response, consulHttpLimits.unreadBytesMax);
   return send(answer, request, response);
+}
+
+/** The most memory that the body of a request can take. */
+function announcedBytes({ headers }: IncomingMessage): number {
+  const isChunked = headers['transfer-encoding'] !== undefined;
+  const bytes = isChunked ? Infinity : Number(headers['content-length']) || 0;
+  return Math.min(bytes, consulHttpLimits.bodyBytesMax);
 }
 
 async function answerTo(
@@ -74,6 +86,9 @@ async function answerTo(
 ): Promise<Answer> {
   try {
     const { pathname, searchParams: query } = urlOf(request);
+    if (query.size > consulHttpLimits.parametersMax) {
+      throw new ConsulError(400, `More than ${consulHttpLimits.parametersMax} query parameters`);
+    }
     const path = decoded(pathname);
     const method = request.method ?? 'GET';
     if (pathname === '/metrics' && (method === 'GET' || method === 'HEAD')) {

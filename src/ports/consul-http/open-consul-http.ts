@@ -17,9 +17,11 @@ import { consulHttpLimits } from './consul-http-limits.ts';
 import { ConsulHttpServer } from './consul-http-server.ts';
 import type { ServerSetting } from './consul-http-server.ts';
 import { handle } from './handler.ts';
-import { closeWith } from './pipelined.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
+
+/** The kernel takes a body of this size at once, so counting it as held would only cost time. */
+const smallBodyBytes = 16_384;
 
 export interface ConsulApiOptions extends Access {
   /** The name of the datacenter, which stands for the whole cluster. */
@@ -49,12 +51,19 @@ export function consulHandler(
   const ui = new UiHandler({ node, registry, datacenter: options.datacenter });
   const waiting = (): number => cluster.indexes.waiting;
   requests.waiting.add(waiting);
+  const page = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    await ui.handle(request, response);
+    cluster.responses.hold(response, response.writableLength);
+  };
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
-    if (refusalOf(request, options) === undefined && cluster.ready.serve(request, response)) {
+    if (!cluster.responses.admit(response)) return;
+    const kept = refusalOf(request, options) ? undefined : cluster.ready.serve(request, response);
+    if (kept !== undefined) {
+      if (kept.bytes.length > smallBodyBytes)
+        cluster.responses.hold(response, kept.bytes.length, kept);
       requests.answered('http', '200');
       return;
     }
-    closeWith(request.socket, response);
     response.once('finish', () => requests.answered('http', String(response.statusCode)));
     // A probe has no token, and learns nothing of the cluster.
     if (isProbe(request)) {
@@ -64,7 +73,7 @@ export function consulHandler(
     const kind = UiHandler.kindOf(request);
     // The files of the page are public: it asks for the token itself, and sends it with each request for data.
     const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);
-    if (refusal === undefined && kind !== undefined) void ui.handle(request, response);
+    if (refusal === undefined && kind !== undefined) void page(request, response);
     else if (refusal === undefined) void handle(request, response, cluster);
     else void send(text(refusal.status, refusal.text), request, response);
   };

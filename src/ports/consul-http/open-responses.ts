@@ -1,25 +1,82 @@
-/**
- * Ends the requests of a closed connection. Node.js emits `close` only for the response that is being sent, not for
- * those that wait behind it because the client has sent several requests at once.
- */
+/** Tracks the responses that are not complete yet, and limits the memory that they hold. */
 
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-const pending = new WeakMap<Socket, Set<ServerResponse>>();
+import { consulHttpLimits } from './consul-http-limits.ts';
 
-/** Makes a response emit `close` when its connection is closed, whether it has its turn or not. */
-export function closeWith(socket: Socket, response: ServerResponse): void {
-  const responses = pending.get(socket) ?? followed(socket);
-  responses.add(response);
-  response.once('close', () => responses.delete(response));
+/** The estimated memory of a pipelined request that waits for its turn. */
+const pipelinedBytes = 8_192;
+
+interface Held {
+  readonly bytes: number;
+  readonly responses: Set<ServerResponse>;
 }
 
-function followed(socket: Socket): Set<ServerResponse> {
-  const responses = new Set<ServerResponse>();
-  pending.set(socket, responses);
-  socket.once('close', () => {
-    for (const response of responses) response.emit('close');
-  });
-  return responses;
+export class OpenResponses {
+  readonly #bytesMax: number;
+  /** The responses that wait behind another one on the same connection. */
+  readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
+  /** The oldest first. A body that several responses share is counted once. */
+  readonly #held = new Map<object, Held>();
+  #bytes = 0;
+
+  constructor(bytesMax: number = consulHttpLimits.heldBytesMax) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** Call this for each new response. Returns `false` if the request must be dropped: its connection is closed. */
+  admit(response: ServerResponse): boolean {
+    if (response.socket !== null) return true;
+    const { socket } = response.req;
+    const responses = this.#pipelined.get(socket) ?? this.#follow(socket);
+    if (responses.size >= consulHttpLimits.pipelinedMax) socket.destroy();
+    if (socket.destroyed) return false;
+    responses.add(response);
+    response.once('close', () => responses.delete(response));
+    this.hold(response, pipelinedBytes);
+    return true;
+  }
+
+  /** Counts `bytes` until the response closes. Beyond the limit, closes the connections of the oldest responses. */
+  hold(response: ServerResponse, bytes: number, sharedBody: object = {}): void {
+    if (bytes === 0 || response.closed || response.req.socket.destroyed) return;
+    let held = this.#held.get(sharedBody);
+    if (held === undefined) {
+      this.#makeRoom(bytes);
+      held = { bytes, responses: new Set() };
+      this.#held.set(sharedBody, held);
+      this.#bytes += bytes;
+    }
+    const { responses } = held;
+    responses.add(response);
+    response.once('close', () => {
+      if (responses.delete(response) && responses.size === 0) this.#release(sharedBody);
+    });
+  }
+
+  #makeRoom(bytes: number): void {
+    if (this.#bytes + bytes <= this.#bytesMax) return;
+    for (const [key, { responses }] of this.#held) {
+      for (const { req } of responses) req.socket.destroy();
+      responses.clear();
+      this.#release(key);
+      if (this.#bytes + bytes <= this.#bytesMax) return;
+    }
+  }
+
+  #release(key: object): void {
+    this.#bytes -= this.#held.get(key)?.bytes ?? 0;
+    this.#held.delete(key);
+  }
+
+  /** When a connection closes, Node.js emits `close` only for the response that is being sent. This adds the others. */
+  #follow(socket: Socket): Set<ServerResponse> {
+    const responses = new Set<ServerResponse>();
+    this.#pipelined.set(socket, responses);
+    socket.once('close', () => {
+      for (const response of responses) response.emit('close');
+    });
+    return responses;
+  }
 }

@@ -5,7 +5,10 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
+import { SlicedQueue } from '../../system/sliced-queue.ts';
 import { Answer, ReadyBody } from './answer.ts';
+import { consulHttpLimits } from './consul-http-limits.ts';
+import { ConsulError } from './consul-request.ts';
 import type { Indexes } from './indexes.ts';
 import type { OwnServices } from './own-services.ts';
 import { headersOf, sendReady } from './send.ts';
@@ -45,6 +48,9 @@ export class ReadyAnswers {
   readonly #byUrl = new Map<string, Kept>();
   /** One change may wake thousands of requests, which share one answer. */
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
+  /** Different answers are made one after another, so that other clients are served in between. */
+  readonly #queue = new SlicedQueue();
+  #queued = 0;
   #bytes = 0;
   /** How often a client has changed what this node knows of its services. */
   #changes = 0;
@@ -54,12 +60,12 @@ export class ReadyAnswers {
     this.#own = own;
   }
 
-  /** Answers a request at once if the answer to its URL is kept and still true. Returns whether it did. */
-  serve(request: IncomingMessage, response: ServerResponse): boolean {
+  /** Answers a request at once if the answer to its URL is kept and still true. Returns the body that it sent. */
+  serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
     const kept = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
-    if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return false;
+    if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return undefined;
     sendReady(kept.body, kept.headers, request, response);
-    return true;
+    return kept.body;
   }
 
   /** Returns the answer to a request. `make` makes it, unless it is kept or being made for another request. */
@@ -71,7 +77,7 @@ export class ReadyAnswers {
     if (known !== undefined) return known.answer;
     // These are read before the answer, so that a change in between makes the next answer another one.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
-    const making = { ...basis, answer: make(basis.index).then(withBytes) };
+    const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
     try {
       const answer = await making.answer;
@@ -87,6 +93,19 @@ export class ReadyAnswers {
     this.#changes += 1;
     this.#byUrl.clear();
     this.#bytes = 0;
+  }
+
+  async #inTurn(make: () => Promise<Answer>): Promise<Answer> {
+    const { waitersMax } = consulHttpLimits;
+    if (this.#queued >= waitersMax) {
+      throw new ConsulError(429, `More than ${waitersMax} requests wait already`);
+    }
+    this.#queued += 1;
+    try {
+      return withBytes(await this.#queue.resultOf(afterYield(make)));
+    } finally {
+      this.#queued -= 1;
+    }
   }
 
   #keep(url: string, basis: Basis, answer: Answer): void {
@@ -115,6 +134,11 @@ export class ReadyAnswers {
     this.#bytes -= this.#byUrl.get(url)?.body.bytes.length ?? 0;
     this.#byUrl.delete(url);
   }
+}
+
+function* afterYield<T>(run: () => T): Generator<void, T, void> {
+  yield;
+  return run();
 }
 
 /** The answer with its body as bytes, which all responses send without a copy. */

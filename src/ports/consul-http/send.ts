@@ -10,7 +10,12 @@ import { ReadyBody } from './answer.ts';
 import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 
-const gzipped = promisify(gzip);
+/**
+ * Maximum number of bodies that are being compressed. Each takes 256 KiB while it waits for the thread pool, which the
+ * whole process shares. Further bodies are sent uncompressed.
+ */
+const compressionsMax = 64;
+let compressions = 0;
 
 /** Shorter answers are not worth compressing. */
 const gzipCharactersMin = 200;
@@ -26,10 +31,9 @@ export async function send(
     return sendReady(body, headersOf(headers).flat(), request, response);
   for (const [name, value] of headersOf(headers)) response.setHeader(name, value);
   if (typeof body === 'string') {
-    const isCompressed =
-      body.length > gzipCharactersMin && takesGzip(request.headers['accept-encoding']);
-    if (isCompressed) response.setHeader('Content-Encoding', 'gzip');
-    response.end(isCompressed ? await gzipped(body) : body);
+    const zipped = isWorthGzip(body.length, request) ? compressed(body) : undefined;
+    if (zipped !== undefined) response.setHeader('Content-Encoding', 'gzip');
+    response.end(zipped === undefined ? body : await zipped);
   } else stream(body, response);
 }
 
@@ -40,17 +44,29 @@ export function sendReady(
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
-  if (body.bytes.length <= gzipCharactersMin || !takesGzip(request.headers['accept-encoding'])) {
+  const zipping = isWorthGzip(body.bytes.length, request)
+    ? (body.zipped ??= compressed(body.bytes))
+    : undefined;
+  if (zipping === undefined) {
     response.writeHead(200, [...headers, 'Content-Length', String(body.bytes.length)]);
     response.end(body.bytes);
     return;
   }
-  body.zipped ??= gzipped(body.bytes);
-  void body.zipped.then((zipped) => {
+  void zipping.then((zipped) => {
     const length = String(zipped.length);
     response.writeHead(200, [...headers, 'Content-Encoding', 'gzip', 'Content-Length', length]);
     response.end(zipped);
   });
+}
+
+function isWorthGzip(length: number, { headers }: IncomingMessage): boolean {
+  return length > gzipCharactersMin && takesGzip(headers['accept-encoding']);
+}
+
+function compressed(body: string | Buffer): Promise<Buffer> | undefined {
+  if (compressions >= compressionsMax) return undefined;
+  compressions += 1;
+  return promisify(gzip)(body).finally(() => (compressions -= 1));
 }
 
 /** The headers of an answer as they are sent. */

@@ -5,10 +5,10 @@ import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 
-import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
-import { FolkmootError } from '../../model/error.ts';
-import { dnsLimits } from './dns-limits.ts';
+import { isAmongLast } from '../../system/descriptors.ts';
+import { listen } from '../../system/listen.ts';
+import { dnsLimits, queryBytesMax } from './dns-limits.ts';
 import type { DnsLimits } from './dns-limits.ts';
 import { refusal } from './message.ts';
 import type { DnsAnswer, DnsQuery, DnsQuestion, Rcode } from './message.ts';
@@ -20,6 +20,8 @@ const plainUdpBytes = 512;
 const tcpBytes = 65_535;
 /** Maximum number of attempts with port 0: the port that the system chooses for UDP may already be in use for TCP. */
 const portTriesMax = 16;
+/** How long the pipelined queries of one connection may run before other clients get a turn. */
+const sliceMs = 5;
 
 /** Statistics of a DNS server. Counters never decrease. */
 export interface DnsStats {
@@ -44,12 +46,12 @@ export class DnsServer implements AsyncDisposable {
   #tcp: Server | undefined;
 
   constructor(
-    listen: Address,
+    address: Address,
     answer: Answering,
     limits: DnsLimits = dnsLimits,
     responded: (rcode: Rcode) => void = () => undefined,
   ) {
-    this.#address = listen;
+    this.#address = address;
     this.#answer = answer;
     this.#limits = limits;
     this.#responded = responded;
@@ -107,7 +109,7 @@ export class DnsServer implements AsyncDisposable {
       lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
     });
     socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));
-    await listening(socket, address, () =>
+    await listen('DNS', address, socket, () =>
       socket.bind({ address: address.ip, port: address.port }),
     );
     // A response that cannot be sent is like a lost packet: the client asks again.
@@ -117,7 +119,9 @@ export class DnsServer implements AsyncDisposable {
 
   async #listenTcp(address: Address): Promise<Server> {
     const server = createServer((socket) => this.#accept(socket));
-    await listening(server, address, () => server.listen({ host: address.ip, port: address.port }));
+    await listen('DNS', address, server, () =>
+      server.listen({ host: address.ip, port: address.port }),
+    );
     server.on('error', () => undefined);
     return server;
   }
@@ -134,7 +138,7 @@ export class DnsServer implements AsyncDisposable {
   }
 
   #accept(socket: Socket): void {
-    if (this.#connections.size >= this.#limits.connectionsMax) {
+    if (this.#connections.size >= this.#limits.connectionsMax || isAmongLast(socket)) {
       this.#stats.refused += 1;
       socket.destroy();
       return;
@@ -150,15 +154,25 @@ export class DnsServer implements AsyncDisposable {
     let waiting: Buffer = Buffer.alloc(0);
     socket.on('data', (chunk) => {
       waiting = waiting.length === 0 ? chunk : Buffer.concat([waiting, chunk]);
-      while (waiting.length >= 2 && waiting.length >= 2 + waiting.readUInt16BE(0)) {
+      const sliceEndsAt = performance.now() + sliceMs;
+      while (waiting.length >= 2 && !socket.destroyed) {
         const end = 2 + waiting.readUInt16BE(0);
-        idle.refresh();
-        this.#answerStream(socket, waiting.subarray(2, end));
-        waiting = waiting.subarray(end);
+        if (end > 2 + queryBytesMax) {
+          this.#stats.unreadable += 1;
+          socket.destroy();
+        } else if (waiting.length < end) return;
+        else if (socket.isPaused() || performance.now() > sliceEndsAt) {
+          postpone(socket, waiting);
+          waiting = Buffer.alloc(0);
+        } else {
+          idle.refresh();
+          this.#answerStream(socket, waiting.subarray(2, end));
+          waiting = waiting.subarray(end);
+        }
       }
     });
     // Reading is paused while the client does not read its responses.
-    socket.on('drain', () => socket.resume());
+    socket.on('drain', () => setImmediate(() => socket.resume()));
   }
 
   #answerStream(socket: Socket, bytes: Uint8Array): void {
@@ -199,30 +213,8 @@ export class DnsServer implements AsyncDisposable {
   }
 }
 
-/** @throws FolkmootError `ERR_BIND` */
-function listening(
-  socket: Pick<UdpSocket | Server, 'once' | 'off'>,
-  address: Address,
-  listen: () => void,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const onError = (cause: NodeJS.ErrnoException): void => {
-      const reason = cause.code ?? cause.message;
-      const where = formatAddress(address);
-      const text = `Cannot listen for DNS on ${where}: ${remedies[reason] ?? reason}`;
-      reject(new FolkmootError('ERR_BIND', text, { address: where, reason }, { cause }));
-    };
-    socket.once('error', onError);
-    socket.once('listening', () => {
-      socket.off('error', onError);
-      resolve();
-    });
-    listen();
-  });
+/** Puts queries back into the socket. They are read again in the next tick, or when the client has caught up. */
+function postpone(socket: Socket, queries: Buffer): void {
+  if (!socket.isPaused()) setImmediate(() => socket.resume());
+  socket.pause().unshift(queries);
 }
-
-const remedies: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'another process listens there; choose another port, or stop it',
-  EADDRNOTAVAIL: 'this machine does not have that address',
-  EACCES: 'not permitted; choose a port above 1023',
-};

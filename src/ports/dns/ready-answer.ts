@@ -103,5 +103,6 @@ function encode(record: DnsRecord): Uint8Array {
   const writer = new ResponseWriter(recordBytesMax);
   writer.point(record.name, headerBytes);
   writer.records([record]);
-  return writer.written;
+  // A copy, because a view would keep the writer's whole buffer in memory.
+  return new Uint8Array(writer.written);
 }

@@ -28,7 +28,7 @@ export interface EventFilter {
  */
 export function parseEventFilters(text: string): readonly EventFilter[] | undefined {
   const filters: EventFilter[] = [];
-  for (const part of (text === '' ? '*' : text).split(',')) {
+  for (const part of new Set((text === '' ? '*' : text).split(','))) {
     const filter = parseEventFilter(part.trim());
     if (filter === undefined) return undefined;
     filters.push(filter);

@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import { BeatWriter } from '../../checks/main-beat.ts';
 import { reasonOf } from '../../model/check-result.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { isObject } from '../../model/is-object.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { ClientRequest } from '../engine-client.ts';
 import { Receipts } from '../receipts.ts';
@@ -15,6 +16,9 @@ import type { Hello, NodeIdentity, ToPrimary, ToSecondary } from './protocol.ts'
 
 /** Processes that share a node, besides the primary. */
 export const secondariesMax = 256;
+
+/** How long a new connection may be silent before its hello. Silent connections count towards `secondariesMax`. */
+const helloMsMax = 10_000;
 
 export interface SecondaryLink {
   readonly post: (message: ToSecondary) => void;
@@ -77,14 +81,16 @@ export class SecondaryServer {
     let attachment: Attachment | undefined;
     let beat: BeatWriter | undefined;
     const messages = new MessageSocket<ToPrimary, ToSecondary>(socket, (message) => {
-      if (message.kind === 'hello') {
+      if (message.kind === 'hello' && isObject(message.identity)) {
         attachment ??= this.#admit(message, { post: (answer) => messages.send(answer), receipts });
         if (attachment === undefined) socket.end();
-      } else if (attachment === undefined) socket.destroy();
+        else socket.setTimeout(0);
+      } else if (message.kind === 'hello' || attachment === undefined) socket.destroy();
       else if (message.kind === 'beat') (beat ??= new BeatWriter(message.intervalMs)).beat();
       else if (message.kind !== 'receipt') attachment.receive(withBeat(message, beat));
       else if (receipts.take(message.batch)) attachment.receive({ kind: 'taken' });
     });
+    socket.setTimeout(helloMsMax, () => socket.destroy());
     this.#sockets.add(socket);
     socket.once('close', () => {
       this.#sockets.delete(socket);

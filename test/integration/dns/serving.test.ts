@@ -129,10 +129,38 @@ describe('by TCP', () => {
     await waitFor(() => silent.isClosed, { describe: 'silence does too', deadlineMs: 5_000 });
   });
 
+  it('closes the connection as soon as a query announces more than the limit', async () => {
+    const client = new Client();
+    client.socket.write(Buffer.from([0xff, 0xff]));
+    await waitFor(() => client.isClosed, { deadlineMs: 5_000 });
+    expect(server.stats.unreadable).toBe(1);
+  });
+
+  it('answers pipelined queries only as fast as the client reads', async () => {
+    // Each response has 64 KB, so together they are larger than the kernel's buffers.
+    const count = 400;
+    const texts = Array.from({ length: 250 }, () => 'x'.repeat(255));
+    const answers = [{ type: 'TXT', name: '1.test', ttl: 1, texts }] as const;
+    server = new DnsServer({ ip: '127.0.0.1', port: 0 }, (question) => ({
+      ...answer(question),
+      answers,
+    }));
+    open.push(server);
+    await server.open();
+    const client = new Client();
+    client.socket.pause().end(Buffer.concat(Array.from({ length: count }, () => framed('1.test'))));
+    let before = -1;
+    const hasStopped = (): boolean => before === (before = server.stats.queries) && before > 0;
+    await waitFor(hasStopped, { everyMs: 50 });
+    expect(server.stats.queries).toBeLessThan(count);
+    client.socket.resume();
+    await waitFor(() => client.counts.length === count, { describe: 'all answers' });
+  });
+
   it('single bytes keep no connection open, but questions do', async () => {
     await serve({ idleMs: 1_000 });
     const [asking, slow] = [new Client(), new Client()];
-    slow.socket.write(Buffer.from([0xff, 0xff]));
+    slow.socket.write(Buffer.from([0x0f, 0xff]));
     await waitFor(
       () => {
         asking.socket.write(framed('1.test'));

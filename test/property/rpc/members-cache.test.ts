@@ -35,9 +35,9 @@ const seen = (body: Uint8Array): string => Buffer.from(body).toString('hex');
 const statuses = ['alive', 'leaving', 'left', 'failed'];
 
 describe('the members that the RPC server keeps encoded', () => {
-  it('are those of the view, after any number of facts of any history', () => {
-    fc.assert(
-      fc.property(histories, fc.integer({ min: 1, max: 5 }), (history, every) => {
+  it('are those of the view, after any number of facts of any history', async () => {
+    await fc.assert(
+      fc.asyncProperty(histories, fc.integer({ min: 1, max: 5 }), async (history, every) => {
         const backend = new ViewBackend();
         const cache = new MembersCache(backend);
         const { facts } = new Walk(history);
@@ -47,7 +47,7 @@ describe('the members that the RPC server keeps encoded', () => {
           expect(seen(cache.body())).toBe(seen(encodedAfresh(backend.members())));
           const isAlive = (member: Member): boolean => member.memberState === 'alive';
           const alive = Array.from(backend.members()).filter(isAlive);
-          expect(seen(cache.bodyOf(isAlive))).toBe(seen(encodedAfresh(alive)));
+          expect(seen(await cache.bodyOf(isAlive))).toBe(seen(encodedAfresh(alive)));
         }
       }),
       { numRuns: 200 },

@@ -30,3 +30,18 @@ it.each([
 ])('%s is answered as %s', (url, shared) => {
   expect(sharedUrl(url)).toBe(shared);
 });
+
+it('lets the event loop run between different answers that take long to make', async () => {
+  const answers = new ReadyAnswers(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
+  const order: string[] = [];
+  const make = async (): Promise<Answer> => {
+    order.push('answer');
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    return new Answer(200, '');
+  };
+  const made = ['a', 'b', 'c', 'd'].map((url) => answers.get({ url, key: 'all', mayKeep: true }, make));
+  setImmediate(() => order.push('others'));
+  await Promise.all(made);
+  expect(order.at(-1)).toBe('answer');
+  expect(order).toHaveLength(5);
+});

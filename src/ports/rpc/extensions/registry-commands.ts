@@ -16,10 +16,12 @@ import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import { checkStatusOf } from '../../../model/check-result.ts';
 import { checkKinds } from '../../../model/check-kinds.ts';
 import { FolkmootError } from '../../../model/error.ts';
+import { isObject } from '../../../model/is-object.ts';
+import { nameKey } from '../../../model/service.ts';
 import { writtenChecks } from '../../../model/service-node-check.ts';
 import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
 import { demandReady, onceReady } from './readiness.ts';
-import { bodyError, fieldsOf, isFields, textOf } from './request-body.ts';
+import { bodyError, fieldsOf, textOf } from './request-body.ts';
 import type { BodyFields } from './request-body.ts';
 
 /** All instances that match now. Each record is complete, so a client that misses one has lost nothing. */
@@ -105,7 +107,9 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const names = services ?? [...registry.services.keys()];
   if (!Array.isArray(names)) throw bodyError('services: give a list of names.', services);
   const { freeze } = registry;
-  const listed = names.flatMap((name) => registry.listed(String(name)));
+  // A name that is repeated must not multiply the response.
+  const keys = new Set(names.map((name) => nameKey(String(name))));
+  const listed = [...keys].flatMap((key) => registry.listed(key));
   return {
     // Mirrors before 0.3.0 ignore `nodeHealth`, so it is also sent as a check.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
@@ -134,7 +138,7 @@ function demandChecks({ checks = [] }: BodyFields): void {
 }
 
 function demandCheck(check: unknown): void {
-  const given = Object.values(checkKinds).filter(({ key }) => isFields(check) && key in check);
+  const given = Object.values(checkKinds).filter(({ key }) => isObject(check) && key in check);
   if (given.length > 0 && given.every(({ key }) => allowedKeys.includes(key))) return;
   const text = `Over RPC a check is one of ${allowedKeys.join(', ')}. Declare scripts in the configuration of the agent ("services"): RPC clients are allowed to register services, but not to run commands.`;
   throw bodyError(text, check);

@@ -4,6 +4,7 @@
  */
 
 import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { BehaviorSubject, first } from 'rxjs';
 
@@ -27,6 +28,9 @@ export interface ConnectionOptions extends Omit<
   /** Called when the client was disconnected, because its data is invalid, too late or too large. */
   refused(reason: string): void;
 }
+
+/** How long the pipelined requests of one client may run before other clients get a turn. */
+const sliceMs = 10;
 
 export class ClientConnection implements Holder {
   readonly #socket: Socket;
@@ -110,6 +114,7 @@ export class ClientConnection implements Holder {
   /** Clears `#isWorking` right after the loop. An `await` in between could leave a new chunk unprocessed. */
   async #work(): Promise<void> {
     this.#isWorking = true;
+    let sliceEndsAt = performance.now() + sliceMs;
     try {
       for (let value = this.#next(); value !== undefined; value = this.#next()) {
         const taken = this.#session.take(value);
@@ -118,6 +123,9 @@ export class ClientConnection implements Holder {
         if (this.#isOver) break;
         if (verdict === 'close') this.end();
         else if (this.#isBehind) await this.#drained();
+        if (performance.now() < sliceEndsAt) continue;
+        await nextTurn();
+        sliceEndsAt = performance.now() + sliceMs;
       }
     } catch (error) {
       this.#refuse(errorMessage(error));

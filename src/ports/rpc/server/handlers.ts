@@ -2,12 +2,13 @@
 
 import { coordinateResponse, keyResponse } from '../answers.ts';
 import { parseEventFilters } from '../event-filter.ts';
+import { rpcLimits } from '../limits.ts';
 import { parseLogLevel } from '../log-level.ts';
 import { rpcErrors } from '../protocol.ts';
 import type { CommandName, RequestOf, ResponseOf } from '../protocol.ts';
 import { errorText } from './error-text.ts';
 import type { AfterRequest, Exchange, Handled } from './exchange.ts';
-import { memberFilter } from './member-filter.ts';
+import { isFilterTooLarge, memberFilter } from './member-filter.ts';
 import { tooManyStreams } from './streams.ts';
 
 type Handlers = {
@@ -18,6 +19,8 @@ type Handlers = {
 };
 
 const noBytes = new Uint8Array(0);
+
+const filterTooLarge = 'The filter is too large: use fewer or simpler expressions';
 
 export const handlers: Handlers = {
   event: (exchange, { Name, Payload, Coalesce }) =>
@@ -44,10 +47,11 @@ export const handlers: Handlers = {
     const isMeant = memberFilter(body);
     // An invalid regular expression closes the connection, as with Go agents.
     if (isMeant === undefined) return 'close';
-    return answer('', cache.bodyOf(isMeant));
+    return cache.bodyOf(isMeant).then((members) => answer('', members));
   },
 
   stream({ seq, answer, streams }, { Type }) {
+    if (Type.length > rpcLimits.filterLengthMax) return answer(filterTooLarge);
     const filters = parseEventFilters(Type);
     if (filters === undefined) return answer(rpcErrors.invalidFilter);
     if (streams.has(seq)) return answer(rpcErrors.streamExists);
@@ -84,6 +88,7 @@ export const handlers: Handlers = {
   async query(exchange, body) {
     const { answer, backend, streams } = exchange;
     if (streams.isFull) return answer(tooManyStreams);
+    if (isFilterTooLarge(body.FilterTags)) return answer(filterTooLarge);
     const running = streams.startQuery(exchange.seq);
     try {
       const answer$ = await backend.query({

@@ -1,6 +1,7 @@
 /** Selects members by the regular expressions of `members-filtered`. */
 
 import type { Member } from '../../../model/member.ts';
+import { compilingSteps } from '../../../wire/compiling-steps.ts';
 import { expressionSize } from '../../../wire/expression-size.ts';
 import { compileRe2 } from '../../../wire/re2.ts';
 import { rpcLimits } from '../limits.ts';
@@ -18,7 +19,7 @@ export function memberFilter({
   Status,
   Tags,
 }: RequestOf<'members-filtered'>): ((member: Member) => boolean) | undefined {
-  if ((Tags?.size ?? 0) > rpcLimits.filterTagsMax) return undefined;
+  if (isFilterTooLarge(Tags, Name, Status)) return undefined;
   try {
     const name = anchored(Name);
     const status = remembered(anchored(Status));
@@ -32,6 +33,19 @@ export function memberFilter({
   } catch {
     return undefined;
   }
+}
+
+/** Whether compiling these regular expressions together would block the process for too long. */
+export function isFilterTooLarge(
+  tags: ReadonlyMap<string, string> | null,
+  ...others: readonly string[]
+): boolean {
+  if ((tags?.size ?? 0) > rpcLimits.filterTagsMax) return true;
+  const all = [...(tags?.values() ?? []), ...others];
+  return (
+    all.reduce((sum, { length }) => sum + length, 0) > rpcLimits.filterLengthMax ||
+    all.reduce((sum, one) => sum + compilingSteps(one), 0) > rpcLimits.filterCompileStepsMax
+  );
 }
 
 /** Expressions without special characters. */

@@ -2,6 +2,7 @@
 
 import { ipToBytes } from '../../../model/address.ts';
 import type { Member } from '../../../model/member.ts';
+import { SlicedQueue } from '../../../system/sliced-queue.ts';
 import type { RpcBackend } from '../backend.ts';
 import { encodeValues, valueOf } from '../messages.ts';
 import { memberShape } from '../protocol.ts';
@@ -14,6 +15,7 @@ export class MembersCache {
    * exists.
    */
   readonly #encoded = new WeakMap<Member, Uint8Array>();
+  readonly #queue = new SlicedQueue();
   #revision: number | undefined;
   #body: Uint8Array = new Uint8Array(0);
 
@@ -31,9 +33,18 @@ export class MembersCache {
     return this.#body;
   }
 
-  /** The response body with the selected members. */
-  bodyOf(isMeant: (member: Member) => boolean): Uint8Array {
-    return this.#encode(Array.from(this.#backend.members()).filter(isMeant));
+  /** The response body with the selected members. Matching may take long, so it is spread over several ticks. */
+  bodyOf(isMeant: (member: Member) => boolean): Promise<Uint8Array> {
+    return this.#queue.resultOf(this.#select(isMeant));
+  }
+
+  *#select(isMeant: (member: Member) => boolean): Generator<void, Uint8Array, void> {
+    const selected: Member[] = [];
+    for (const member of Array.from(this.#backend.members())) {
+      if (isMeant(member)) selected.push(member);
+      yield;
+    }
+    return this.#encode(selected);
   }
 
   #encode(members: readonly Member[]): Uint8Array {
