@@ -14,7 +14,7 @@ export function securityOf({ key, label }) {
   return { keyring, label };
 }
 
-const packed = (message) =>
+export const packed = (message) =>
   sealPacket(message, { security: plain, compression: true, checksum: false });
 
 export const ping = codec.encode({
@@ -49,7 +49,7 @@ export function farTimes(time = 2n ** 63n - 1n) {
   ].map((message) => codec.encode({ kind: 'user', payload: codec.encodeSerf(message) }));
 }
 
-const noQuery = {
+export const noQuery = {
   id: 1,
   address: loopback,
   port: 9,
