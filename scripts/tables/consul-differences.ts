@@ -9,63 +9,63 @@ import { tableOf } from './markdown.ts';
 export const consulDifferences = {
   missing: [
     'key-value store, sessions, ACL, Connect, prepared queries, namespaces',
-    'are refused with a sentence: 501; 404 for Connect, 401 for ACL, 400 for `Kind`, `Proxy` and `Connect` of a service. `Token` in a definition has no effect',
-    'They need consensus.',
+    'Requests are refused with an explanation. The status is 501, except 404 for Connect and 401 for ACL. A service with `Kind`, `Proxy` or `Connect` gets 400. `Token` in a definition is ignored.',
+    'These features need consensus.',
   ],
   external: [
     '`catalog/register`, `EnableTagOverride`',
-    'The first is refused (501): register an outside `Address` at an agent. The second is only shown',
-    'Only its agent changes a service.',
+    '`catalog/register` is refused (501). Register an external service at any agent, with its `Address`. `EnableTagOverride` is stored but has no effect.',
+    'Only the agent that owns a service can change it.',
   ],
   servers: [
-    'servers',
-    'The service `consul` has no instances, each node calls itself the leader, `?wan` shows the same members, `X-Cache` is always `HIT`',
-    'There are none: each agent answers from memory.',
+    'Consul servers',
+    'The service `consul` has no instances. Each node reports itself as the leader. `?wan` lists the same members, and `X-Cache` is always `HIT`.',
+    'Folkmoot has no servers. Each agent answers from memory.',
   ],
   outputs: [
     '`Output` of a check',
-    'Only its own agent shows it, in the words of [CHECKS](CHECKS.md); [`folkmoot resolve`](CLI.md) fetches it from there',
-    'It would be gossiped to all members at each run.',
+    'Only the agent that runs the [check](CHECKS.md) shows its output, and the wording differs from Consul’s. [`folkmoot resolve`](CLI.md) fetches the output from that agent.',
+    'Otherwise every run of a check would be gossiped to all members.',
   ],
   firstRun: [
-    'when checks run',
-    'A check runs at once, and is repeated quickly until it passes; an alias follows at once. A TTL check keeps its status over a restart, also if it has never reported',
-    'A service is usable as soon as it is healthy, and a restart does not take it out.',
+    'timing of checks',
+    'A new check runs at once, and is retried quickly until it passes. An alias check follows its target at once. A TTL check keeps its status across a restart, even if it has never received a report.',
+    'A service becomes available as soon as it is healthy, and stays available during a restart.',
   ],
   copies: [
     '`ServiceName` and `ServiceTags` of a check; empty `Meta`',
-    'The first two follow changes of the service. Empty `Meta` is `null` in `health/service` and `catalog/node`, also if `{}` was sent',
-    'A service and its checks are one record.',
+    '`ServiceName` and `ServiceTags` change when the service changes. `health/service` and `catalog/node` show empty `Meta` as `null`, even if the client sent `{}`.',
+    'A service and its checks are stored as one record.',
   ],
   kinds: [
     '`DockerContainerID`, `Shell`, `H2PING`, `UDP`, `OSService`, `SocketPath`, `Locality`',
-    'are refused by name (400)',
-    'A script check or `Meta` does the same.',
+    'These fields are refused (400), and the error names the field.',
+    'You can use a script check or `Meta` instead.',
   ],
   bodies: [
-    'invalid requests',
-    'Zero values, `snake_case` for every key and any number of `Meta` pairs are accepted; a check whose target is no URL or address is refused. Errors say more',
-    'Clients send the former; the latter could never pass.',
+    'validation of requests',
+    'Folkmoot accepts unknown fields with zero values, `snake_case` for every key, and any number of `Meta` pairs. It refuses a check whose target is not a valid URL or address. Error messages are more detailed.',
+    'Real clients send such fields. A check with an invalid target could never pass.',
   ],
   metadata: [
     'nodes',
-    'Their metadata is the tags of the member, and they have a coordinate from the start',
-    'They are members as in Serf.',
+    'The metadata of a node is its member tags. A node has a coordinate from the start.',
+    'Nodes are Serf members.',
   ],
   events: [
     'events',
-    'go to all members: `?node`, `?service` and `?tag` are refused (501)',
-    'They are Serf’s user events, which have no filter.',
+    'Every event goes to all members. `?node`, `?service` and `?tag` are refused (501).',
+    'Events are Serf’s user events, which have no filters.',
   ],
   process: [
-    '`agent/metrics`, `agent/host`; in a program also `agent/reload`, `agent/monitor`',
-    'Metrics have [other names](METRICS.md), and need `?format=prometheus`. The others are refused (501)',
-    'They describe Consul’s own process; a program has its own configuration and log.',
+    '`agent/metrics`, `agent/host`, `agent/reload`, `agent/monitor`',
+    '`agent/metrics` needs `?format=prometheus`, and returns [Folkmoot’s metrics](METRICS.md). `agent/host` is refused (501). A node that is embedded in a program also refuses `agent/reload` and `agent/monitor`.',
+    'These endpoints describe Consul’s own process. A program has its own configuration and log.',
   ],
 } as const satisfies Readonly<Record<string, readonly [string, string, string]>>;
 
 export type ConsulDifference = keyof typeof consulDifferences;
 
 export function consulDifferencesTable(): string {
-  return tableOf(['what', 'in Folkmoot', 'why'], Object.values(consulDifferences));
+  return tableOf(['feature', 'behaviour in Folkmoot', 'reason'], Object.values(consulDifferences));
 }

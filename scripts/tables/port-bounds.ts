@@ -1,132 +1,187 @@
-/** The bounds of the ports for DNS, HTTP and RPC. */
+/** The limits of the DNS, HTTP and RPC ports, of mDNS, and of the socket of a shared node. */
 
 import type { Sections } from './bound-rows.ts';
+
+const dns = 'ports/dns/dns-limits.ts';
+const http = 'ports/consul-http/consul-http-limits.ts';
+const rpc = 'ports/rpc/limits.ts';
 
 export const portSections: Sections = {
   'The DNS port': [
     {
-      seen: 'an answer is cut, and says so (TC)',
+      seen: 'The query gets FORMERR. Over TCP, an oversized query closes the connection',
       bounds: {
-        'ports/dns/dns-limits.ts': ['{udpBytesMax} by UDP, or fewer if the asker takes fewer'],
+        [dns]: ['{queryBytesMax} in a query', '{queryRecordsMax} questions and records in a query'],
       },
     },
     {
-      seen: 'a connection is closed, and counted (`refused`)',
-      bounds: { 'ports/dns/dns-limits.ts': ['{connectionsMax} connections'] },
+      seen: 'The response is truncated and has the TC flag',
+      bounds: { [dns]: ['{udpBytesMax} in a UDP response, or less if the client accepts less'] },
     },
     {
-      seen: 'it is closed',
-      bounds: { 'ports/dns/dns-limits.ts': ['{idleMs} without a complete query'] },
+      seen: 'The new connection is closed, and counted as `refused`',
+      bounds: { [dns]: ['{connectionsMax} open TCP connections'] },
     },
     {
-      seen: 'SERVFAIL',
+      seen: 'The connection is closed',
+      bounds: { [dns]: ['{idleMs} without a complete query on a TCP connection'] },
+    },
+    {
+      seen: 'The query gets SERVFAIL',
       bounds: {
-        'ports/dns/dns-limits.ts': [
-          '{readyMsMax} for the node to become ready',
-          '{unreadyQueriesMax} queries that wait for that',
+        [dns]: [
+          '{readyMsMax} of waiting for the node to become ready',
+          '{unreadyQueriesMax} queries that wait for the node to become ready',
         ],
       },
     },
   ],
   "The port for Consul's clients": [
+    { seen: 'Status 413', bounds: { [http]: ['{bodyBytesMax} in a request body'] } },
+    { seen: 'Status 431', bounds: { [http]: ['{headerBytesMax} of URL and headers'] } },
     {
-      seen: '413',
-      bounds: { 'ports/consul-http/consul-http-limits.ts': ["{bodyBytesMax} of a request's body"] },
-    },
-    {
-      seen: '431',
+      seen: 'Status 408',
       bounds: {
-        'ports/consul-http/consul-http-limits.ts': ['{headerBytesMax} of its URL and headers'],
+        [http]: ['{headerMsMax} to send the headers', '{requestMsMax} to send a whole request'],
       },
     },
     {
-      seen: '408',
+      seen: 'Status 503',
+      bounds: { [http]: ['{readyMsMax} of waiting for the node to become ready'] },
+    },
+    {
+      seen: 'Status 429',
       bounds: {
-        'ports/consul-http/consul-http-limits.ts': [
-          '{headerMsMax} to send them',
-          '{requestMsMax} for a whole request',
+        [http]: ['{waitersMax} blocking queries', '{connectionsMax} open connections'],
+        'ports/ui/ui-limits.ts': ['{pagesMax} open [web pages](PAGE.md)'],
+      },
+    },
+    {
+      seen: 'Status 400',
+      bounds: {
+        [http]: [
+          '{parametersMax} query parameters',
+          '{filterLengthMax} characters in a filter',
+          '{filterStepsMax} steps to compile and match the regular expressions of a filter',
         ],
       },
     },
     {
-      seen: '503',
+      seen: 'Status 500, as for any invalid filter',
       bounds: {
-        'ports/consul-http/consul-http-limits.ts': ['{readyMsMax} for the node to become ready'],
+        'ports/consul-http/filter/parse-filter.ts': ['{nestingMax} levels of nesting in a filter'],
       },
     },
     {
-      seen: '429',
+      seen: 'The connection is closed',
       bounds: {
-        'ports/consul-http/consul-http-limits.ts': [
-          '{waitersMax} requests that wait for news',
-          '{connectionsMax} connections',
-        ],
-        'ports/ui/ui-limits.ts': ['{pagesMax} open [pages](PAGE.md)'],
-      },
-    },
-    {
-      seen: '400',
-      bounds: {
-        'ports/consul-http/consul-http-limits.ts': [
-          '{filterLengthMax} characters of a filter',
-          '{filterStepsMax} steps of its regular expressions',
+        [http]: [
+          '{pipelinedMax} pipelined requests waiting on one connection',
+          '{unreadBytesMax} of log lines that a client has not read',
         ],
       },
     },
     {
-      seen: 'a connection is closed',
+      seen: 'The connections with the oldest bodies are closed',
       bounds: {
-        'ports/consul-http/consul-http-limits.ts': [
-          '{unreadBytesMax} of the log that a client has not read',
-        ],
+        [http]: ['{heldBytesMax} of unfinished request bodies and unread responses in total'],
       },
     },
   ],
   'The RPC port': [
     {
-      seen: 'a connection is closed at once, and counted (`overflowed`)',
-      bounds: { 'ports/rpc/limits.ts': ['{connectionsMax} clients'] },
+      seen: 'The new connection is closed, and counted as `overflowed`',
+      bounds: { [rpc]: ['{connectionsMax} connected clients'] },
     },
     {
-      seen: 'it is closed, and counted (`refused`)',
+      seen: 'The connection is closed, and counted as `refused`',
       bounds: {
-        'ports/rpc/limits.ts': [
-          "{requestBytesMax} of a request's header or body",
-          '{strangerBytesMax} before handshake and auth key',
-          '{handshakeTimeoutMs} for these',
-          '{writeTimeoutMs} to read what keeps the next request waiting',
-          '{heldBytesMax} unread and unsent of all connections: the one that holds the most',
+        [rpc]: [
+          '{requestBytesMax} in the header or body of a request',
+          '{strangerBytesMax} in a header or body before the client has authenticated',
+          '{handshakeTimeoutMs} for the handshake and authentication',
+          '{writeTimeoutMs} to read a response that blocks the next request',
         ],
       },
     },
     {
-      seen: 'it is closed',
+      seen: 'The connection with the most buffered data is closed, and counted as `refused`',
+      bounds: { [rpc]: ['{heldBytesMax} buffered on all connections together'] },
+    },
+    {
+      seen: '`members-filtered` closes the connection. `query` gets an error',
       bounds: {
-        'ports/rpc/limits.ts': [
-          '{filterTagsMax} tags in `members-filtered`',
-          "{filterProgramMax} steps of one expression's program",
-          '{wrongKeysMax} wrong auth keys, each counted in `wrongKeys`',
+        [rpc]: [
+          '{filterTagsMax} tags in a filter',
+          '{filterLengthMax} characters in all regular expressions of a filter',
+          '{filterCompileStepsMax} steps to compile all regular expressions of a filter',
         ],
       },
     },
     {
-      seen: 'refused with an error',
+      seen: 'The connection is closed',
       bounds: {
-        'ports/rpc/limits.ts': [
-          '{streamsPerConnectionMax} streams and queries of one connection, a monitor besides',
-          '{readyWaitMs} of a command about services for a node that is not ready',
+        [rpc]: [
+          '{filterProgramMax} instructions in one compiled expression of `members-filtered`',
+          '{wrongKeysMax} wrong auth keys on one connection',
         ],
       },
     },
     {
-      seen: 'records are left out and counted (`recordsDropped`); the next request waits',
-      bounds: { 'ports/rpc/limits.ts': ['{unsentBytesMax} that a client has not read'] },
+      seen: 'The command gets an error',
+      bounds: {
+        [rpc]: [
+          '{streamsPerConnectionMax} streams and queries on one connection',
+          '{filterLengthMax} characters in the event filter of a stream',
+          '{readyWaitMs} of waiting for the registry to become ready',
+        ],
+      },
     },
     {
-      seen: 'a watch skips to the latest state',
+      seen: 'Stream records are dropped and counted as `recordsDropped`. The next request waits',
+      bounds: { [rpc]: ['{unsentBytesMax} that a client has not read'] },
+    },
+    {
+      seen: 'A watch skips to the latest state',
       bounds: {
-        'ports/rpc/limits.ts': [
-          '{unsentBytesMax} unread; states larger than {promptStateBytesMax} are sent at {stateBytesPerSecondMax} a second',
+        [rpc]: ['{stateBytesPerSecondMax} a second for states larger than {promptStateBytesMax}'],
+      },
+    },
+  ],
+  'Other input from sockets': [
+    {
+      seen: 'The remaining filters match nothing, and their queries are counted as `too-large`',
+      bounds: {
+        'core/queries.ts': [
+          '{packetFilterStepsMax} steps for the query filters in one gossip packet',
+        ],
+      },
+    },
+    {
+      seen: 'The message is ignored, and counted as `unreadable`',
+      bounds: {
+        'seeds/mdns/mdns-reader.ts': [
+          '{mdnsMessageBytesMax} in an mDNS message',
+          '{mdnsRecordsMax} questions and records in an mDNS message',
+        ],
+      },
+    },
+    {
+      seen: 'The question is ignored, and counted as `unanswered`',
+      bounds: { 'seeds/mdns/mdns-limits.ts': ['{mdnsAnswersMax} mDNS answers a second'] },
+    },
+    {
+      seen: 'The next look-up finds the other members',
+      bounds: { 'seeds/mdns/mdns-limits.ts': ['{mdnsNamesMax} members found by one mDNS look-up'] },
+    },
+    {
+      seen: 'The connection is closed',
+      bounds: {
+        'workers/sharing/message-socket.ts': [
+          "{messageBytesMax} in a message on a shared node's socket",
+        ],
+        'workers/sharing/secondary-server.ts': [
+          "{helloMsMax} of silence before the first message on a shared node's socket",
         ],
       },
     },

@@ -38,13 +38,13 @@ export const metrics: readonly Metric[] = [
   ofThread(
     'gauge',
     'folkmoot_ready',
-    '1 once the node knows its cluster, or that it is the first',
+    '1 once the node has joined its cluster or has started a new one',
     ({ isReady }) => Number(isReady),
   ),
   {
     name: 'folkmoot_seed_addresses',
     type: 'gauge',
-    help: 'Addresses that a source of seeds gave at its last look-up',
+    help: 'Addresses from the last look-up of a seed source',
     labels: ['source'],
     read: ({ stats }) =>
       byLabel(stats?.seeds.map(({ source, addressCount }) => [source, addressCount]) ?? []),
@@ -53,7 +53,7 @@ export const metrics: readonly Metric[] = [
     name: 'folkmoot_seed_lookups_total',
     isOfProcess: true,
     type: 'counter',
-    help: 'Look-ups of a source of seeds, by ok and failed',
+    help: 'Look-ups of a seed source; the result is ok or failed',
     labels: ['source', 'result'],
     read: ({ stats }) =>
       bySource(stats, ({ lookUps, lookUpFailures }) => [lookUps - lookUpFailures, lookUpFailures]),
@@ -62,7 +62,7 @@ export const metrics: readonly Metric[] = [
     name: 'folkmoot_seed_joins_total',
     isOfProcess: true,
     type: 'counter',
-    help: 'Attempts to join an address of a source of seeds, by ok and failed',
+    help: 'Attempts to join an address from a seed source; the result is ok or failed',
     labels: ['source', 'result'],
     read: ({ stats }) => bySource(stats, ({ joins, joinFailures }) => [joins, joinFailures]),
   },
@@ -76,19 +76,19 @@ export const metrics: readonly Metric[] = [
   ofThread(
     'counter',
     'folkmoot_probes_failed_total',
-    'Probes without an answer in time',
+    'Probes that timed out',
     ({ probesFailed }) => probesFailed,
   ),
   ofThread(
     'histogram',
     'folkmoot_probe_duration_seconds',
-    'How long probes took, answered or not',
+    'Duration of probes, including failed ones',
     ({ measures }) => inSeconds(measures.probeTimes),
   ),
   ofThread(
     'counter',
     'folkmoot_suspicions_total',
-    'Suspicions of members, by any accuser',
+    'Suspicions raised by this node or by other members',
     ({ measures }) => measures.claimsSuspect,
   ),
   ofThread(
@@ -100,7 +100,7 @@ export const metrics: readonly Metric[] = [
   ofThread(
     'counter',
     'folkmoot_refutations_total',
-    'Untrue claims about this node that it refuted',
+    'False claims about this node that it refuted',
     ({ refutations }) => refutations,
   ),
   ofThread(
@@ -112,7 +112,7 @@ export const metrics: readonly Metric[] = [
   ofThread(
     'counter',
     'folkmoot_messages_sent_total',
-    'Serf messages gossiped, each transmission counted',
+    'Serf messages sent by gossip, including retransmissions',
     ({ measures }) => measures.messageBytesSent.count,
   ),
   ofThread(
@@ -130,14 +130,14 @@ export const metrics: readonly Metric[] = [
   {
     name: 'folkmoot_received_bytes_total',
     type: 'counter',
-    help: 'Bytes of gossip received, by udp and tcp',
+    help: 'Bytes of gossip received; the transport is udp or tcp',
     labels: ['transport'],
     read: ({ stats }) => byTransport(stats?.bytesReceived, stats?.measures.streamBytesReceived),
   },
   {
     name: 'folkmoot_sent_bytes_total',
     type: 'counter',
-    help: 'Bytes of gossip sent, by udp and tcp',
+    help: 'Bytes of gossip sent; the transport is udp or tcp',
     labels: ['transport'],
     read: ({ stats }) => byTransport(stats?.bytesSent, stats?.measures.streamBytesSent),
   },
@@ -151,7 +151,7 @@ export const metrics: readonly Metric[] = [
   ofThread(
     'counter',
     'folkmoot_send_errors_total',
-    'Packets that the system did not send',
+    'Packets that the operating system did not send',
     ({ sendErrors }) => sendErrors,
   ),
   {
@@ -164,20 +164,20 @@ export const metrics: readonly Metric[] = [
   ofThread(
     'gauge',
     'folkmoot_engine_pause_max_seconds',
-    "Longest pause of the protocol's thread so far",
+    'Longest pause of the gossip thread so far',
     ({ pausedMsMax }) => pausedMsMax / msPerSecond,
   ),
   ofThread(
     'counter',
     'folkmoot_engine_restarts_total',
-    "Restarts of the protocol's thread",
+    'Restarts of the gossip thread',
     ({ restarts }) => restarts,
   ),
   {
     name: 'folkmoot_event_loop_lag_seconds',
     isOfProcess: true,
     type: 'histogram',
-    help: 'Delays of the main thread, measured while metrics are read',
+    help: 'Event loop lag of the main thread; it is measured only while metrics are being scraped',
     labels: [],
     read: ({ lag }) => [{ labels: [], value: inSeconds(lag) }],
   },
@@ -198,7 +198,7 @@ export const metrics: readonly Metric[] = [
   {
     name: 'folkmoot_registry_frozen',
     type: 'gauge',
-    help: '1 while services of failed members are kept',
+    help: '1 while the registry is frozen and keeps the services of failed members',
     labels: [],
     read: ({ services }) =>
       services === undefined ? [] : [{ labels: [], value: services.freeze.isFrozen ? 1 : 0 }],
