@@ -24,7 +24,7 @@ export interface AccessOptions {
   readonly scriptChecks?: boolean;
 }
 
-/** Checked options. An empty token means that none is needed. */
+/** Validated options. An empty token means that no token is needed. */
 export type Access = Required<AccessOptions>;
 
 /** @throws FolkmootError `ERR_OPTION` */
@@ -85,12 +85,12 @@ function isKnownHost(header: string, access: Access): boolean {
   return isKnown;
 }
 
-/** The host name of a `Host` header in lower case. One that cannot be parsed is returned whole, and so is refused. */
+/** The host name in a `Host` header, in lower case. An unparsable header is returned whole, so it will be refused. */
 function hostOf(header: string): string {
   return (parseHostPort(header)?.host ?? header).toLowerCase();
 }
 
-/** The first token that is not empty, in Consul's order; empty if there is none. */
+/** The first non-empty token, in Consul's order of precedence; empty if there is none. */
 function tokenOf({ headers, url = '' }: Asking): string {
   const query = url.includes('token=') ? url.slice(url.indexOf('?') + 1) : undefined;
   const inQuery = query === undefined ? null : new URLSearchParams(query).get('token');

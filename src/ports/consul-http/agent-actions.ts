@@ -1,4 +1,4 @@
-/** What a whole agent can do for clients, and a node that is embedded in a program cannot. */
+/** Actions that only a standalone agent offers. A node that is embedded in a program does not have them. */
 
 import type { Observable } from 'rxjs';
 
@@ -11,7 +11,7 @@ export interface AgentActions {
    * @throws Error with a reason for the operator.
    */
   reload(): Promise<void>;
-  /** Replaces the names of options in an error by the keys of the agent's configuration. */
+  /** Replaces option names in an error message with the agent's configuration keys. */
   reword?(text: string): string;
   /** Ends the agent, once it has left the cluster. */
   end(): void;

@@ -1,4 +1,4 @@
-/** The end points `agent/checks` and `agent/check/…`: the checks of this node and of its services. */
+/** The endpoints `agent/checks` and `agent/check/…`: the checks of this node and of its services. */
 
 import type { CheckStatus } from '../../model/service.ts';
 import { filterOf } from './arrangement.ts';
@@ -33,7 +33,7 @@ async function list({ query }: ApiRequest, cluster: ConsulCluster): Promise<obje
   return Object.fromEntries(shown.map((check) => [check.CheckID, check]));
 }
 
-/** Adds a check to this node or one of its services, in place of any check with the same id. */
+/** Adds a check to this node or to one of its services. It replaces any check with the same id. */
 async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<void> {
   const { registry } = cluster;
   const { serviceId, check } = checkOfDefinition(parse(body), cluster);
@@ -83,6 +83,6 @@ async function report(
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
   await said(() => registration.report(name, status, output));
-  // Other nodes hear of another status, and this one of another output, too.
+  // A new status wakes blocking queries by itself. A new output is not gossiped, so they are woken here.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);
 }

@@ -1,4 +1,4 @@
-/** The end points `agent/health/service/…`, whose status code says how well a service of this node is. */
+/** The endpoints `agent/health/service/…`, which report the health of a local service by their status code. */
 
 import { nameKey } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -66,7 +66,7 @@ function healthOf(instance: ServiceInstance, { context }: ConsulCluster) {
   };
 }
 
-/** What Consul has here instead of the definition of a check. */
+/** The placeholder that Consul returns for a check's definition on these endpoints. */
 const noDefinition = {
   Interval: '0s',
   Timeout: '0s',

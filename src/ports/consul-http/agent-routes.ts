@@ -1,4 +1,4 @@
-/** The end points that are about the agent itself, and commands to it. */
+/** The endpoints that are about the agent itself, and commands to it. */
 
 import { map } from 'rxjs';
 
@@ -22,7 +22,7 @@ export const agentRoutes: Routes<AgentRoute> = {
   ...agentHealthRoutes,
   ...agentCoordinateRoutes,
   ...fireRoutes,
-  // Start-up scripts take a leader as the sign that an agent can be used.
+  // Start-up scripts wait for a leader before they use an agent.
   'status/leader': { ...read(({ node }) => formatAddress(node.address)), needsCluster: true },
   'status/peers': { ...read(({ node }) => [formatAddress(node.address)]), needsCluster: true },
   'prometheus/http_sd': {
@@ -107,7 +107,7 @@ async function selfOf(cluster: ConsulCluster): Promise<object> {
   };
 }
 
-/** Leaves the cluster. An agent then ends, but only after it has answered. */
+/** Leaves the cluster. An agent then exits, but only after it has sent the response. */
 async function leave(_: ApiRequest, { node, actions }: ConsulCluster): Promise<Answer> {
   await said(() => node.leave());
   return new Answer(200, '', {}, () => actions?.end());

@@ -1,4 +1,4 @@
-/** The end points `agent/services`, `agent/service/…` and `agent/maintenance`: the services of this node. */
+/** The endpoints `agent/services`, `agent/service/…` and `agent/maintenance`: the services of this node. */
 
 import { createHash } from 'node:crypto';
 
@@ -47,7 +47,7 @@ export function ownInstances({ node, registry }: ConsulCluster): readonly Servic
   );
 }
 
-/** One service. With `?hash=`, waits until it is another one than that of the hash. */
+/** Returns one service. With `?hash=`, waits until the service's hash differs from the given one. */
 async function serviceById(
   { query, signal }: ApiRequest,
   cluster: ConsulCluster,
@@ -77,8 +77,8 @@ function hashOf(value: object): string {
 }
 
 /**
- * Registering an id again replaces its service. As in Consul, its other checks stay, unless
- * `?replace-existing-checks` is set. A registration that is not valid changes nothing.
+ * Registering an existing id replaces that service. As in Consul, the service keeps its other checks unless
+ * `?replace-existing-checks` is set. An invalid registration changes nothing.
  */
 async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Promise<void> {
   const service = serviceOfDefinition(parse(body), cluster);
@@ -88,14 +88,14 @@ async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Pr
   await said(async () => {
     await own.put(service, { keepChecks: !isReplaced });
     const registration = own.get(service.id);
-    // In Consul, maintenance is one of the checks that are replaced.
+    // Consul models maintenance as a check, so replacing the checks also ends maintenance.
     if (isReplaced && registration?.saved?.maintenance !== undefined) {
       await registration.maintenance(false);
     }
   });
 }
 
-/** As in Consul, maintenance that is on already keeps its reason. */
+/** As in Consul, enabling maintenance a second time keeps the first reason. */
 async function maintain(
   { query }: ApiRequest,
   { registry }: ConsulCluster,

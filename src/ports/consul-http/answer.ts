@@ -4,10 +4,10 @@ import type { Observable } from 'rxjs';
 
 type Headers = Readonly<Record<string, string>>;
 
-/** A body as the bytes that are sent, for answers that are sent more than once. */
+/** An encoded body that can be sent more than once. */
 export class ReadyBody {
   readonly bytes: Buffer;
-  /** Compressed when the first client asks for that. */
+  /** The gzipped body. It is created when the first client accepts gzip. */
   zipped: Promise<Buffer> | undefined;
 
   constructor(bytes: Buffer) {
@@ -17,7 +17,7 @@ export class ReadyBody {
 
 export class Answer {
   readonly status: number;
-  /** The complete body, or one that is sent as it arises, until the client disconnects. */
+  /** The complete body, or an observable that is streamed until the client disconnects. */
   readonly body: string | ReadyBody | Observable<string>;
   readonly headers: Headers;
   /** Called when the response has been sent, or the client has disconnected. */
@@ -41,8 +41,8 @@ export class Answer {
 }
 
 /**
- * A value as JSON, readable for people if they ask for it with `?pretty`. `undefined` has no body; a
- * {@link ReadyBody} is JSON already.
+ * Serialises a value as JSON, indented if the query has `?pretty`. `undefined` gives an empty body, and a {@link
+ * ReadyBody} is sent unchanged.
  */
 export function json(query: URLSearchParams, value: unknown, status = 200): Answer {
   if (value === undefined) return new Answer(status, '');
@@ -57,7 +57,7 @@ export function text(status: number, body: string): Answer {
   return new Answer(status, body, { 'Content-Type': 'text/plain; charset=utf-8' });
 }
 
-/** The answer to a method that an end point does not have, and to `OPTIONS`. */
+/** The response to `OPTIONS`, and to a method that the endpoint does not support. */
 export function wrongMethod(method: string, allowed: string): Answer {
   const answer =
     method === 'OPTIONS' ? new Answer(200, '') : text(405, `method ${method} not allowed`);

@@ -1,4 +1,4 @@
-/** Filters and orders the lists of answers, as `?filter=` and `?near=` request. */
+/** Applies `?filter=` and `?near=` to lists. */
 
 import { nearestFirst } from '../../coordinates/proximity.ts';
 import type { ConsulCluster } from './cluster.ts';
@@ -9,7 +9,7 @@ import type { FilterFields } from './filter/filter-fields.ts';
 type Arrange = <T>(items: readonly T[], nodeOf: (item: T) => string) => readonly T[];
 
 /**
- * Returns a function for lists whose items have these fields.
+ * Returns a function that filters and sorts a list whose items have these fields.
  *
  * @throws ConsulError if the filter is not valid.
  */

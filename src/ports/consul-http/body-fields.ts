@@ -1,4 +1,4 @@
-/** Reads the JSON bodies of requests as Go does: without regard to the case of keys, and strictly typed. */
+/** Reads JSON request bodies as Go does: keys are case-insensitive, and types are strict. */
 
 import { errorMessage } from '../../model/error-message.ts';
 import { parseGoDuration } from '../../model/go-duration.ts';
@@ -7,7 +7,7 @@ import { parseJson } from '../../system/parse-json.ts';
 import { decodeText } from '../../system/read-text.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** The fields of an object that say something, by their {@link fieldName}. */
+/** The non-zero fields of an object, by their {@link fieldName}. */
 export type Fields = ReadonlyMap<string, unknown>;
 
 /**
@@ -24,14 +24,14 @@ export function parse(body: Uint8Array | undefined): unknown {
   }
 }
 
-/** What keys are compared by: the API writes `ServiceID`, and configuration files `service_id`. */
+/** Normalises a key. The API writes `ServiceID`, whereas configuration files write `service_id`. */
 export function fieldName(key: string): string {
   return key.toLowerCase().replaceAll('_', '');
 }
 
 /**
- * Returns the fields of an object. A field with a zero value counts as missing, known or not, because typed
- * clients send all the fields that their version of Consul has.
+ * Returns the fields of an object. Fields with a zero value are ignored even if they are unknown, because typed clients
+ * send every field that their version of Consul has.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   if (!isObject(value)) {
@@ -50,13 +50,15 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   return fields;
 }
 
-/** Maps whose keys are the client's own, and say something even with empty values. */
+/** Maps with user-defined keys. Their keys matter even if the values are empty. */
 const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 
-/** Consul's definitions are not nested deeper. */
+/** The deepest nesting in Consul's definitions. */
 const nestingMax = 8;
 
-/** Whether a value is Go's zero value, or an object of nothing else down to this depth. */
+/**
+ * Whether a value is Go's zero value, or an object that contains only zero values. Looks at most `depth` levels deep.
+ */
 function isZero(value: unknown, depth: number): boolean {
   if (depth === 0) return false;
   if (Array.isArray(value)) return value.length === 0;
@@ -64,7 +66,7 @@ function isZero(value: unknown, depth: number): boolean {
 }
 
 /**
- * Refuses the fields that have a reason here, and a namespace or partition other than Consul's default.
+ * Refuses the fields that are listed in `reasons`, and any namespace or partition other than the default.
  *
  * @throws ConsulError 400, which names the field.
  */
@@ -103,8 +105,8 @@ export function textsAt(fields: Fields, name: string): readonly string[] {
 }
 
 /**
- * A duration in milliseconds, from a string in Go's format or a number of nanoseconds; `undefined` unless it is
- * above zero.
+ * Reads a duration from a Go duration string or a number of nanoseconds. Returns milliseconds, or `undefined` if the
+ * duration is not positive.
  */
 export function durationAt(fields: Fields, name: string): number | undefined {
   const value = fields.get(name.toLowerCase()) ?? 0;
@@ -124,7 +126,7 @@ export function booleanAt(fields: Fields, name: string): boolean {
   throw wrongType(value, name, 'bool');
 }
 
-/** An object with keys of the client's own. */
+/** Reads an object with user-defined keys. */
 export function mapAt(fields: Fields, name: string): ReadonlyMap<string, unknown> {
   const value = fields.get(name.toLowerCase()) ?? {};
   if (isObject(value)) return new Map(Object.entries(value));

@@ -1,4 +1,4 @@
-/** The end points `catalog/…`: members, services, and the services of a member. */
+/** The endpoints `catalog/…`: members, services, and the services of a member. */
 
 import type { Member } from '../../model/member.ts';
 import { nameKey } from '../../model/service.ts';
@@ -23,10 +23,10 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/services': (_, query, cluster) => ({
-    // Which services a selection of nodes has may change while the whole list does not.
+    // The services of the selected nodes can change even if the list of all services does not.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
-      // Consul's servers are a service, too, and some clients rely on it.
+      // Consul lists its own servers as the service `consul`, and some clients rely on that.
       const hasServers = cluster.members.some(({ tags }) => hasMeta(tags, query));
       const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
       for (const { service, tags } of cluster.allInstances().filter(isIn(cluster, query))) {
@@ -73,7 +73,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
   },
 };
 
-/** Returns a function for the services of a member that match the filter. */
+/** Returns a function that lists those services of a member that match the filter. */
 function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
   const test = filterOf(query, filterFields.service);
   return ({ name }: Member) => {

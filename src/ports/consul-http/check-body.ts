@@ -59,10 +59,10 @@ const checkFields: readonly string[] = [
   'ScriptArgs',
   'AliasNode',
   'AliasService',
-  // These two only qualify what is refused.
+  // These two fields only apply to kinds of checks that are refused anyway.
   'Shell',
   'H2PingUseTLS',
-  // There are no ACLs, and one namespace.
+  // These fields are ignored, because Folkmoot has no ACLs and only one namespace.
   'Token',
   'Namespace',
   'Partition',
@@ -70,18 +70,21 @@ const checkFields: readonly string[] = [
   ...Object.keys(refusedFields),
 ];
 
-/** Consul raises shorter times to these. */
+/** Consul raises shorter durations to these minimums. */
 const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
 
 const consulTimeoutMs = { script: 30_000, others: 10_000 };
 
-/** Consul sends these unless the check has its own. Servers know its checks by them, to leave them out of logs. */
+/**
+ * The headers that Consul sends unless the check sets them. Servers use them to leave health checks out of their logs.
+ */
 const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**
- * A check as `agent/check/register` and configuration files have it, and its service: `''` for the node.
+ * Converts a check definition from `agent/check/register` or a configuration file. The service id is `''` for a check
+ * of the node.
  *
- * @throws ConsulError 400, with Consul's text if it has one
+ * @throws ConsulError 400, with Consul's message if there is one
  */
 export function checkOfDefinition(
   value: unknown,
@@ -93,15 +96,15 @@ export function checkOfDefinition(
   const serviceId = textAt(fields, 'ServiceID');
   const check = converted(fields, { id: title, title }, rules);
   if (serviceId !== '') return { serviceId, check };
-  // As in Consul, a check of the node deregisters nothing.
+  // As in Consul, a failing check of the node never deregisters anything.
   const { deregisterCriticalAfterMs: _never, ...ofNode } = check;
   return { serviceId, check: ofNode };
 }
 
 /**
- * The checks inside the definition of a service, without the empty ones. Of two with one id the last counts.
+ * Converts the non-empty checks in a service definition. If two have the same id, the last one wins.
  *
- * @throws ConsulError 400, with Consul's text if it has one
+ * @throws ConsulError 400, with Consul's message if there is one
  */
 export function checksOfService(
   values: readonly unknown[],
@@ -119,7 +122,7 @@ export function checksOfService(
   return [...new Map(checks.map((check) => [check.name, check])).values()];
 }
 
-/** Typed clients send a check that is not set with all its durations as `0s`. */
+/** Whether a check is set. Typed clients send an unset check as an object whose durations are all `0s`. */
 function saysAnything(fields: Fields): boolean {
   const zeros = durationFields.filter(
     (name) => fields.has(name.toLowerCase()) && durationAt(fields, name) === undefined,
@@ -152,7 +155,7 @@ function converted(
   };
 }
 
-/** What a check does, and when. */
+/** Reads what a check runs, and its timing. */
 function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
   const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
   const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };
@@ -198,7 +201,10 @@ function thresholdsOf(fields: Fields): Pick<CheckOptions, 'rise' | 'fall' | 'fal
   };
 }
 
-/** What a check runs; `undefined` if it runs nothing. Of several kinds the first counts, in Consul's order. */
+/**
+ * Reads what a check runs; `undefined` if it runs nothing. If several kinds are given, Consul's order of precedence
+ * decides.
+ */
 function probeOf(fields: Fields): CheckInput | undefined {
   const servername = textAt(fields, 'TLSServerName');
   const tls = {
@@ -225,7 +231,7 @@ function probeOf(fields: Fields): CheckInput | undefined {
   return script.length > 0 ? { script } : undefined;
 }
 
-/** Go dials this machine for `:8080`. */
+/** Adds the local host to a target such as `:8080`, as Go does. */
 function withHost(target: string): string {
   return /^:\d/.test(target) ? `127.0.0.1${target}` : target;
 }

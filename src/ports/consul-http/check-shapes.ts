@@ -9,9 +9,9 @@ import type { ShapeContext } from './shapes.ts';
 export type HealthCheck = ReturnType<typeof checkShape>;
 
 /**
- * The checks of a node: the one by which Consul shows whether it is alive, and those of {@link nodeRecordChecks}.
+ * The checks of a node: `serfHealth`, which shows whether the node is alive, and {@link nodeRecordChecks}.
  *
- * @param isKept Whether a failed member still counts as well, so that clients keep its services as `resolve` does.
+ * @param isKept Whether to show a failed member as passing, so that clients keep its services as `resolve` does.
  */
 export function nodeChecks(
   member: Member,
@@ -33,7 +33,7 @@ export function nodeChecks(
   return [serf, ...nodeRecordChecks(member.name, context)];
 }
 
-/** The checks that were registered for a node itself, and one more while it is in maintenance. */
+/** The checks that were registered for the node itself, plus a maintenance check while it is in maintenance. */
 export function nodeRecordChecks(node: string, context: ShapeContext): readonly HealthCheck[] {
   const record = context.nodeRecord(node);
   if (record === undefined) return [];
@@ -46,7 +46,7 @@ export function nodeRecordChecks(node: string, context: ShapeContext): readonly 
   return checks.map((check) => checkShape(check, context.index(`node/${node}`)));
 }
 
-/** The checks of an instance, and one more while it is draining or in maintenance. */
+/** The checks of an instance, plus a maintenance check while it is draining or in maintenance. */
 export function serviceChecks(
   instance: ServiceInstance,
   context: ShapeContext,
@@ -73,19 +73,19 @@ function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeCon
     name: title ?? titleOf(name, instance),
     status,
     notes,
-    // An output of another status would contradict this one.
+    // An output that belongs to a different status is out of date, so it is hidden.
     output: last?.status === status ? last.output : '',
     type: kind,
   };
 }
 
-/** The name for people that Consul gives a check by default. */
+/** The default display name that Consul gives a check. */
 function titleOf(check: string, { id, service }: ServiceInstance): string {
   const isUnnamed = check === `service:${id}` || check.startsWith(`service:${id}:`);
   return isUnnamed ? `Service '${service}' check` : check;
 }
 
-/** Why an instance is not to be used; `undefined` if it is, or if only its whole node is not. */
+/** Why an instance is in maintenance; `undefined` if it is serving, or if only its node is in maintenance. */
 function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
   const { mode, node, maintenanceReason: reason } = instance;
   if (mode === 'serving') return undefined;
@@ -94,7 +94,7 @@ function maintenanceReason(instance: ServiceInstance, context: ShapeContext): st
   return reason === undefined && isByNode ? undefined : reason || noReason('service');
 }
 
-/** Consul's own words. */
+/** Consul's default message for maintenance without a reason. */
 function noReason(what: 'node' | 'service'): string {
   return `Maintenance mode is enabled for this ${what}, but no reason was provided. This is a default message.`;
 }

@@ -1,4 +1,4 @@
-/** The cluster as Consul's end points need it, and the indexes of its changes. */
+/** The view of the cluster that the endpoints read, and the indexes for blocking queries. */
 
 import { Subscription } from 'rxjs';
 
@@ -50,7 +50,7 @@ export class ConsulCluster {
   readonly scriptChecks: boolean;
   readonly #subscription = new Subscription();
   readonly #serviceList: ServiceList;
-  /** What lists of nodes show of each member. */
+  /** The address and metadata of each member as JSON, for detecting changes. */
   readonly #nodes = new Map<string, string>();
 
   constructor(
@@ -112,7 +112,7 @@ export class ConsulCluster {
     return this.node.members$.getSnapshot().filter(({ status }) => status !== 'left');
   }
 
-  /** One of these by its name, in any letter case. */
+  /** Finds a member of the catalog by its name, ignoring case. */
   member(name: string): Member | undefined {
     const exact = this.node.members.get(name);
     if (exact !== undefined && exact.status !== 'left') return exact;
@@ -155,7 +155,7 @@ export class ConsulCluster {
     this.#subscription.unsubscribe();
   }
 
-  /** Wakes who has asked about a member, whose address or metadata have changed, or about its services. */
+  /** Called when a member's address or metadata has changed. Wakes the queries about that member and its services. */
   #nodeChanged(name: string): void {
     const offers = this.instancesOf(name).flatMap((instance) => keysOfOffer(instance));
     // Lists of services can be filtered by the metadata of their nodes.
@@ -163,7 +163,7 @@ export class ConsulCluster {
     this.indexes.touch(new Set([...own, ...this.#keysOfHealth(name), ...offers]));
   }
 
-  /** Wakes who has asked about a service of this node of which only this node knows something new. */
+  /** Wakes the queries about a local service after a change that is not gossiped, such as a new check output. */
   ownChanged(
     { id, service }: Pick<Registration, 'id' | 'service'>,
     keysOf: typeof keysOfHealth,
@@ -174,7 +174,7 @@ export class ConsulCluster {
     this.indexes.touch(isOfNode ? this.#keysOfHealth(node) : keysOf({ service, node }));
   }
 
-  /** Returns whether a member has come or gone, or has another address or other metadata. */
+  /** Records a member. Returns whether it was added or removed, or whether its address or metadata has changed. */
   #note({ name, ip, tags }: Member, state: LifecycleState): boolean {
     const before = this.#nodes.get(name);
     const shown = isListed(state) ? JSON.stringify([ip, metaOf(tags)]) : undefined;
@@ -197,7 +197,7 @@ export class ConsulCluster {
     if (keys.size > 0) this.indexes.touch(keys);
   }
 
-  /** The keys of all answers that show how well this member is. */
+  /** The index keys of all responses that show this member's health. */
   #keysOfHealth(name: string): ReadonlySet<string> {
     const keys = this.instancesOf(name).flatMap((instance) => keysOfHealth(instance));
     return new Set(['all', 'checks', `node/${name}`, `checks/${name}`, ...keys]);

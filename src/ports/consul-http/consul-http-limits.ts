@@ -16,17 +16,17 @@ export const consulHttpLimits = {
   parametersMax: 256,
   /** Maximum size of the URL and the headers of a request. */
   headerBytesMax: 16_384,
-  /** How long a client may take to send them. */
+  /** How long a client may take to send the URL and the headers. */
   headerMsMax: 10_000,
   /** How long a client may take to send a whole request. */
   requestMsMax: 30_000,
   /** Maximum length of a filter expression in characters. */
   filterLengthMax: 4_096,
   /**
-   * Maximum number of steps that the regular expressions of one request may take: those of compiling,
-   * and the sizes of their programs times the lengths of the texts. A step takes some 50 ns, and at most 1 µs.
+   * Maximum work for the regular expressions of one request, in steps. Compiling counts, and each match counts as the
+   * size of the program times the length of the string. A step takes about 50 ns, and at most 1 µs.
    */
   filterStepsMax: 2_000_000,
-  /** Maximum size of what a client has not read of a stream, such as that of the log. */
+  /** Maximum unread bytes of a streamed response, such as the log. */
   unreadBytesMax: 1_048_576,
 } as const;

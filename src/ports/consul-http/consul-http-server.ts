@@ -21,12 +21,12 @@ export interface ServerSetting {
 }
 
 /**
- * How many new connections may wait to be accepted: after a restart of the agent, all its clients come at once. The
- * system may have a lower limit.
+ * The listen backlog. It is large because all clients reconnect at once after a restart. The operating system may lower
+ * it.
  */
 const backlog = 4_096;
 
-/** How many connections beyond the maximum are told so. Further ones are closed. */
+/** How many connections beyond the maximum still get a 429 response. Further connections are closed without one. */
 const surplusMax = 100;
 
 export class ConsulHttpServer implements AsyncDisposable {
@@ -50,7 +50,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     this.#closed = closed;
     this.#connectionsMax = connectionsMax;
     this.#tls = tls;
-    // These times are for the request alone: a response may take as long as its client waits for news.
+    // These timeouts apply only to receiving the request. A blocking query may delay its response for much longer.
     const { headerBytesMax, headerMsMax, requestMsMax } = consulHttpLimits;
     const options = {
       keepAliveTimeout: 60_000,
@@ -58,7 +58,7 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often both are looked at. Requests that are complete do not count, and so cost nothing.
+      // How often Node.js checks the two timeouts. It skips complete requests, so blocking queries cost nothing here.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =
@@ -75,7 +75,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     );
     this.#server.on('request', (request, response) => this.#take(request, response));
     this.#server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
-      // The client sends its body only after `100 Continue`, so one that is too long is refused before.
+      // The client waits for `100 Continue`, so a body that is too long can be refused before it is sent.
       const isShort =
         Number(request.headers['content-length'] ?? 0) <= consulHttpLimits.bodyBytesMax;
       if (isShort) response.writeContinue();

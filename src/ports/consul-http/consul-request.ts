@@ -1,8 +1,8 @@
-/** The requests to Consul's HTTP API, and the query parameters that all end points share. */
+/** The requests to Consul's HTTP API, and the query parameters that all endpoints share. */
 
 import { parseGoDuration } from '../../model/go-duration.ts';
 
-/** An error response. Its text is that of Consul, because some clients parse it. */
+/** An error response. Its message is the same as Consul's, because some clients parse it. */
 export class ConsulError extends Error {
   readonly status: number;
 
@@ -44,7 +44,8 @@ export function waitOf(query: URLSearchParams): Wait | undefined {
 }
 
 /**
- * How long to wait at most. As in Consul, zero stands for the default: a client that sends it would else ask in a loop.
+ * The timeout of a blocking query. As in Consul, zero means the default. Otherwise a client that sends zero would poll
+ * in a tight loop.
  *
  * @throws ConsulError 400
  */

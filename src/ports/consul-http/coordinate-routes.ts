@@ -1,4 +1,4 @@
-/** The end points `coordinate/…`: the network coordinates of the members. */
+/** The endpoints `coordinate/…`: the network coordinates of the members. */
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
@@ -34,7 +34,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** A list, because members have one coordinate for each segment of their network in Consul. */
+/** Returns an array, because Consul has one coordinate for each network segment of a member. */
 function placesOf(view: CoordinateView, name: string): readonly object[] {
   const coordinate = view.get(name);
   return coordinate === undefined

@@ -1,6 +1,6 @@
 /**
- * The instances of `health/service` as JSON, each of which is kept until something in it changes. Of a service with a
- * thousand instances, a change then costs one.
+ * Caches the JSON of each instance for `health/service`. When one of a thousand instances changes, only that instance
+ * is serialised again.
  */
 
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -11,24 +11,24 @@ import type { ShapeContext } from './shapes.ts';
 
 const closing = Buffer.from(']');
 
-/** The number of texts that are made before the event loop may run. */
+/** How many instances are serialised before the event loop may run. */
 const textsPerStep = 50;
 
 interface EntryText {
-  /** The JSON of the instance after a comma, so that lists are put together by copying. */
+  /** A comma followed by the instance's JSON, so that a list can be built by concatenation. */
   readonly bytes: Buffer;
   readonly isPassing: boolean;
-  // Besides the instance, which never changes, the text depends on these.
+  // Instances are immutable, so the cached JSON only becomes invalid when one of these two fields changes.
   readonly basis: NodeBasis;
   readonly revision: number;
 }
 
-/** What all instances of one node show of it. */
+/** The data about a node that appears in the JSON of each of its instances. */
 interface NodeBasis {
   readonly node: string;
   readonly member: unknown;
   readonly index: number;
-  /** Of the outputs of its own checks. */
+  /** The revision of the outputs of the node's own checks. */
   readonly revision: number;
 }
 
@@ -36,20 +36,23 @@ export class EntryTexts {
   readonly #context: ShapeContext;
   readonly #texts = new WeakMap<ServiceInstance, EntryText>();
   readonly #queue = new SlicedQueue();
-  /** How many texts were made so far. */
+  /** How many instances have been serialised so far. */
   #made = 0;
 
   constructor(context: ShapeContext) {
     this.#context = context;
   }
 
-  /** The JSON of a list of the current instances; with `passing` of those only that pass all checks. */
+  /** Returns the current instances as a JSON array. With `passing`, includes only instances that pass all checks. */
   async listOf(current: () => readonly ServiceInstance[], passing: boolean): Promise<ReadyBody> {
     const entries = await this.#queue.resultOf(this.#read(current));
     return joined(entries.filter((entry) => entry.isPassing || !passing));
   }
 
-  /** Makes the missing texts in steps. After a pause it reads the list again, so that the result is consistent. */
+  /**
+   * Serialises the uncached instances in steps. If it has paused, it reads the list again, so that the result is
+   * consistent.
+   */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];
     const first = this.#made;
@@ -99,7 +102,7 @@ export class EntryTexts {
 function joined(entries: readonly EntryText[]): ReadyBody {
   if (entries.length === 0) return new ReadyBody(Buffer.from('[]'));
   const list = Buffer.concat([...entries.map(({ bytes }) => bytes), closing]);
-  // In place of the first comma.
+  // The bracket overwrites the first comma.
   list.write('[');
   return new ReadyBody(list);
 }

@@ -9,7 +9,7 @@ export const eventsKeptMax = 256;
 
 export type ConsulEvent = ReturnType<typeof eventShape>;
 
-/** What it takes of a user event. */
+/** The fields of a user event that the log needs. */
 export interface FiredEvent {
   readonly name: string;
   readonly payload: Uint8Array;
@@ -32,8 +32,8 @@ export function eventShape({ name, payload, time }: FiredEvent) {
 }
 
 /**
- * Clients get the index of an event by an exclusive-or of the halves of its ID. The second half is chosen so that this
- * index rises with the Lamport time: when it falls, Go's watch starts over and runs all old events again.
+ * Clients compute the index of an event as the XOR of the two halves of its ID. The second half is chosen so that the
+ * index grows with the Lamport time. If the index fell, Consul's watch would run all old events again.
  */
 function eventId(content: string, time: LamportTime): string {
   const hash = createHash('sha256').update(content).digest();
@@ -52,12 +52,14 @@ export class EventLog {
     if (this.#events.length > eventsKeptMax) this.#events.shift();
   }
 
-  /** The events, the newest last. An empty name stands for all. */
+  /** Lists the events with this name, the newest last. An empty name selects all events. */
   list(name: string): readonly ConsulEvent[] {
     return this.#events.filter((event) => name === '' || event.Name === name);
   }
 
-  /** The index of that list, by which clients find the last event that they have seen; 1 if it is empty. */
+  /**
+   * The index of {@link list}, from which clients find the last event that they have seen. It is 1 for an empty list.
+   */
   indexOf(name: string): string {
     const last = this.list(name).at(-1);
     if (last === undefined) return '1';

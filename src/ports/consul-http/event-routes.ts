@@ -1,4 +1,4 @@
-/** The end points `event/…`: user events, which go to all members. */
+/** The endpoints `event/…`: user events, which go to all members. */
 
 import type { ConsulCluster } from './cluster.ts';
 import { ConsulError } from './consul-request.ts';
@@ -35,6 +35,6 @@ async function fire(
   }
   const payload = body ?? new Uint8Array();
   const { time } = await said(() => node.emit(name, payload));
-  // Consul answers before it knows the time.
+  // Consul also returns 0 here, because it responds before the event has a Lamport time.
   return { ...eventShape({ name, payload, time }), LTime: 0 };
 }

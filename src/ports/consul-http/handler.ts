@@ -1,5 +1,5 @@
 /**
- * Handles requests to Consul's HTTP API: finds the end point, waits for a change if requested, and writes the
+ * Handles requests to Consul's HTTP API: finds the endpoint, waits for a change if requested, and writes the
  * response.
  */
 
@@ -32,18 +32,18 @@ const readRoutes: Routes<ReadRoute> = {
   ...uiRoutes,
 };
 
-/** Why a feature of Consul does not exist, by the first parts of the path. The status is 501 if none is given. */
+/** The messages for features of Consul that Folkmoot lacks, by path prefix. The default status is 501. */
 const missing: Readonly<Record<string, readonly [text: string, status?: number] | undefined>> = {
   kv: ['Folkmoot has no key-value store'],
   session: ['Folkmoot has no sessions'],
   txn: ['Folkmoot has no key-value store'],
   acl: ['ACL support disabled', 401],
-  // Tokens of an agent are a part of its ACL.
+  // Agent tokens belong to Consul's ACL system.
   'agent/token': ['ACL support disabled', 401],
   connect: ['Folkmoot has no service mesh', 404],
   'agent/connect': ['Folkmoot has no service mesh', 404],
   'health/connect': ['Folkmoot has no service mesh', 404],
-  // By these words, Consul's web interface knows that there is no mesh, and shows the service all the same.
+  // Consul's web interface looks for this exact message. It then shows the service without mesh data.
   'discovery-chain': ['Connect must be enabled in order to use this endpoint', 500],
   config: ['Folkmoot has no central configuration'],
   query: ['Folkmoot has no prepared queries: ask health/service'],
@@ -141,7 +141,7 @@ function decoded(pathname: string): readonly string[] | undefined {
   }
 }
 
-/** Answers from the catalog, if requested only when it has changed. */
+/** Answers a read request. A blocking query first waits for a change. */
 async function read(
   prepare: () => Readable,
   request: ApiRequest,
@@ -176,7 +176,7 @@ async function readWhenNew(
     await cluster.passes(key, { ...wait, after: cluster.indexes.of(key) }, signal);
   }
   await cluster.context.own.refresh();
-  // Distances change without an index.
+  // Responses sorted by distance are not cached, because coordinates change without a new index.
   const asked = { url, key, mayKeep: !query.has('near') };
   return cluster.ready.get(asked, async (index) => {
     const shownIndex = ownIndex?.() ?? String(index);
@@ -199,8 +199,8 @@ function unknown([group = '', kind = '']: readonly string[]): Answer {
 }
 
 /**
- * Reads the body. Refuses one that is too long at once; what is left of it is discarded, because the client
- * could not read the response if the connection were closed while it is still sending.
+ * Reads the body, and refuses it as soon as it is too long. The rest is then discarded. Closing the connection instead
+ * could keep the client from reading the response.
  *
  * @throws ConsulError 413
  */
@@ -222,7 +222,7 @@ function bodyOf(request: IncomingMessage): Promise<Uint8Array | undefined> {
     request.once('end', finish);
     request.once('error', reject);
     if (Number(request.headers['content-length'] ?? 0) > bodyBytesMax) refuse();
-    // A framework may have read it already.
+    // A framework may have read the body already.
     if (request.readableEnded) finish();
   });
 }

@@ -1,4 +1,4 @@
-/** The end points `health/…`: services with their checks, and lists of checks. */
+/** The endpoints `health/…`: services with their checks, and lists of checks. */
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import { arrangement } from './arrangement.ts';

@@ -22,15 +22,15 @@ export interface ConsulHttpOptions extends AccessOptions {
 export interface ConsulHttpServerOptions extends ConsulHttpOptions {
   /** The address to listen on. Default `127.0.0.1:8500`; port 0: any free port. */
   readonly listen?: string;
-  /** Serve HTTPS with these certificates, which `setTls` of the server can replace. Default: HTTP. */
+  /** Certificates for serving HTTPS. The server's `setTls` replaces them later. Default: plain HTTP. */
   readonly tls?: ServerTlsOptions;
 }
 
 const names = ['datacenter', 'readToken', 'writeToken', 'hosts', 'scriptChecks'] as const;
 
 /**
- * Creates a request listener that can be mounted in any HTTP server. It answers `/v1/…` as an agent of Consul
- * does. Opens the registry of the node if it is not open.
+ * Creates a request listener that you can mount in any HTTP server. It answers `/v1/…` as a Consul agent does. Opens
+ * the node's registry if it is not open yet.
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_STATE` if the node is not up.
  */
@@ -45,7 +45,7 @@ export async function createConsulHandler(
 }
 
 /**
- * Starts a server with this request listener; it closes with the node.
+ * Starts a server for Consul's HTTP API. The server closes with the node.
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_BIND`; `ERR_STATE` if the node is not up.
  */

@@ -1,11 +1,9 @@
 /**
- * The indexes of Consul's blocking queries: each key has a number that increases with its changes. Clients
- * send the index that they know, and get an answer once the key they ask about has a higher one. Keys
- * contain names, so their letter case does not matter.
+ * The indexes of Consul's blocking queries. Each key has an index that grows with every change. A client sends the
+ * index that it knows, and gets a response once the key has a higher one. Keys are case-insensitive.
  *
- * An index consists of the time of the change and, in its last digits, of a number for the agent. So it is higher
- * after a restart, too, and one that a client has from another agent is recognised: by comparing it with
- * those of this agent, nobody could say what that client has seen.
+ * An index combines the time of the change with a number that identifies the agent. The time keeps indexes growing
+ * across restarts. The number reveals an index from another agent, which cannot be compared with this agent's.
  */
 
 import { createHash } from 'node:crypto';
@@ -13,13 +11,15 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** How many agents are told apart. Indexes stay below 2^53, up to which JavaScript has all whole numbers. */
+/** How many different agent numbers there are. More would push indexes beyond 2^53, the limit of safe integers. */
 const agentsMax = 1_024;
 
-/** Times count from 2020 on. */
+/** Times are counted from the start of 2020. */
 const firstTime = Date.UTC(2020, 0);
 
-/** Of how many keys the index is kept. There can be any number of names of events and of former services. */
+/**
+ * Maximum number of keys with an index of their own. Names of events and of former services would otherwise pile up.
+ */
 const keysMax = 100_000;
 
 export class Indexes {
@@ -50,14 +50,15 @@ export class Indexes {
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of Array.from(keys, nameKey)) {
-      // The key is not moved to the end: V8 would keep each deleted copy, and search all of them next time.
+      // Do not delete the key first to move it to the end. V8 keeps deleted entries, and later look-ups would scan them
+      // all.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
     }
     if (this.#byKey.size > keysMax) this.#forget();
   }
 
-  /** Forgets the half that has not changed for the longest time. Their common index is the highest of them. */
+  /** Drops the older half of the keys. They then share the highest of their indexes. */
   #forget(): void {
     for (const [key, index] of [...this.#byKey].sort(([, a], [, b]) => a - b)) {
       if (this.#byKey.size <= keysMax / 2) return;
@@ -87,7 +88,7 @@ export class Indexes {
         resolve();
       };
       const timer = setTimeout(end, waitMs);
-      // Who waits does not keep a process alive that is done.
+      // A waiting request must not keep the process alive.
       timer.unref();
       waiters.add(end);
       signal.addEventListener('abort', end, { once: true });
@@ -99,7 +100,7 @@ export class Indexes {
     return this.#waiting;
   }
 
-  /** Higher than all before, even if the clock was set back. */
+  /** Returns an index that is higher than all earlier ones, even if the clock was set back. */
   #next(): number {
     const time = Math.max(0, this.#now() - firstTime) * agentsMax + this.#agent;
     return Math.max(time, this.#last + agentsMax);

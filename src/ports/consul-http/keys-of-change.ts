@@ -1,6 +1,6 @@
 /**
- * Which answers a change concerns, so that nobody is woken for another one. Consul keeps apart what is offered and how
- * well it is.
+ * Maps a change to the responses that it affects, so that no other blocking query is woken. As in Consul, a change of
+ * health does not wake queries for the catalog.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstanceChange } from '../../registry/service-index.ts';
 
-/** The keys of the answers that are different after the change of an instance. */
+/** The index keys of the responses that a change of an instance affects. */
 export function keysOfChange({ before, now }: InstanceChange): readonly string[] {
   if (before === undefined || now === undefined) {
     const instance = before ?? now;
@@ -20,12 +20,12 @@ export function keysOfChange({ before, now }: InstanceChange): readonly string[]
 
 type ServiceOfNode = Pick<ServiceInstance, 'service' | 'node'>;
 
-/** The keys of the answers that show how well an instance is. */
+/** The index keys of the responses that show an instance's health. */
 export function keysOfHealth({ service, node }: ServiceOfNode): readonly string[] {
   return ['all', 'checks', `checks/${node}`, `health/${service}`];
 }
 
-/** The keys of the answers that show an instance at all. */
+/** The index keys of all responses that contain an instance. */
 export function keysOfOffer(offer: ServiceOfNode): readonly string[] {
   return [...keysOfHealth(offer), `service/${offer.service}`, `offers/${offer.node}`];
 }

@@ -5,13 +5,13 @@ import type { FolkmootNode } from '../../node/api.ts';
 import { Answer } from './answer.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** `accept`: the header of the request, which chooses the format. */
+/** `accept` is the request's `Accept` header, which selects the format. */
 export async function metricsAnswer(node: FolkmootNode, accept?: string): Promise<Answer> {
   const { contentType, text } = await metricsText(node, accept);
   return new Answer(200, text, { 'Content-Type': contentType });
 }
 
-/** @throws ConsulError 501 for the format that Consul has by default. */
+/** @throws ConsulError 501 unless the client asks for `?format=prometheus`. */
 export async function consulMetrics(node: FolkmootNode, query: URLSearchParams): Promise<Answer> {
   if (query.get('format') === 'prometheus') return metricsAnswer(node);
   throw new ConsulError(

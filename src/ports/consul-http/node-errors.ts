@@ -3,7 +3,7 @@
 import { FolkmootError } from '../../model/error.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** Runs a command of the node. Its errors have the same text as responses: 400 for an invalid request, 500 for a failure. */
+/** Runs a command of the node, and converts its error to a response: 400 for an invalid request, 500 for a failure. */
 export async function said<T>(command: () => Promise<T>): Promise<T> {
   try {
     return await command();

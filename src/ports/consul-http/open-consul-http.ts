@@ -34,7 +34,7 @@ export interface ConsulHandler {
   close(): void;
 }
 
-/** `actions`: what a whole agent can do besides. */
+/** `actions` is given only by a standalone agent. */
 export function consulHandler(
   node: FolkmootNode,
   options: ConsulApiOptions,
@@ -65,13 +65,14 @@ export function consulHandler(
       return;
     }
     response.once('finish', () => requests.answered('http', String(response.statusCode)));
-    // A probe has no token, and learns nothing of the cluster.
+    // A readiness probe needs no token, because the response reveals nothing about the cluster.
     if (isProbe(request)) {
       void send(probeAnswer(cluster), request, response);
       return;
     }
     const kind = UiHandler.kindOf(request);
-    // The files of the page are public: it asks for the token itself, and sends it with each request for data.
+    // The web page's files are public. The page then asks the user for the token, and sends it with each request for
+    // data.
     const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);
     if (refusal === undefined && kind !== undefined) void page(request, response);
     else if (refusal === undefined) void handle(request, response, cluster);

@@ -17,7 +17,7 @@ export class OpenResponses {
   readonly #bytesMax: number;
   /** The responses that wait behind another one on the same connection. */
   readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
-  /** The oldest first. A body that several responses share is counted once. */
+  /** The counted bodies, oldest first. A body that several responses share is counted once. */
   readonly #held = new Map<object, Held>();
   #bytes = 0;
 

@@ -1,4 +1,7 @@
-/** The outputs of this node's checks, which other nodes do not get, and the main thread has to ask for. */
+/**
+ * Caches the outputs of this node's checks. They are not gossiped, so the main thread has to fetch them from the
+ * engine's thread.
+ */
 
 import type { CheckOutput } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -9,23 +12,23 @@ import { within } from '../../system/within.ts';
 
 type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
-/** What is known of one service from the thread of its checks. */
+/** The outputs that were fetched for one service. */
 interface Reported {
-  /** The instance for which it was asked. */
+  /** The instance at the time of fetching. */
   readonly instance: ServiceInstance | undefined;
   readonly outputs: readonly CheckOutput[];
 }
 
-/** How old outputs may be that have not changed the status of their check. */
+/** Maximum age of cached outputs. A change of a check's status refreshes them at once. */
 const outputsAgeMsMax = 1_000;
 
 /**
- * The services whose outputs are asked for at a time though nothing has changed. Beyond that many they take turns, and
- * so get older: the engine's thread has its gossip to do.
+ * Maximum number of unchanged services whose outputs are refreshed at a time. Further services take turns, so that the
+ * engine's thread has time for gossip.
  */
 const outputsTurnMax = 64;
 
-/** How long an answer waits for outputs. Only the engine's thread is asked, which could be restarting. */
+/** How long a response waits for outputs. The engine's thread may be restarting. */
 const outputsWaitMsMax = 100;
 
 export class OwnServices {
@@ -38,7 +41,7 @@ export class OwnServices {
   readonly #changed: Set<string>;
   #asking: Promise<void> | undefined;
   #revision = 0;
-  /** By service, the revision of its last change. */
+  /** The revision of each service's last change. */
   readonly #revisions = new Map<string, number>();
 
   constructor(node: string, registry: ServiceRegistry) {
@@ -53,7 +56,7 @@ export class OwnServices {
     return reported?.outputs.find(({ name }) => name === check);
   }
 
-  /** Called with the names of the services that have changed anywhere. */
+  /** Called with the changes of all services in the cluster. */
   changed(services: ServiceChanges): void {
     for (const changes of services.values()) {
       for (const { before, now } of changes) {
@@ -65,13 +68,13 @@ export class OwnServices {
     }
   }
 
-  /** Called with the ID of a service of which a check may have reported another output with the same status. */
+  /** Called when a check of this service may have a new output, although its status is the same. */
   forgetOutputs(id: string): void {
     this.#reported.delete(id);
     this.#changed.add(id);
   }
 
-  /** Increases whenever a refresh has found other outputs. */
+  /** Increases whenever a refresh finds changed outputs. */
   get revision(): number {
     return this.#revision;
   }
@@ -82,8 +85,8 @@ export class OwnServices {
   }
 
   /**
-   * Whether the outputs are as new as an answer needs them. Asks for newer ones in time, so that this stays true while
-   * requests keep coming.
+   * Whether the cached outputs are fresh enough for a response. Starts a refresh early, so that they stay fresh under
+   * steady load.
    */
   isCurrent(): boolean {
     if (this.#isIdle) return true;
@@ -93,7 +96,7 @@ export class OwnServices {
     return true;
   }
 
-  /** Gets the outputs if those that are known may be old. Never rejects, and takes 100 ms at most. */
+  /** Fetches the outputs if the cached ones may be stale. Never rejects, and takes at most 100 ms. */
   async refresh(): Promise<void> {
     const ids = this.#toAsk();
     if (ids.length > 0) {
@@ -121,7 +124,7 @@ export class OwnServices {
     this.#revisions.delete(id);
   }
 
-  /** The services that have changed, and after a while those whose outputs are the oldest. */
+  /** The services to refresh: those that have changed, and periodically those with the oldest outputs. */
   #toAsk(): readonly string[] {
     const { own } = this.#registry;
     const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
@@ -146,7 +149,7 @@ export class OwnServices {
       try {
         const outputs = await this.#registry.outputs({ node: this.node, id });
         if (!isSame(outputs, this.#reported.get(id)?.outputs)) this.#touch(id);
-        // Deleted first, so that the map is in the order of age.
+        // Deleting first keeps the map ordered by age.
         this.#reported.delete(id);
         this.#reported.set(id, { instance, outputs });
       } catch {
@@ -158,7 +161,7 @@ export class OwnServices {
   }
 }
 
-/** Whether two lists of outputs look the same in an answer. */
+/** Whether two lists of outputs would look the same in a response. */
 function isSame(one: readonly CheckOutput[], other: readonly CheckOutput[] | undefined): boolean {
   return (
     one.length === other?.length &&

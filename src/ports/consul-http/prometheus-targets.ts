@@ -4,7 +4,7 @@ import { formatAddress } from '../../model/address.ts';
 import { isServiceName } from '../../model/service.ts';
 import type { ConsulCluster } from './cluster.ts';
 
-/** The targets for all instances that can be used and have a port, filtered by `service` and `tag` in the query. */
+/** The targets for all healthy instances that have a port, filtered by the query's `service` and `tag`. */
 export function targetsOf(query: URLSearchParams, { registry }: ConsulCluster): readonly object[] {
   const service = query.get('service');
   const tag = query.getAll('tag');

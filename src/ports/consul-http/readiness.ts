@@ -1,4 +1,6 @@
-/** Keeps a node that does not know its cluster yet from saying that a service has no instances. */
+/**
+ * Delays requests until the node knows its cluster, so that it never wrongly answers that a service has no instances.
+ */
 
 import type { IncomingMessage } from 'node:http';
 
@@ -14,7 +16,7 @@ const unready = 'Not ready: this node does not have the members and services of 
 /**
  * Waits briefly for the registry to become ready.
  *
- * @throws ConsulError 503, at which clients keep what they had
+ * @throws ConsulError 503, which makes clients keep their current data
  */
 export async function whenReady({ registry }: ConsulCluster): Promise<void> {
   if (registry.isReady) return;

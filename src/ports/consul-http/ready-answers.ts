@@ -1,7 +1,4 @@
-/**
- * Keeps answers as the bytes that are sent, for requests that are made again and again and by many clients, until
- * something in them changes.
- */
+/** Caches encoded responses until their data changes. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
@@ -13,12 +10,12 @@ import type { Indexes } from './indexes.ts';
 import type { OwnServices } from './own-services.ts';
 import { headersOf, sendReady } from './send.ts';
 
-/** What an answer was made of: as long as this is the same, so is the answer. */
+/** The versions of the data behind a response. The response is valid while they stay the same. */
 interface Basis {
-  /** That of the index on which the answer depends. */
+  /** The index key that the response depends on. */
   readonly key: string;
   readonly index: number;
-  /** Of what only this node knows of its services. */
+  /** The revision of local data that is not gossiped, such as check outputs. */
   readonly revision: number;
 }
 
@@ -29,30 +26,32 @@ interface Kept extends Basis {
 }
 
 interface Asked {
-  /** As {@link sharedUrl} returns it. */
+  /** The URL, as returned by {@link sharedUrl}. */
   readonly url: string;
   readonly key: string;
   readonly mayKeep: boolean;
 }
 
-/** The answers that are kept at most, and their size. The oldest are dropped first. */
+/** Maximum number and total size of cached responses. The oldest are dropped first. */
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Lists of members, services and checks, which change with their index only, unlike distances and the like. */
+/**
+ * The keys whose responses can be cached: lists of members, services and checks, which only change with their index.
+ */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
   readonly #indexes: Indexes;
   readonly #own: OwnServices;
   readonly #byUrl = new Map<string, Kept>();
-  /** One change may wake thousands of requests, which share one answer. */
+  /** The responses that are being built. One change may wake thousands of requests, which then share one response. */
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
   /** Different answers are made one after another, so that other clients are served in between. */
   readonly #queue = new SlicedQueue();
   #queued = 0;
   #bytes = 0;
-  /** How often a client has changed what this node knows of its services. */
+  /** How often a client has changed a local service. */
   #changes = 0;
 
   constructor(indexes: Indexes, own: OwnServices) {
@@ -60,7 +59,7 @@ export class ReadyAnswers {
     this.#own = own;
   }
 
-  /** Answers a request at once if the answer to its URL is kept and still true. Returns the body that it sent. */
+  /** Answers a request at once if a valid response is cached. Returns the body that it sent, or `undefined`. */
   serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
     const kept = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
     if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return undefined;
@@ -68,14 +67,14 @@ export class ReadyAnswers {
     return kept.body;
   }
 
-  /** Returns the answer to a request. `make` makes it, unless it is kept or being made for another request. */
+  /** Returns the response to a request. Calls `make` only if the response is neither cached nor being built. */
   async get(asked: Asked, make: (index: number) => Promise<Answer>): Promise<Answer> {
     const { url, key } = asked;
     const known = [this.#byUrl.get(url), this.#making.get(url)].find(
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
-    // These are read before the answer, so that a change in between makes the next answer another one.
+    // Read the versions before building the response. A change in between then invalidates the response.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
@@ -88,7 +87,7 @@ export class ReadyAnswers {
     }
   }
 
-  /** Drops all answers, because a client has changed something of the services of this node. */
+  /** Clears the cache after a client has changed a local service. */
   clear(): void {
     this.#changes += 1;
     this.#byUrl.clear();
@@ -121,7 +120,7 @@ export class ReadyAnswers {
     }
   }
 
-  /** Both counters only increase, so that their sum is the same only if both are. */
+  /** Both counters only increase, so their sum changes whenever either of them does. */
   get #revision(): number {
     return this.#own.revision + this.#changes;
   }
@@ -141,14 +140,14 @@ function* afterYield<T>(run: () => T): Generator<void, T, void> {
   return run();
 }
 
-/** The answer with its body as bytes, which all responses send without a copy. */
+/** Encodes the body once, so that all responses can send it without copying. */
 function withBytes(answer: Answer): Answer {
   const { status, body, headers } = answer;
   if (typeof body !== 'string') return answer;
   return new Answer(status, new ReadyBody(Buffer.from(body)), headers);
 }
 
-/** The URL without the parameters that say who asks and how long to wait, so that all clients get the same answer. */
+/** Removes `index`, `wait` and `token` from a URL. They do not affect the body, so clients can share one response. */
 export function sharedUrl(url: string): string {
   const start = url.indexOf('?');
   if (start === -1) return url;

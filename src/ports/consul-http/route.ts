@@ -1,28 +1,31 @@
-/** The end points of Consul's HTTP API, of two kinds: those that answer at once, and those that can be waited for. */
+/** The two kinds of endpoints: those that answer at once, and those that support blocking queries. */
 
 import type { ConsulCluster } from './cluster.ts';
 import type { ApiRequest } from './consul-request.ts';
 
-/** An end point that answers at once: information about the agent itself, and commands to it. */
+/** An endpoint that answers at once: information about the agent itself, and commands to it. */
 export interface AgentRoute {
   readonly method: 'GET' | 'PUT';
   /** Whether the answer would be wrong before the node knows its cluster. */
   readonly needsCluster?: boolean;
   /**
-   * `rest` is the path below the route. The result is an {@link Answer}, or is sent as JSON; `undefined` as an
+   * `rest` is the path below the route. A result that is not an {@link Answer} is sent as JSON. `undefined` gives an
    * empty body.
    */
   run(request: ApiRequest, cluster: ConsulCluster, rest: string): Promise<unknown>;
 }
 
 /**
- * An end point that supports blocking queries: its answer has an index, with which the client waits for the
- * next change.
+ * An endpoint that supports blocking queries. Its response has an index, which the client uses to wait for the next
+ * change.
  */
 export interface Readable {
-  /** The key of the index on which the answer depends: only its changes wake waiting requests. */
+  /** The index key that the response depends on. Only changes of this key wake waiting requests. */
   readonly key: string;
-  /** Returns the index for clients, if it is not that of the key. They wait while it equals theirs. */
+  /**
+   * Returns a custom index to show to clients instead of the key's index. A client waits while its index equals this
+   * one.
+   */
   readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */
   read(): unknown;

@@ -1,4 +1,4 @@
-/** Writes responses: compressed if the client accepts it, or line by line as they arise. */
+/** Writes responses. A complete body is compressed if the client accepts gzip, and an observable is streamed. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
@@ -37,7 +37,7 @@ export async function send(
   } else stream(body, response);
 }
 
-/** Sends an answer that was sent before. `headers`: names and values in turn. */
+/** Sends an encoded body. `headers` is a flat array of names and values. */
 export function sendReady(
   body: ReadyBody,
   headers: readonly string[],
@@ -74,17 +74,17 @@ export function headersOf(headers: Answer['headers']): readonly (readonly [strin
   return [
     ...Object.entries(headers).map(([name, value]) => [name, headerText(value)] as const),
     ['Vary', 'Accept-Encoding'],
-    // Texts may have been written by others: no browser may take them for a page.
+    // A body may contain untrusted text, so browsers must never treat it as HTML.
     ['X-Content-Type-Options', 'nosniff'],
   ];
 }
 
-/** The value of a header, which may be text of others. */
+/** Makes untrusted text safe for use as a header value. */
 function headerText(value: string): string {
   return value.replaceAll(/[^ -~]/g, '?');
 }
 
-/** Whether an `Accept-Encoding` allows gzip: it may name it in order to refuse it (`gzip;q=0`). */
+/** Whether an `Accept-Encoding` header allows gzip. Note that `gzip;q=0` forbids it. */
 export function takesGzip(accepted = ''): boolean {
   return /(?:^|,)\s*gzip\s*(?:$|,|;(?!\s*q=0(?:\.0*)?\s*(?:$|,)))/i.test(accepted);
 }

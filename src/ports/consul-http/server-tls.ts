@@ -5,14 +5,14 @@ import type { Pem } from '../../registry/check-input.ts';
 import { parseTls } from '../../registry/tls-input.ts';
 
 export interface ServerTlsOptions {
-  /** The certificate, followed by those between it and the root. */
+  /** The server's certificate, followed by any intermediate certificates. */
   readonly cert: Pem;
   readonly key: Pem;
-  /** Clients need a certificate of this authority. Default: they need none. */
+  /** If set, clients must present a certificate signed by this authority. */
   readonly ca?: Pem;
 }
 
-/** Checked certificates, as texts. */
+/** Validated certificates as PEM strings. */
 export interface ServerTls {
   readonly cert: string;
   readonly key: string;

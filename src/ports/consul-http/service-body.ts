@@ -50,9 +50,9 @@ const serviceFields: readonly string[] = [
 ];
 
 /**
- * A service as `agent/service/register` and configuration files have it.
+ * Converts a service definition from `agent/service/register` or a configuration file.
  *
- * @throws ConsulError 400, with Consul's text if it has one
+ * @throws ConsulError 400, with Consul's message if there is one
  */
 export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedService {
   const fields = fieldsOf(value, serviceFields);
@@ -85,7 +85,7 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
   };
 }
 
-/** `Connect: { SidecarService: {} }` is the one empty object that asks for something. */
+/** Empty objects normally count as unset, but `Connect: { SidecarService: {} }` requests a sidecar. */
 function asksForSidecar(definition: unknown): boolean {
   const at = (value: unknown, name: string): unknown =>
     Object.entries(isObject(value) ? value : {}).find(([key]) => fieldName(key) === name)?.[1];

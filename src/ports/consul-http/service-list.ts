@@ -1,4 +1,4 @@
-/** Tells when the list of `catalog/services` changes, without looking at all instances at each change. */
+/** Detects changes of the list `catalog/services`, without scanning all instances after each change. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -8,13 +8,13 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 
 interface Shown {
   readonly tags: readonly string[];
-  /** How its name was written so far. The list has an entry for each spelling. */
+  /** The spellings of the service's name, which differ in case. The list has an entry for each. */
   readonly spellings: Set<string>;
 }
 
 export class ServiceList {
   readonly #registry: ServiceRegistry;
-  /** By {@link nameKey}. */
+  /** The listed services, by {@link nameKey}. */
   readonly #shown = new Map<string, Shown>();
 
   constructor(registry: ServiceRegistry) {
@@ -25,7 +25,7 @@ export class ServiceList {
     }
   }
 
-  /** Notes the changes of one service, and returns whether the list may be another one now. */
+  /** Records the changes of one service, and returns whether the list may have changed. */
   isChangedBy(key: string, changes: readonly InstanceChange[]): boolean {
     const before = this.#shown.get(key);
     const tags = this.#registry.tagsOf(key);
@@ -37,7 +37,7 @@ export class ServiceList {
   }
 }
 
-/** Whether the list shows something of a change. */
+/** Whether a change affects a field that the list shows. */
 function isListed({ before, now }: InstanceChange): boolean {
   return before?.service !== now?.service || !isDeepStrictEqual(before?.tags, now?.tags);
 }

@@ -1,6 +1,5 @@
 /**
- * Members and services in the JSON format of Consul. The fields have the same order as in Consul, since
- * people compare the texts.
+ * Members and services in Consul's JSON format. The fields are in Consul's order, so that outputs are easy to compare.
  */
 
 import { createHash } from 'node:crypto';
@@ -14,19 +13,19 @@ import type { OwnServices } from './own-services.ts';
 
 export interface ShapeContext {
   readonly datacenter: string;
-  /** The member of an instance; `undefined` if it is no longer one. */
+  /** Looks up the member of an instance; `undefined` if that member is gone. */
   readonly member: (name: string) => Member | undefined;
   /** The checks and the maintenance of a node itself; `undefined` if it has neither. */
   readonly nodeRecord: (name: string) => ServiceInstance | undefined;
   /** Whether services of a failed member are kept, because it restarts or the registry is frozen. */
   readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
-  /** The index at which an instance was first seen as it is now. */
+  /** The index at which the current version of an instance was first seen. */
   readonly indexOf: (instance: ServiceInstance) => number;
   readonly own: OwnServices;
 }
 
-/** Clients derive from the version which features they may use. */
+/** Clients use the version to decide which features they may use. */
 export const consulVersion = '1.8.7';
 
 const statusNumbers: Readonly<Record<MemberStatus, number>> = {
@@ -38,8 +37,8 @@ const statusNumbers: Readonly<Record<MemberStatus, number>> = {
 };
 
 /**
- * A member in the format of `agent/members`. By some of its tags, Consul's clients know what kind of agent it
- * is: all have those of a Consul agent that is no server, unless they have their own.
+ * A member in the format of `agent/members`. Consul's clients read the kind of agent from certain tags, so these
+ * default to the values of a Consul client agent.
  */
 export function memberShape(member: Member, datacenter: string): object {
   const { name, ip, port, tags, status, versions } = member;
@@ -69,7 +68,7 @@ export function memberShape(member: Member, datacenter: string): object {
   };
 }
 
-/** The ID of a node: its tag `id`, or else a UUID that is derived from its name, and so is the same everywhere. */
+/** The ID of a node: its tag `id`, or else a UUID derived from its name. Every agent computes the same ID. */
 export function nodeId({ name, tags }: Pick<Member, 'name' | 'tags'>): string {
   const own = tags.get('id') ?? '';
   if (/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(own)) return own;
@@ -90,12 +89,12 @@ function addressesOf(member: Member): Readonly<Record<string, string>> {
     : { lan: ip, lan_ipv4: ip, wan: ip, wan_ipv4: ip };
 }
 
-/** The metadata of a node: its tags, and the one that each node has in Consul. */
+/** The metadata of a node: its tags, plus the entry that Consul gives every node. */
 export function metaOf(tags: Tags): Readonly<Record<string, string>> {
   return { 'consul-network-segment': '', ...ownTags(tags) };
 }
 
-/** The tags of a member without that of its registry, which would be another one after each restart. */
+/** The tags of a member, without the registry's internal tag, which changes with each restart. */
 function ownTags(tags: Tags): Readonly<Record<string, string>> {
   return Object.fromEntries([...tags].filter(([key]) => key !== registryTag));
 }

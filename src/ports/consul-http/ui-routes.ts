@@ -1,4 +1,4 @@
-/** The end points `internal/ui/…` of Consul's own web interface: summaries of services and nodes. */
+/** The endpoints `internal/ui/…` of Consul's own web interface: summaries of services and nodes. */
 
 import type { Member } from '../../model/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -53,7 +53,10 @@ export const uiRoutes: Routes<ReadRoute> = {
   }),
 };
 
-/** What no member has. Without this answer, Consul's web interface would not show a service or a node at all. */
+/**
+ * An empty list, for features that Folkmoot lacks. Consul's web interface needs this response to show a service or a
+ * node.
+ */
 function none(): ReturnType<ReadRoute> {
   return { key: 'none', read: () => [] };
 }
@@ -86,7 +89,9 @@ function summaryOf(name: string, entries: readonly ReturnType<typeof entryOf>[])
   };
 }
 
-/** A member with its services and all checks. Here Consul has `null` for no tags. */
+/**
+ * A member with its services and all checks. On this endpoint, Consul returns `null` instead of an empty array of tags.
+ */
 function nodeInfo(member: Member, instances: readonly ServiceInstance[], cluster: ConsulCluster) {
   const { context } = cluster;
   const { ID, Node, Address, TaggedAddresses, Meta } = nodeShape(member, context);

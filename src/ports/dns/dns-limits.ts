@@ -2,8 +2,8 @@
 
 export interface DnsLimits {
   /**
-   * Maximum size of a response by UDP, even if the client accepts more. A larger response is truncated, and
-   * tells the client to ask by TCP.
+   * Maximum size of a UDP response, even if the client accepts more. A larger response is truncated, which tells the
+   * client to use TCP.
    */
   readonly udpBytesMax: number;
   /** Maximum number of TCP connections at one time. */
@@ -18,10 +18,10 @@ export const dnsLimits: DnsLimits = {
   idleMs: 10_000,
 };
 
-/** How long a query waits for a node that does not know its cluster yet: less than resolvers wait for a response. */
+/** How long a query waits for the node to become ready. This is shorter than the timeout of resolvers. */
 export const readyMsMax = 900;
 
-/** Maximum number of queries that wait for that. Further ones get SERVFAIL at once. */
+/** Maximum number of queries that wait for the node to become ready. Further queries get SERVFAIL at once. */
 export const unreadyQueriesMax = 1_024;
 
 /** Maximum size of a query. A name has at most 255 bytes; the rest is room for EDNS options, such as padding. */
@@ -35,5 +35,5 @@ export const dnsPort = 8_600;
 
 export const dnsDefaults = { domains: ['folkmoot'], datacenter: 'dc1', ttlSeconds: 1 } as const;
 
-/** How long an answer may be remembered at most: a day. */
+/** Maximum TTL of an answer: one day. */
 export const ttlSecondsMax = 86_400;

@@ -8,16 +8,16 @@ export type Target =
       readonly kind: 'service';
       readonly service: string;
       readonly tag: string | undefined;
-      /** Whether the tag may also be meant as a protocol, so that it only counts if some instance has it. */
+      /** Whether the tag could also be a protocol, such as `udp`. If no instance has such a tag, it is ignored. */
       readonly isTagOptional?: boolean;
-      /** A zone, or the name of the datacenter, which stands for all zones. */
+      /** A zone, or the name of the datacenter, which means all zones. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */
   | { readonly kind: 'node'; readonly name: string; readonly where: string | undefined }
   /**
-   * An IP address in hexadecimal digits. SRV records point to such a name if an instance does not have the
-   * address of its member.
+   * An IP address in hexadecimal. An SRV record points to such a name if the instance has a different address than its
+   * member.
    */
   | { readonly kind: 'address'; readonly ip: string; readonly where: string | undefined }
   /** The name server. */
@@ -28,7 +28,7 @@ export type Target =
 
 export type ServiceTarget = Extract<Target, { readonly kind: 'service' }>;
 
-/** Characters of a DNS name, without its final dot. */
+/** Maximum length of a DNS name, without its final dot. */
 const nameLengthMax = 253;
 
 const nothing: Target = { kind: 'nothing' };
@@ -38,7 +38,7 @@ export function targetOf(name: string): Target {
   if (name === 'ns') return { kind: 'server' };
   const labels = name.split('.');
   const last = labels.length - 1;
-  // The last label is the kind of the name, or a zone or datacenter, and then the label before it is the kind.
+  // The kind (`service`, `node` or `addr`) is either the last label, or is followed by a zone or datacenter.
   const places = [
     { at: last, where: undefined },
     { at: last - 1, where: labels[last] },
@@ -100,7 +100,7 @@ export function reversedIp(name: string): string | undefined {
   return ipFromBytes(Buffer.from(ipv6.replaceAll('.', '').split('').toReversed().join(''), 'hex'));
 }
 
-/** Whether a text can be a name in DNS as it is. */
+/** Whether a string is a valid DNS name without any escaping. */
 export function isDnsName(name: string): boolean {
   return name.length <= nameLengthMax && /^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name);
 }

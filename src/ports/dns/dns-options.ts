@@ -6,11 +6,11 @@ import { dnsDefaults, ttlSecondsMax } from './dns-limits.ts';
 import type { ZoneOptions } from './zone.ts';
 
 export interface DnsZoneOptions {
-  /** The domains in which names end, such as `consul`. Default: `['folkmoot']`. */
+  /** The domains that the server answers for, such as `consul`. Default `['folkmoot']`. */
   readonly domains?: readonly string[];
   /**
-   * The name of the datacenter, which stands for the whole cluster for clients of Consul, as in
-   * `web.service.dc1.consul`. Any other label in its position is a zone. Default `dc1`.
+   * The name that Consul's clients use for the whole cluster, as in `web.service.dc1.consul`. Any other label in that
+   * position selects a zone. Default `dc1`.
    */
   readonly datacenter?: string;
   /** How long resolvers may cache an answer, in seconds. Default 1. */

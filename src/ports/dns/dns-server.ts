@@ -28,11 +28,11 @@ export interface DnsStats {
   readonly queries: number;
   /** Messages that are not a DNS query. */
   readonly unreadable: number;
-  /** Connections that were refused because there were `connectionsMax` already. */
+  /** Connections that were refused at `connectionsMax`, or for lack of file descriptors. */
   readonly refused: number;
 }
 
-/** Answers a question, usually at once. A promise must not reject. */
+/** Answers a question, usually synchronously. If it returns a promise, the promise must not reject. */
 type Answering = (question: DnsQuestion) => DnsAnswer | Promise<DnsAnswer>;
 
 export class DnsServer implements AsyncDisposable {
@@ -105,7 +105,8 @@ export class DnsServer implements AsyncDisposable {
     const isIpv6 = address.ip.includes(':');
     const socket = createSocket({
       type: isIpv6 ? 'udp6' : 'udp4',
-      // Responses go to addresses only. Without this, Node would put each off until it has looked that up.
+      // Responses always go to IP addresses. Without this function, Node.js would delay each one for an asynchronous
+      // look-up.
       lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
     });
     socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));
@@ -144,7 +145,7 @@ export class DnsServer implements AsyncDisposable {
       return;
     }
     this.#connections.add(socket);
-    // Only a complete query restarts it, so that a client cannot keep its place by sending single bytes.
+    // Only a complete query restarts this timer, so a client cannot keep its connection by sending single bytes.
     const idle = setTimeout(() => socket.destroy(), this.#limits.idleMs);
     socket.once('close', () => {
       clearTimeout(idle);

@@ -28,7 +28,7 @@ export async function serveDns(node: FolkmootNode, options: DnsOptions = {}): Pr
   const { listen = `127.0.0.1:${dnsPort}`, ...zone } = options;
   const address = parseSocketAddress('listen', listen, { ip: '127.0.0.1', port: dnsPort });
   const resolved = resolveZone(zone);
-  // The registry comes first: until it is open, every service would be answered as missing.
+  // Open the registry first. Otherwise the server would answer that no service exists.
   const hasRegistry = internalsOf(node).openRegistry !== undefined;
   const opened = hasRegistry ? undefined : await createRegistry(node);
   try {

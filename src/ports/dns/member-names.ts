@@ -3,10 +3,10 @@
 import type { Member } from '../../model/member.ts';
 
 export class MemberNames {
-  /** The list from which this was made. */
+  /** The array that this index was built from. */
   readonly members: readonly Member[];
   readonly #byName = new Map<string, Member>();
-  /** `example.com` and `com` for a member `db.example.com`. */
+  /** The parent domains of all member names: `example.com` and `com` for a member `db.example.com`. */
   readonly #parents = new Set<string>();
 
   constructor(members: readonly Member[]) {
@@ -22,7 +22,7 @@ export class MemberNames {
     return this.#byName.get(name.toLowerCase());
   }
 
-  /** Whether the name of some member ends in this one. */
+  /** Whether `name` is a parent domain of some member's name. */
   isParent(name: string): boolean {
     return this.#parents.has(name);
   }

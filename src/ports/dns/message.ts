@@ -1,9 +1,9 @@
-/** The parts of DNS queries and responses that a server of members and services needs. */
+/** The types of DNS queries, answers and records that this server uses. */
 
 import { unmapIp } from '../../model/address.ts';
 import type { Random } from '../../model/random.ts';
 
-/** Record types by their numbers. */
+/** The numeric codes of record types. */
 export const recordTypes = {
   A: 1,
   NS: 2,
@@ -17,7 +17,7 @@ export const recordTypes = {
   ANY: 255,
 } as const;
 
-/** Response codes by their numbers. */
+/** The numeric values of response codes. */
 export const rcodes = {
   NOERROR: 0,
   FORMERR: 1,
@@ -30,7 +30,7 @@ export const rcodes = {
 
 export type Rcode = keyof typeof rcodes;
 
-/** The class of the internet, the only one for which this server has records. */
+/** The class IN (Internet). This server has no records of other classes. */
 export const classIn = 1;
 
 /** A DNS record. Names have no dot at the end. */
@@ -53,7 +53,7 @@ export type DnsRecord = { readonly name: string; readonly ttl: number } & (
       readonly refresh: number;
       readonly retry: number;
       readonly expire: number;
-      /** How long resolvers may cache that a name or record does not exist, in seconds. */
+      /** How long resolvers may cache a negative answer, in seconds. */
       readonly minimum: number;
     }
 );
@@ -81,22 +81,22 @@ export interface DnsQuery {
     | {
         readonly version: number;
         readonly udpBytesMax: number;
-        /** Whether the client can take records of DNSSEC. There are none, but the response repeats the flag. */
+        /** Whether the client accepts DNSSEC records. This server has none, but its response repeats the flag. */
         readonly isDnssecOk: boolean;
       }
     | undefined;
 }
 
-/** Answers and additional records as bytes. */
+/** Answer records and additional records that are already encoded. */
 export interface ReadyRecords {
-  /** The size of all of them. */
+  /** The total size of the records. */
   readonly bytes: number;
-  /** Writes as many as fit, from `start` to `bytesMax`. */
+  /** Writes as many records as fit between the offsets `start` and `bytesMax`. */
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled;
 }
 
 export interface Filled {
-  /** The end of the last record. */
+  /** The offset after the last record. */
   readonly end: number;
   readonly answers: number;
   readonly additionals: number;
@@ -112,7 +112,7 @@ export interface DnsAnswer {
   readonly authorities: readonly DnsRecord[];
   /** Records that save the client further queries; left out if there is no room. */
   readonly additionals: readonly DnsRecord[];
-  /** The answers and additional records as bytes, which are sent in another order each time. */
+  /** The same answers and additional records, already encoded. Each response shuffles them. */
   readonly ready?: ReadyRecords;
 }
 
@@ -121,7 +121,7 @@ export function refusal(rcode: Rcode): DnsAnswer {
   return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
 }
 
-/** The owner of records, and how long they are valid. */
+/** The owner name and TTL of a record. */
 export type Named = Pick<DnsRecord, 'name' | 'ttl'>;
 
 /** The A or AAAA record of an address. */

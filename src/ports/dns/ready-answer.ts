@@ -1,6 +1,6 @@
 /**
- * The answer about a service, whose records are encoded once and sent many times, each time in another order. A record
- * that names its owner by a pointer to the question is the same in all responses.
+ * The encoded answer for a service, which can be sent many times in random order. Each record refers to its name by a
+ * pointer to the question, so its bytes are the same in every response.
  */
 
 import { randomInteger } from '../../model/random.ts';
@@ -12,21 +12,24 @@ const none: readonly Uint8Array[] = [];
 
 interface ReadyRecord {
   readonly bytes: Uint8Array;
-  /** The addresses of its target, without their owner; several records may share them. */
+  /** The address records of an SRV record's target, without their owner name. Several records may share them. */
   readonly additionals: readonly Uint8Array[];
 }
 
-/** Where the target of an SRV record is: after the pointer to its owner, ten bytes, and three numbers. */
+/**
+ * The offset of the target in an SRV record: 2 bytes of name pointer, 10 of fixed fields, and 6 of priority, weight and
+ * port.
+ */
 const srvTargetAt = 18;
 const recordBytesMax = 1_024;
 
 export class ReadyAnswer implements ReadyRecords {
-  /** The preferred first. Within a group, the order changes with each response. */
+  /** The records grouped by rank, the preferred group first. Each response shuffles the records within a group. */
   readonly #groups: readonly ReadyRecord[][];
   /** The size of all records. */
   readonly bytes: number;
 
-  /** `rankOf`: equal for neighbours that are in no order. */
+  /** Records for which `rankOf` returns the same number form one group. */
   constructor(
     { answers, additionals }: Pick<DnsAnswer, 'answers' | 'additionals'>,
     rankOf: (record: DnsRecord) => number,
@@ -89,7 +92,9 @@ export class ReadyAnswer implements ReadyRecords {
   }
 }
 
-/** Moves one of the records from `index` on to there, so that only those that are sent are drawn. */
+/**
+ * One step of a Fisher-Yates shuffle. Shuffling step by step avoids work for records that do not fit in the response.
+ */
 function draw(group: ReadyRecord[], index: number, random: Random): ReadyRecord {
   const other = index + randomInteger(random, group.length - index);
   const record = group[other] as ReadyRecord;
@@ -98,7 +103,7 @@ function draw(group: ReadyRecord[], index: number, random: Random): ReadyRecord 
   return record;
 }
 
-/** A record whose owner is a pointer to the question. */
+/** Encodes a record, with a pointer to the question as its owner name. */
 function encode(record: DnsRecord): Uint8Array {
   const writer = new ResponseWriter(recordBytesMax);
   writer.point(record.name, headerBytes);

@@ -15,7 +15,7 @@ const ownUdpBytes = 1232;
 
 export class ResponseWriter {
   readonly #buffer: Buffer;
-  /** The offset at which records must have ended. */
+  /** No record may extend beyond this offset. */
   readonly #bytesMax: number;
   /** The offsets of the names that were written so far, and of their parent domains. */
   readonly #names = new Map<string, number>();
@@ -43,25 +43,25 @@ export class ResponseWriter {
     this.#at += bytes.length;
   }
 
-  /** Writes a question to which no later name points. */
+  /** Writes the question without registering its name for compression. */
   plainQuestion(bytes: Uint8Array): void {
     this.#buffer.set(bytes, this.#at);
     this.#at += bytes.length;
   }
 
-  /** Lets another function write records, from `at` on. */
+  /** Lets `write` put records directly into the buffer, starting at the current offset. */
   fill(write: (buffer: Buffer, at: number, bytesMax: number) => Filled): Filled {
     const filled = write(this.#buffer, this.#at, this.#bytesMax);
     this.#at = filled.end;
     return filled;
   }
 
-  /** Lets records point to this name, which another part of the response has at `at`. */
+  /** Registers a name for compression. The response contains it at the offset `at`. */
   point(name: string, at: number): void {
     this.#names.set(name, at);
   }
 
-  /** What was written after the header. */
+  /** The bytes written so far, without the header. */
   get written(): Uint8Array {
     return this.#buffer.subarray(headerBytes, this.#at);
   }

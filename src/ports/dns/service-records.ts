@@ -13,7 +13,7 @@ import type { DnsRecord, Named } from './message.ts';
 export interface Found {
   readonly records: readonly DnsRecord[];
   readonly additionals?: readonly DnsRecord[];
-  /** Of records in order of preference: those of the same rank are sent in any order. */
+  /** The rank of each record, the preferred records first. Records of the same rank are sent in random order. */
   readonly ranks?: ReadonlyMap<DnsRecord, number>;
 }
 
@@ -49,7 +49,7 @@ export function addressRecords(
 export function srvRecords(instances: readonly ServiceInstance[], setting: RecordSetting): Found {
   const { named } = setting;
   const reachable = instances.filter(({ port }) => port !== 0);
-  // Weights are whole numbers in DNS, so fractions are scaled up.
+  // SRV weights are integers, so fractional weights are scaled up.
   const scale = reachable.every((instance) => Number.isInteger(weightOf(instance))) ? 1 : 100;
   const ranks = new Map<DnsRecord, number>();
   const additionals = new Map<string, DnsRecord>();
@@ -68,20 +68,20 @@ export function srvRecords(instances: readonly ServiceInstance[], setting: Recor
   return { records: [...ranks.keys()], ranks, additionals: [...additionals.values()] };
 }
 
-/** Only a warning weight can be 0, by which an instance sheds all its load. */
+/** The weight is at least 1, unless the instance has a warning weight of 0 in order to shed all load. */
 function srvWeight(instance: ServiceInstance, scale: number): number {
   if (instance.status === 'warning' && instance.warningWeight === 0) return 0;
   return Math.min(weightMax, Math.max(1, Math.round(weightOf(instance) * scale)));
 }
 
-/** One address of each family at most. */
+/** Returns at most one IPv4 and one IPv6 address. */
 function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly string[] {
   const own = parseIp(hostOf(instance, setting));
   const ips = [...(own === undefined ? [] : [unmapIp(own)]), ...taggedIps(instance)];
   return [...new Map(ips.map((ip) => [ip.includes(':'), ip])).values()];
 }
 
-/** As in Consul, these take the place of the address of an instance, and SRV prefers the last. */
+/** As in Consul, these tagged addresses override the address of an instance. SRV records use the last one. */
 function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
   return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {
     const ip = parseIp(taggedAddresses[tag]?.address ?? '');
@@ -89,13 +89,13 @@ function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[]
   });
 }
 
-/** The address of an instance; that of its member if it is the requested name itself, which would be a loop. */
+/** The address of an instance. If that is the very name being queried, returns the member's address to avoid a loop. */
 function hostOf({ address, node }: ServiceInstance, { named, members }: RecordSetting): string {
   const host = address.endsWith('.') ? address.slice(0, -1) : address;
   return host.toLowerCase() === named.name.toLowerCase() ? (members.get(node)?.ip ?? '') : host;
 }
 
-/** The name to which an SRV record points: that of the member, if that has the same address. */
+/** The target of an SRV record: the member's name if the member has this IP address, otherwise a name below `addr`. */
 function nameOfIp(ip: string, node: string, { domain, members }: RecordSetting): string {
   const member = members.get(node);
   const name = `${node}.node.${domain}`;

@@ -1,11 +1,11 @@
-/** Keeps a node that does not know its cluster yet from saying that a name does not exist. */
+/** Delays queries until the node knows its cluster, so that it never wrongly answers that a name does not exist. */
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { readyMsMax, unreadyQueriesMax } from './dns-limits.ts';
 import { refusal } from './message.ts';
 import type { DnsAnswer, DnsQuestion } from './message.ts';
 
-/** Lets questions wait briefly until their source is ready. They get SERVFAIL if it is not. */
+/** Lets questions wait briefly for `source` to become ready. After the timeout they get SERVFAIL. */
 export function whenReady(
   source: () => Pick<FolkmootNode, 'isReady' | 'ready'>,
   answer: (question: DnsQuestion) => DnsAnswer,
@@ -24,7 +24,7 @@ export function whenReady(
   };
   return (question) => {
     const found = answer(question);
-    // Other domains are refused whatever the cluster has.
+    // A query for a foreign domain does not need to wait.
     if (source().isReady || found.rcode === 'REFUSED') return found;
     return waiting < unreadyQueriesMax ? later(question) : refusal('SERVFAIL');
   };

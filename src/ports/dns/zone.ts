@@ -14,12 +14,9 @@ import { addressRecords, srvRecords } from './service-records.ts';
 import type { Found } from './service-records.ts';
 
 export interface ZoneOptions {
-  /** The domains in which names end, in lower case, such as `folkmoot` and `consul`. */
+  /** The domains to answer for, in lower case, such as `folkmoot` and `consul`. */
   readonly domains: readonly string[];
-  /**
-   * The name of the datacenter: in the position of a zone, it stands for the whole cluster, as in
-   * `web.service.dc1.consul`.
-   */
+  /** The label that selects the whole cluster instead of one zone, as in `web.service.dc1.consul`. */
   readonly datacenter: string;
   /** How long resolvers may cache an answer, in seconds. */
   readonly ttl: number;
@@ -28,12 +25,12 @@ export interface ZoneOptions {
 /** The state from which a query is answered. */
 export interface ZoneSource {
   readonly self: Member;
-  /** All members. The same array until one changes. */
+  /** All members. The array is replaced only when a member changes. */
   readonly members: readonly Member[];
   readonly resolve: Registry['resolve'];
   /** The names of all services. */
   readonly services: () => Iterable<string>;
-  /** All instances of a service in any state. The same array until one changes. */
+  /** All instances of a service, healthy or not. The array is replaced only when an instance changes. */
   readonly listed: (service: string) => readonly ServiceInstance[];
   /** Milliseconds since the Unix epoch. */
   readonly now: number;
@@ -47,11 +44,11 @@ const followedTypes: ReadonlySet<number> = new Set([
   recordTypes.ANY,
 ]);
 
-/** How many answers about services are kept, and the size of their records. Beyond that all are dropped. */
+/** Maximum number and total size of cached answers. At either limit, the whole cache is cleared. */
 const keptMax = 1_024;
 const keptBytesMax = 4 * 1024 * 1024;
 
-/** An answer about a service, and what it was made of. */
+/** A cached answer, and the data that it was built from. */
 interface Kept {
   readonly service: string;
   readonly instances: readonly ServiceInstance[];
@@ -65,13 +62,13 @@ interface Asked {
   readonly source: ZoneSource;
 }
 
-/** A name without records that has other names below it: NXDOMAIN would deny these, too (RFC 8020). */
+/** The result for a name that has no records but has subdomains. NXDOMAIN would deny the subdomains too (RFC 8020). */
 const parent: Found = { records: [] };
 
 export class Zone {
   readonly #options: ZoneOptions;
   #members = new MemberNames([]);
-  /** By type and name of the question. */
+  /** The cached answers, by the type and name of the question. */
   readonly #kept = new Map<string, Kept>();
   #keptBytes = 0;
 
@@ -106,12 +103,15 @@ export class Zone {
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
     const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
-    // An answer that depends on other names would be outdated unnoticed.
+    // An answer that depends on other names is not cached, because the cache would not notice when they change.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
     return made;
   }
 
-  /** Appends the records to which a CNAME leads within the own domains: stub resolvers do not ask again. */
+  /**
+   * Follows CNAME records within this server's domains and appends the results, because stub resolvers do not follow
+   * them.
+   */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
     const chain = [...records];
@@ -125,7 +125,7 @@ export class Zone {
     return chain;
   }
 
-  /** The addresses of those SRV targets that are host names in the own domains; `undefined` if none is. */
+  /** The address records of SRV targets that are in this server's domains; `undefined` if there are no such targets. */
   #addressesOfTargets(
     records: readonly DnsRecord[],
     known: readonly DnsRecord[],
@@ -206,7 +206,7 @@ export class Zone {
     return records(instances, { named, domain, members: this.#membersOf(source) });
   }
 
-  /** Whether a name is the end of another: `b.web.service` of `a.b.web.service`, `_v1.service` of `_web._v1.service`. */
+  /** Whether a name has subdomains. For example, `b.web.service` is the parent of `a.b.web.service`. */
   #isParent(
     { service, tag, where }: ServiceTarget,
     instances: readonly ServiceInstance[],
@@ -274,7 +274,7 @@ export class Zone {
     return this.#isHere(where) || zone.toLowerCase() === where;
   }
 
-  /** The longest domain in which the name ends, since one domain may contain another. */
+  /** The longest configured domain that the name ends in. One domain may be a subdomain of another. */
   #domainOf(name: string): string | undefined {
     const around = this.#options.domains.filter((one) => name === one || name.endsWith(`.${one}`));
     return around.toSorted((a, b) => b.length - a.length)[0];
@@ -303,7 +303,7 @@ function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean)
   return [...source.services()].some((name) => source.listed(name).some(test));
 }
 
-/** The names of who has an address: a member, or else the services with this address. */
+/** The names for a reverse look-up: the member with this address, or else the services with this address. */
 function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
   const { members, services, listed } = source;
   const ofMember = members

@@ -1,4 +1,6 @@
-/** The public exports of `folkmoot/observer`: members and services, for a program that is no member. */
+/**
+ * The public exports of `folkmoot/observer`, which lets a program see members and services without joining the cluster.
+ */
 
 export { createObserver } from './observer.ts';
 

@@ -1,4 +1,4 @@
-/** The registry of an observer: the reading parts of a member's registry, on a copy of its catalogue. */
+/** The read-only registry of an observer. It works on a copy of a member's catalogue. */
 
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -14,7 +14,7 @@ import { TypedInstances } from '../../registry/typed-instances.ts';
 import type { ObserverLink } from './observer-link.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 
-/** What can be read of a registry. All clients take it. */
+/** The read-only part of a registry. Every service client accepts it. */
 export type ObservedRegistry = Pick<
   Registry,
   | 'isReady'
@@ -31,7 +31,7 @@ export type ObservedRegistry = Pick<
   | 'freeze$'
 >;
 
-/** An observer measures no round trips: `near` is as good as random. */
+/** An observer has no coordinates, so the option `near` has no useful effect. */
 const nowhere: CoordinateView = new Map();
 
 export function observedRegistry(
@@ -81,7 +81,7 @@ export function observedRegistry(
   });
 }
 
-/** JavaScript programs can call the methods that the type leaves out. */
+/** Stands in for the methods that the type omits, because JavaScript programs can still call them. */
 function refuse(): never {
   const message =
     "An observer's registry only finds services. For all else, create a node and its registry.";

@@ -1,4 +1,4 @@
-/** An observer's connection: follows one member, and the next one when that is lost. */
+/** The connection of an observer. It follows one member, and switches to the next member when that one is lost. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
@@ -21,7 +21,7 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 const openMsMax = 60_000;
 
 export class ObserverLink {
-  /** The name of the member that is followed; `undefined` while none answers. */
+  /** The name of the member being followed; `undefined` while no member answers. */
   readonly source = new BehaviorSubject<string | undefined>(undefined);
   readonly #options: ResolvedObserverOptions;
   readonly #apply: (observation: Observation) => void;
@@ -36,8 +36,8 @@ export class ObserverLink {
   }
 
   /**
-   * Resolves when everything was read once. Rejects with the error of the last address if none answers, and if the
-   * members that do are not ready within {@link openMsMax}.
+   * Resolves when the first full state has arrived. Rejects if no address answers, or if no member becomes ready within
+   * {@link openMsMax}.
    */
   async open(): Promise<void> {
     const { length } = this.#options.ports;
@@ -47,7 +47,7 @@ export class ObserverLink {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        // A member that is not ready has waited before it says so.
+        // No delay is needed here, because a member waits before it answers that it is not ready.
         failures = isNotReady(error) ? 0 : failures + 1;
         const isOver = failures === 0 ? processNow() >= deadline : failures === length;
         if (isOver) throw explained(error);
@@ -56,7 +56,7 @@ export class ObserverLink {
     void this.#follow(); // Never rejects.
   }
 
-  /** Asks on a connection of its own, because the first one is busy waiting for changes. */
+  /** Sends a request on a new connection, because the main connection is busy waiting for changes. */
   async ask(command: ExtensionName, body: unknown): Promise<unknown> {
     const client = new RpcClient(this.#port);
     try {
@@ -86,7 +86,7 @@ export class ObserverLink {
         if (signal.aborted) return;
         this.#lost(error);
         await this.#turnToNext();
-        // The random part keeps the observers of one member from all arriving at the next one together.
+        // Jitter keeps all observers of a lost member from connecting to the next member at the same moment.
         const delayMs = backOffMs((failures += 1), reconnectBackOff, Math.random);
         await pause(delayMs, undefined, { signal }).catch(() => undefined);
       }

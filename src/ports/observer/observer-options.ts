@@ -10,7 +10,7 @@ import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
 import { observeWaitMs } from '../rpc/observation.ts';
 
 export interface ObserverOptions extends Omit<RegistryOptions, 'limits'> {
-  /** The RPC port of a Folkmoot member, or of several, which are tried in turn. Default `127.0.0.1:7373`. */
+  /** The RPC address of a Folkmoot member, or several addresses to try in turn. Default `127.0.0.1:7373`. */
   readonly address?: string | readonly string[];
   readonly authKey?: string;
   /** A pino logger, or `false`. Default: warnings, on standard error. */

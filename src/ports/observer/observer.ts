@@ -1,4 +1,4 @@
-/** Sees what a member sees, without being one: folds that member's facts into the views that a node has. */
+/** An observer sees the cluster without joining it. It applies one member's facts to the same views that a node has. */
 
 import { NEVER, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -22,7 +22,10 @@ export interface ClusterObserver
     Pick<FolkmootNode, 'members' | 'members$' | 'member$' | 'status$' | 'suspicion$'>,
     AsyncDisposable {
   readonly registry: ObservedRegistry;
-  /** The name of the member that is followed, now and after each change. `undefined`: none answers, so the view is stale. */
+  /**
+   * Emits the name of the member being followed, at once and after each change. `undefined` means that no member
+   * answers, so the view is stale.
+   */
   readonly source$: Observable<string | undefined>;
   /** Completes the streams. The last known state can still be read. */
   close(): Promise<void>;
@@ -31,7 +34,8 @@ export interface ClusterObserver
 /**
  * Connects to the RPC port of a member, and resolves when all members and services are known.
  *
- * @throws FolkmootError `ERR_OPTION`; `ERR_RPC_CONNECTION` if no member can be reached; `ERR_RPC` if it refuses.
+ * @throws FolkmootError `ERR_OPTION`; `ERR_RPC_CONNECTION` if no member can be reached; `ERR_RPC` if the member refuses
+ * the request.
  */
 export async function createObserver(options: ObserverOptions = {}): Promise<ClusterObserver> {
   const resolved = resolveObserverOptions(options);
@@ -46,7 +50,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // It is made after the first answer, so that members that had failed before do not freeze it.
+  // The view is created after the first response, so that members that failed earlier do not trigger a freeze.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -75,14 +79,14 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   };
 }
 
-/** Completes the states of all owners by the removal of each other owner that the store has. */
+/** Adds an empty state for each stored owner that `states` lacks, which removes that owner from the store. */
 function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
   const present = new Set(states.map(({ owner }) => owner));
   const gone = [...store.owners].filter((owner) => !present.has(owner));
   return [...states, ...gone.map((owner) => ({ owner, epoch: 0, from: 0, to: 0, entries: [] }))];
 }
 
-/** The member that is followed now may know less than the one before it, and a replica never goes back. */
+/** Whether a state is older than the stored one. This can happen after switching to a member that lags behind. */
 function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
   const part = store.part(owner);
   return part?.epoch === epoch && to < part.version;

@@ -1,4 +1,4 @@
-/** The data that the page asks for when it is needed, as opposed to what it is told live. */
+/** The data that the web page fetches on demand. Live updates come from `live-feed.ts`. */
 
 import { Timeline } from '../../diagnostics/journal/timeline.ts';
 import type { CheckOutput } from '../../model/service.ts';
@@ -24,7 +24,7 @@ export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
   ]);
 }
 
-/** What the checks of an instance said last, from the node that offers it. */
+/** The latest outputs of an instance's checks, fetched from the node that offers the instance. */
 function outputsOf(
   query: URLSearchParams,
   { registry }: UiSources,
@@ -41,7 +41,9 @@ function reasonsFor(name: string, { node }: UiSources): ShownReasons {
   return { steps: chain.map(({ at, text }) => ({ at, text })), remark: remarks.join(' ') };
 }
 
-/** The latest steps before the one with the index `before`, oldest first; with `node` those about that one. */
+/**
+ * The latest steps with an index below `before`, oldest first. The parameter `node` selects the steps about one member.
+ */
 function stepsBefore(query: URLSearchParams, { node }: UiSources): readonly ShownStep[] {
   const before = Number(query.get('before') ?? Infinity);
   const name = query.get('node');

@@ -1,4 +1,4 @@
-/** Tells all open pages what changes. While none is open, nothing is followed. */
+/** Sends changes to all open pages. While no page is open, the feed subscribes to nothing. */
 
 import type { ServerResponse } from 'node:http';
 
@@ -12,7 +12,7 @@ import { beatMs } from './protocol.ts';
 import type { LiveMessage } from './protocol.ts';
 import type { UiSources } from './ui-sources.ts';
 
-/** Changes within this time are told together. */
+/** Changes within this time are sent in one message. */
 const gatherMs = 50;
 
 export class LiveFeed {
@@ -31,7 +31,7 @@ export class LiveFeed {
     return this.#pages.size;
   }
 
-  /** Answers a request with the stream, until the page is closed or the node ends. */
+  /** Streams changes to a response until the page is closed or the node shuts down. */
   open(response: ServerResponse, isCompressed: boolean): void {
     const picture = (this.#picture ??= this.#follow());
     const page = new LivePage(response, isCompressed, () => line(picture.all()));

@@ -1,4 +1,4 @@
-/** The stream of one open page. What waits for a slow reader is bounded. */
+/** The stream to one open page. It buffers only a limited amount for a slow client. */
 
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
@@ -11,12 +11,12 @@ export class LivePage {
   readonly #sink: Writable;
   readonly #flush: () => void;
   readonly #all: () => string;
-  /** Bytes of changes since the reader last had everything. */
+  /** Bytes of changes that were written since the client last caught up. */
   #unreadBytes = 0;
-  /** Whether changes were left out, so that the page needs everything anew. */
+  /** Whether changes were skipped, so that the page needs the full state again. */
   #isBehind = false;
 
-  /** `all` is called for the first message, and for each time that the reader was too slow. */
+  /** `all` returns the full state. It is sent first, and again whenever the client has fallen behind. */
   constructor(response: ServerResponse, isCompressed: boolean, all: () => string) {
     this.#response = response;
     this.#all = all;
@@ -53,7 +53,7 @@ export class LivePage {
 
   end(): void {
     this.#sink.end();
-    // A reader that does not read would keep the connection.
+    // Otherwise a client that does not read would keep the connection open.
     if (this.#isBehind) this.#response.destroy();
   }
 

@@ -5,5 +5,5 @@ export interface PageFile {
   readonly text: string;
 }
 
-/** By their names. */
+/** The files by name. */
 export const pageFiles: Readonly<Record<string, PageFile>> = {};

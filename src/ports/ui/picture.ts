@@ -1,4 +1,4 @@
-/** What the page shows of the cluster: all of it, and what has changed since it was last asked. */
+/** The cluster as the web page shows it: the full state, and the changes since the last message. */
 
 import { Timeline } from '../../diagnostics/journal/timeline.ts';
 import { nameKey, nodeRecordService } from '../../model/service.ts';
@@ -22,14 +22,16 @@ export interface PictureSources {
   readonly now: () => number;
 }
 
-/** Maximum number of steps of the time line that a page gets at first. It asks for older ones. */
+/** Maximum number of history steps in the first message. The page fetches older steps on demand. */
 const latestMax = 200;
 
 export class Picture {
   readonly #sources: PictureSources;
   readonly #touchedNodes = new Set<string>();
   readonly #touchedServices = new Set<string>();
-  /** The instances of each service as they were last told. Instances are immutable, so that they can be compared. */
+  /**
+   * The instances of each service as they were last sent. Instances are immutable, so they can be compared by identity.
+   */
   readonly #told = new Map<string, ReadonlySet<ServiceInstance>>();
 
   readonly #timeline: Timeline;
@@ -44,12 +46,12 @@ export class Picture {
     }
   }
 
-  /** Notes that a member has changed. */
+  /** Marks a member as changed. */
   touchNode(name: string): void {
     this.#touchedNodes.add(name);
   }
 
-  /** Notes that instances of these services have changed. */
+  /** Marks these services as changed. */
   touchServices(names: Iterable<string>): void {
     for (const name of names) this.#touchedServices.add(nameKey(name));
   }
@@ -92,7 +94,7 @@ export class Picture {
     return freeze.isFrozen ? freeze.text : '';
   }
 
-  /** The keys of all services, and that of the nodes' own checks. */
+  /** The keys of all services, including the pseudo-service that holds the checks of nodes. */
   get #services(): readonly string[] {
     return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
   }

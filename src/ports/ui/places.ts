@@ -1,10 +1,10 @@
-/** The network coordinates of all nodes, for all pages together: each question costs the engine's thread some work. */
+/** Caches the network coordinates of all nodes for all pages, because each read causes work in the engine's thread. */
 
 import { internalsOf } from '../../node/internals.ts';
 import type { ShownPlace } from './protocol.ts';
 import type { UiSources } from './ui-sources.ts';
 
-/** For how long an answer is good. Coordinates change slowly. */
+/** How long coordinates are cached. They change slowly. */
 const ageMsMax = 5_000;
 
 export class Places {
@@ -27,7 +27,7 @@ export class Places {
   }
 
   async #ask(): Promise<readonly ShownPlace[]> {
-    // Says what to do if coordinates are turned off.
+    // This call throws a helpful error if coordinates are turned off.
     await this.#node.coordinate();
     const view = await internalsOf(this.#node).runtime.coordinates();
     return [...view].map(([name, coordinate]) => ({ name, ...coordinate }));

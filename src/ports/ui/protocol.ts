@@ -1,4 +1,7 @@
-/** What the page is sent: lines of JSON. All times are milliseconds since the Unix epoch, by the clock of the agent. */
+/**
+ * The messages to the web page, as lines of JSON. All times are milliseconds since the Unix epoch, on the agent's
+ * clock.
+ */
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { MemberStatus } from '../../model/member.ts';
@@ -11,13 +14,13 @@ export interface ShownNode {
   readonly name: string;
   readonly address: string;
   readonly status: MemberStatus;
-  /** When it got this status. */
+  /** When the node got its current status. */
   readonly since: number;
   readonly tags: Pairs;
 }
 
 export interface ShownInstance {
-  /** Empty for the checks and the maintenance of a node itself. */
+  /** Empty for the record that holds the checks and the maintenance mode of a node. */
   readonly service: string;
   readonly id: string;
   readonly node: string;
@@ -31,18 +34,18 @@ export interface ShownInstance {
   readonly nodeMaintenanceReason?: string | undefined;
   /** The worst status among the checks of its node, unless they all pass. */
   readonly nodeHealth?: 'warning' | 'critical' | undefined;
-  /** The worst status of its checks and of those of its node. */
+  /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
   readonly checks: readonly CheckSummary[];
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
-  /** Whether `resolve` returns it. */
+  /** Whether `resolve` returns this instance. */
   readonly isUsable: boolean;
 }
 
 /** Identifies an instance. */
 export type InstanceKey = readonly [service: string, node: string, id: string];
 
-/** Something that happened to a node, in words. */
+/** One entry of the history: a sentence about what happened to a node. */
 export interface ShownStep {
   /** Identifies the step, and orders the steps. */
   readonly index: number;
@@ -53,7 +56,7 @@ export interface ShownStep {
   readonly text: string;
 }
 
-/** Everything that the page shows live: the first message, and the next one after the client was too slow. */
+/** The full state. It is the first message, and is sent again after the client has fallen behind. */
 export interface AllMessage {
   readonly kind: 'all';
   readonly now: number;
@@ -62,14 +65,14 @@ export interface AllMessage {
   readonly datacenter: string;
   readonly nodes: readonly ShownNode[];
   readonly instances: readonly ShownInstance[];
-  /** The latest ones, oldest first. */
+  /** The latest steps, oldest first. */
   readonly steps: readonly ShownStep[];
-  /** Why the registry is frozen, so that it keeps the services of failed nodes; empty if it is not. */
+  /** Why the registry is frozen; empty if it is not. A frozen registry keeps the services of failed nodes. */
   readonly freeze: string;
 }
 
 /**
- * What has changed since the last message. Applying it twice does no harm. Sent at the latest after {@link beatMs}, so
+ * The changes since the last message. Applying them twice does no harm. One is sent at least every {@link beatMs}, so
  * that the page notices when the agent is gone.
  */
 export interface ChangesMessage {
@@ -88,7 +91,7 @@ export type LiveMessage = AllMessage | ChangesMessage;
 /** Why a node has its status. */
 export interface ShownReasons {
   readonly steps: readonly Pick<ShownStep, 'at' | 'text'>[];
-  /** What is missing from them; empty if nothing is. */
+  /** A note on what the steps do not show; empty if they are complete. */
   readonly remark: string;
 }
 

@@ -1,4 +1,4 @@
-/** The files of the page as they are sent. A module of its own, because they are loaded on demand. */
+/** The files of the web page, prepared for sending. This is a separate module so that it can be loaded on demand. */
 
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
@@ -12,7 +12,7 @@ export interface ReadyFile {
   readonly gzip: Buffer;
 }
 
-/** By their names. */
+/** The files by name. */
 export const readyFiles: ReadonlyMap<string, ReadyFile> = new Map(
   Object.entries(pageFiles).map(([name, { type, text }]) => {
     const plain = Buffer.from(text);

@@ -15,7 +15,7 @@ export function shownNode(member: Member): ShownNode {
     address: formatAddress({ ip, port }),
     status,
     since: goneSince ?? nodeStateSince,
-    // The tag of the registry says nothing to people.
+    // The registry's internal tag is of no interest to people.
     tags: [...tags].filter(([key]) => key !== capabilityKey),
   };
 }

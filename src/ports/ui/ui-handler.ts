@@ -1,7 +1,4 @@
-/**
- * Answers requests for the page for people: its files, which are the same everywhere, and its data, for which a read
- * token is needed if there is one.
- */
+/** Serves the web page. Its files are public. Its data needs the read token, if one is set. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
@@ -12,7 +9,7 @@ import { dataRoutes } from './data-routes.ts';
 import { uiLimits } from './ui-limits.ts';
 import type { UiSources } from './ui-sources.ts';
 
-/** Nothing but the page's own files runs, and no other page can frame it. */
+/** The browser runs only the page's own files, and does not let other sites embed the page. */
 const contentSecurityPolicy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -41,14 +38,14 @@ export class UiHandler {
     this.#routes = dataRoutes(sources);
   }
 
-  /** What a request is for: a file of the page, its data, or something else. */
+  /** Whether a request is for a file of the page or for its data; `undefined` for any other request. */
   static kindOf({ url = '/' }: Pick<IncomingMessage, 'url'>): 'file' | 'data' | undefined {
     const path = pathOf(url);
     if (path.startsWith('/ui/data/')) return 'data';
     return path === '/' || path === '/ui' || path.startsWith('/ui/') ? 'file' : undefined;
   }
 
-  /** Answers a request of either kind. Never rejects. */
+  /** Answers a request for a file or for data. Never rejects. */
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const path = pathOf(request.url ?? '/');
     for (const [name, value] of Object.entries(commonHeaders)) response.setHeader(name, value);
@@ -60,7 +57,7 @@ export class UiHandler {
     // Relative, because the handler may be mounted below another path.
     if (path === '/ui') return redirect(response, 'ui/');
     if (path.startsWith('/ui/data/') && !this.#registry.isReady) {
-      // An open page keeps what it shows, with this text above it, and asks again.
+      // An open page keeps its data, shows this message above it, and retries.
       response.setHeader('Retry-After', '1');
       return sendText(response, 503, 'The agent is starting, and does not know its cluster yet.');
     }
@@ -107,7 +104,7 @@ export class UiHandler {
     if (file === undefined) return sendText(response, 404, 'The page has no such file');
     response.setHeader('ETag', file.etag);
     response.setHeader('Vary', 'Accept-Encoding');
-    // Browsers ask each time, so that the page is always that of this agent.
+    // Browsers must revalidate each time, so that the page always matches the agent's version.
     response.setHeader('Cache-Control', 'no-cache');
     if (request.headers['if-none-match'] === file.etag) {
       response.writeHead(304).end();

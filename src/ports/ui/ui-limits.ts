@@ -1,8 +1,11 @@
-/** The limits of the page for people. */
+/** The limits of the web page. */
 
 export const uiLimits = {
   /** Maximum number of pages that are open at one time. */
   pagesMax: 200,
-  /** Changes that a page has not read yet, in bytes. Beyond them it gets everything anew once it reads again. */
+  /**
+   * Maximum bytes of changes that a page has not read. Beyond this, changes are skipped, and the page gets the full
+   * state when it reads again.
+   */
   unreadBytesMax: 262_144,
 } as const;

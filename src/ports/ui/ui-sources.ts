@@ -1,4 +1,4 @@
-/** What the page is about. */
+/** The sources of the data that the web page shows. */
 
 import type { FolkmootNode } from '../../node/api.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';

@@ -29,7 +29,7 @@ export function compileFilter(text: string, fields: FilterFields): Test {
 }
 
 /**
- * Counts the steps of all regular expressions of one request. RE2 takes linear time, so their maximum bounds how
+ * Counts the steps of all regular expressions of one request. RE2 runs in linear time, so limiting the steps limits how
  * long a request can block the process.
  */
 class Steps {
@@ -80,7 +80,7 @@ const operators: Readonly<Record<FieldType['kind'], readonly MatchOperator[]>> =
   list: ['Is Empty', 'Is Not Empty'],
 };
 
-/** The operators that hold for something that a map does not have. */
+/** The operators that are true if a map does not have the key. */
 const negations: ReadonlySet<MatchOperator> = new Set([
   'Not Equal',
   'Not In',
@@ -115,7 +115,7 @@ function fieldOf(type: FieldType | undefined, name: string): FieldType | undefin
   return Object.hasOwn(type.fields, name) ? type.fields[name] : undefined;
 }
 
-/** Returns a test of an object that applies another test to one of its fields. */
+/** Returns a predicate that applies `test` to one field of an object. */
 function reached(
   type: FieldType,
   name: string,
@@ -169,7 +169,7 @@ function integerOf(text: string): number | undefined {
   return /^(?:[+-]?\d+|0x[\da-f]+)$/i.test(text) ? Number(text) : undefined;
 }
 
-/** Tests each text once, because the instances of a service share most of their texts. */
+/** Matches each distinct string only once, because the instances of a service share most of their values. */
 function regularTest(expression: string, steps: Steps): Test {
   steps.take(compilingSteps(expression));
   const pattern = compiledPattern(expression);

@@ -3,10 +3,10 @@
 /** The type of a field, which decides the operators that can be used with it. */
 export type FieldType =
   | { readonly kind: 'text' | 'integer' | 'boolean' | 'texts' }
-  /** A map of any keys to values of one type. */
+  /** A map with arbitrary keys, whose values all have one type. */
   | { readonly kind: 'map'; readonly value: FieldType }
   | { readonly kind: 'struct'; readonly fields: FilterFields }
-  /** A list of objects: an expression holds if it does for one of them. */
+  /** An array of objects. An expression is true if it is true for any of them. */
   | { readonly kind: 'list'; readonly fields: FilterFields };
 
 export type FilterFields = Readonly<Record<string, FieldType>>;
@@ -57,7 +57,7 @@ const check: FilterFields = {
   Type: text,
 };
 
-/** By what the end points list. */
+/** The fields for each kind of item that the endpoints list. */
 export const filterFields = {
   node,
   service,

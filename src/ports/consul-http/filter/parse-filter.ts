@@ -1,6 +1,6 @@
 /** Parses Consul's filter expressions, such as `Service.Meta.version == "1" and v1 in Service.Tags`. */
 
-/** Consul's names of the operators, which its errors contain. */
+/** The operators under Consul's names, which appear in error messages. */
 export type MatchOperator =
   'Equal' | 'Not Equal' | 'In' | 'Not In' | 'Matches' | 'Not Matches' | 'Is Empty' | 'Is Not Empty';
 
@@ -17,7 +17,7 @@ export type Expression =
   | { readonly kind: 'not'; readonly operand: Expression }
   | { readonly kind: 'and' | 'or'; readonly operands: readonly Expression[] };
 
-/** Maximum number of parentheses and negations inside each other, each of which takes a part of the call stack. */
+/** Maximum nesting depth of parentheses and negations. It protects the call stack. */
 const nestingMax = 64;
 
 /** Operators between a selector and a value. `contains` is `in` with its sides exchanged. */
@@ -41,7 +41,7 @@ const memberships: readonly (readonly [RegExp, MatchOperator])[] = [
 const identifier = /[a-z]\w*/iy;
 const number = /-?(?:0|[1-9]\d*)(?:\.\d+)?/y;
 
-/** @throws SyntaxError that names the place of the fault, in the format of Consul. */
+/** @throws SyntaxError with the position of the error, in Consul's format. */
 export function parseFilter(text: string): Expression {
   return new Parser(text).parse();
 }
@@ -49,7 +49,7 @@ export function parseFilter(text: string): Expression {
 class Parser {
   readonly #text: string;
   #at = 0;
-  /** The fault that was found farthest in the text: it explains best why nothing matches. */
+  /** The error at the furthest position so far. It usually explains best why parsing failed. */
   #fault = { at: -1, reason: 'no match found, expected: a selector or a value' };
 
   constructor(text: string) {
@@ -104,7 +104,7 @@ class Parser {
     if (this.#take(/not\s+/y) !== undefined) {
       const operand = this.#not(depth + 1);
       if (operand !== undefined) return { kind: 'not', operand };
-      // It may be a value, as in `not in Tags`.
+      // `not` may also be a plain value, as in `not in Tags`.
       this.#at = before;
     }
     return this.#grouped(depth) ?? this.#match();
@@ -190,7 +190,7 @@ class Parser {
     return undefined;
   }
 
-  /** A text in quotes, which may have escapes, or in backticks, which is taken as it is. */
+  /** Reads a string in double quotes, which may contain escapes, or a raw string in backticks. */
   #string(): string | undefined {
     const raw = this.#take(/`[^`]*`/y);
     if (raw !== undefined) return raw.slice(1, -1).replaceAll('\r', '');
@@ -231,7 +231,7 @@ const escapes: Readonly<Record<string, string | undefined>> = {
   '\\': '\\',
 };
 
-/** Replaces the escapes of a text as Go does; `undefined` if one of them is not valid. */
+/** Resolves escape sequences as Go does; `undefined` if one is invalid. */
 function unescaped(text: string): string | undefined {
   let isValid = !text.includes('\n');
   const result = text.replaceAll(
