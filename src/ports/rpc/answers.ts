@@ -1,7 +1,4 @@
-/**
- * What commands answer, by our names and by Serf's: the server converts one way, the client the
- * other.
- */
+/** Converts the results of commands between Folkmoot's field names and Serf's, for both the server and the client. */
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { KeyOperationResponse, ResponseOf } from './protocol.ts';
@@ -16,7 +13,7 @@ export interface RpcKeyReport {
   readonly responses: number;
 }
 
-/** The results as a backend has them. `keys` is `null` unless the keys were to be listed, as in Serf. */
+/** The results as a backend returns them. As in Serf, `keys` is `null` except for the operation `list`. */
 export interface BackendKeyReport extends Omit<RpcKeyReport, 'keys'> {
   /** Empty if all members succeeded. */
   readonly error: string;

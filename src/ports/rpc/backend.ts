@@ -1,4 +1,4 @@
-/** What an RPC server needs from its backend, which is a node, or an agent around one. */
+/** The interface between an RPC server and its backend, which is a node or an agent. */
 
 import type { Observable } from 'rxjs';
 
@@ -50,7 +50,7 @@ export interface BackendAnswer {
 
 /** The backend of an RPC server. If a method rejects, the client receives the error's message. */
 export interface RpcBackend {
-  /** Rises with every change of `members`, so that their encoding can be cached until then. */
+  /** Increases with every change of `members`, so that the server can cache their encoding. */
   readonly revision: number;
   /** A member that changes becomes a new object, so that the encoding of each object can be cached. */
   members(): Iterable<Member>;

@@ -1,6 +1,6 @@
 /**
- * Finds the position where a text stops being base64. It is counted as in Go, because Serf's agents
- * report it to clients.
+ * Finds the first invalid character in a base64 string. The position is counted as in Go, because Serf's agents report
+ * it to clients.
  */
 
 const digit = /[A-Za-z0-9+/]/;
@@ -21,8 +21,8 @@ export function base64Fault(text: string): number | undefined {
 }
 
 /**
- * The index of the first fault in the padding, which begins at `at` after `digits` digits of a
- * group of four.
+ * The index of the first fault in the padding. The padding begins at `at`, and the last group has `digits` digits
+ * before it.
  */
 function paddingFault(text: string, at: number, digits: number): number | undefined {
   if (digits < 2) return at;

@@ -10,12 +10,10 @@ import { RpcServer } from './server/rpc-server.ts';
 import type { RpcServerLog, RpcServerOptions, RpcServerStats } from './server/rpc-server.ts';
 
 /**
- * Makes a node accessible to Serf's RPC clients: the `serf` command line, libraries, and our
- * client. Folkmoot's own commands, such as `folkmoot services`, work too; those about services need
- * an open registry (`createRegistry`). The server closes with the node.
+ * Makes a node accessible to Serf's RPC clients, such as the `serf` command and `connectRpc`. The `folkmoot` command
+ * works too. Its subcommands for services need an open registry (`createRegistry`). The server closes with the node.
  *
- * @throws FolkmootError `ERR_OPTION` for an address that other machines reach, without `authKey`;
- * `ERR_BIND`.
+ * @throws FolkmootError `ERR_OPTION` for an address other than loopback without `authKey`; `ERR_BIND`.
  */
 export async function serveRpc(
   node: FolkmootNode,

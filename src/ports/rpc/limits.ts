@@ -14,25 +14,28 @@ export const rpcLimits = {
   /** Instructions in the compiled program of each regular expression in a member filter. */
   filterProgramMax: 500,
   /**
-   * Size of a response or record. Our client closes the connection if one is larger. A hundred
-   * thousand members fit.
+   * Size of a response or record. The client closes the connection if one is larger. This is enough for 100,000
+   * members.
    */
   responseBytesMax: 64 * 1024 * 1024,
   /** Items in the lists and maps of one response: members, and the names and values of their tags. */
   responseItemsMax: 2_097_152,
   /** Clients connected at once. Further connections are closed. */
   connectionsMax: 4096,
-  /** Streams and queries in progress on one connection. There can be one monitor besides. */
+  /** Streams and queries in progress on one connection. A monitor does not count. */
   streamsPerConnectionMax: 128,
   /** Bytes buffered on one connection for a client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
   /** States up to this size, such as the instances of a watched service, are sent without a pause. */
   promptStateBytesMax: 32 * 1024,
-  /** Rate of larger states. Otherwise each of thousands of changes would encode thousands of instances. */
+  /**
+   * Rate at which larger states are sent. Without it, a burst of changes would encode the whole service again for each
+   * change.
+   */
   stateBytesPerSecondMax: 8 * 1024 * 1024,
   /**
-   * Bytes buffered on all connections, in both directions. Beyond this, the connection with the
-   * most is closed.
+   * Bytes buffered on all connections, in both directions. Beyond this, the connection with the largest buffers is
+   * closed.
    */
   heldBytesMax: 256 * 1024 * 1024,
   /**
@@ -41,9 +44,8 @@ export const rpcLimits = {
    */
   pendingQueriesMax: 1024,
   /**
-   * Delay between the last answer to a query and the record that it is over, if all members
-   * answered before the deadline. When the Go client receives that record, it drops answers that it
-   * has not delivered yet. Go agents only send it at the deadline.
+   * Delay between the last answer to a query and its `done` record, if all members answer before the deadline. The Go
+   * client drops undelivered answers when it receives `done`, so it needs this time.
    */
   queryQuietMs: 1_000,
   /** How long a command about services waits for a node that is not ready. Then it is refused. */
@@ -63,10 +65,7 @@ export const rpcLimits = {
   keepAliveMs: 15_000,
   /** Requests of one client that wait for their responses. */
   requestsWaitingMax: 1024,
-  /**
-   * Delay between a client's attempts to continue its streams: the minimum, doubled each time up to
-   * the maximum.
-   */
+  /** Delay before a client tries to restart a stream. It doubles after each failure, up to the maximum. */
   reconnectDelayMsMin: 100,
   reconnectDelayMsMax: 5_000,
 } as const;

@@ -22,7 +22,7 @@ export interface NodeBackendOptions {
   beforeTags?(tags: ReadonlyMap<string, string>): Promise<void> | void;
   /** Emits the latest lines of the log, then new ones. Default: there is no log. */
   monitor?(level: LogLevel): Observable<string>;
-  /** Ends the process after a client has made the node leave. Default: shuts the node down. */
+  /** Called after a client has made the node leave. Default: shuts the node down. */
   shutdown?(this: void): void;
   /** For `stats`: the event handlers, by event. */
   eventHandlers?(): ReadonlyMap<string, string>;
@@ -173,8 +173,8 @@ export class NodeBackend implements RpcBackend {
 }
 
 /**
- * The members that are known already, as an event. A node knows itself, and members that it
- * rejoined, before there can be subscribers. Serf's agent reports such members too.
+ * A join event for the members that are already known. A node knows itself and rejoined members before anyone can
+ * subscribe. Serf's agent reports these members too.
  */
 function arrival({ members }: FolkmootNode): MemberEvent {
   const alive = [...members.values()].filter(({ status }) => status === 'alive');
@@ -225,7 +225,7 @@ function keyError(report: {
   return responses === nodes ? '' : `${responses}/${nodes} nodes reported success`;
 }
 
-/** Information about the process under Go's names, as far as it exists in Node.js. */
+/** Information about the process, under the keys that Go agents use. */
 function runtimeStats(): ReadonlyMap<string, string> {
   const cpus = String(availableParallelism());
   return new Map([

@@ -1,4 +1,4 @@
-/** What an observer asks a member by `folkmoot-observe`, and what it gets. Later releases only add fields. */
+/** The request and response of `folkmoot-observe`. Later versions may only add fields. */
 
 import { Packr } from 'msgpackr/pack';
 
@@ -6,10 +6,12 @@ import type { OwnerDelta } from '../../model/catalogue-message.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/** A member answers after this long even if nothing has changed, so that the observer knows that it lives. */
+/**
+ * A member responds after this long even if nothing has changed, so that the observer knows that the member is alive.
+ */
 export const observeWaitMs = 5_000;
 
-/** How much of a member's changes an observer has. Valid on one connection. */
+/** An observer's position in a member's changes. It is only valid on the same connection. */
 export interface ObserverCursor {
   readonly facts: number;
   readonly owners: number;
@@ -20,7 +22,10 @@ export interface Observation {
   readonly member: string;
   readonly hasRegistry: boolean;
   readonly cursor: ObserverCursor;
-  /** All members, at first and if the observer is too far behind. Then `owners` is complete, too. */
+  /**
+   * All members. It is set in the first response, and when the observer is too far behind. `owners` is then complete
+   * too.
+   */
   readonly checkpoint: readonly Member[] | undefined;
   readonly facts: readonly Fact[];
   /** The complete state of each owner that has changed; epoch 0 removes an owner. */
@@ -29,7 +34,7 @@ export interface Observation {
 
 const packr = (): Packr => new Packr({ moreTypes: true, copyBuffers: true, useToJSON: false });
 
-/** Bodies of our commands are JSON, which has neither maps nor bytes; so this is msgpack in base64. */
+/** Encodes an observation as MessagePack in base64, because the JSON bodies of commands cannot hold maps or bytes. */
 export function encodeObservation(observation: Observation): string {
   return packr().pack(observation).toString('base64');
 }

@@ -59,8 +59,8 @@ const coordinateShape = struct({
 });
 
 /**
- * The bodies of each command's request and response; `undefined`: only a header is sent. A response
- * with an error has its body too, except for errors about the protocol itself.
+ * The request and response bodies of each command; `undefined` means that only a header is sent. An error response has
+ * a body too, unless the error is about the protocol itself.
  */
 export const commands = {
   handshake: { request: struct({ Version: int }), response: undefined },
@@ -172,7 +172,7 @@ export type StreamRecord = ValueOf<typeof streamRecord>;
 export type ExtensionBody = ValueOf<typeof extensionBody>;
 export type QueryRecord = ValueOf<typeof queryRecord>;
 
-/** The error texts of Go agents, which clients compare. */
+/** The error messages of Go agents. Clients compare them literally. */
 export const rpcErrors = {
   unsupportedCommand: 'Unsupported command',
   unsupportedVersion: 'Unsupported IPC version',

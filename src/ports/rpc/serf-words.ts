@@ -1,15 +1,9 @@
-/**
- * Makes errors of a node begin like those of a Go agent, because scripts look for these words. The
- * node's own message follows.
- */
+/** Prefixes a node's error messages with those of a Go agent, because scripts look for Serf's wording. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { base64Fault } from './base64-fault.ts';
 
-/**
- * Runs an action of a node. If the node refuses it, the error begins with the result of `words`,
- * unless that is `undefined`.
- */
+/** Runs an action of a node. If the action is refused, the result of `words` is put before the error message. */
 export async function inSerfsWords<T>(
   action: () => Promise<T>,
   words: (refusal: FolkmootError) => string | undefined,
@@ -25,7 +19,7 @@ export async function inSerfsWords<T>(
   }
 }
 
-/** Serf's words for a user event that is too large. `plainBytes` is the size of its name and payload. */
+/** Serf's message for a user event that is too large. `plainBytes` is the size of the event's name and payload. */
 export function eventWords(plainBytes: number): (refusal: FolkmootError) => string | undefined {
   return ({ code, details }) => {
     const { bytesMax } = details;
@@ -36,7 +30,7 @@ export function eventWords(plainBytes: number): (refusal: FolkmootError) => stri
   };
 }
 
-/** Serf's words for other things that are too large, by error code. */
+/** Serf's messages for other oversized values, by error code. */
 const tooLarge: Partial<Readonly<Record<FolkmootError['code'], string>>> = {
   ERR_TAGS_SIZE: 'Encoded length of tags exceeds limit of',
   ERR_QUERY_SIZE: 'query exceeds limit of',
@@ -44,7 +38,7 @@ const tooLarge: Partial<Readonly<Record<FolkmootError['code'], string>>> = {
   ERR_RESPONSE_SIZE: 'failed to respond to key query: response exceeds limit of',
 };
 
-/** Serf's words for tags, queries and responses that are too large. */
+/** Serf's message for tags, queries and responses that are too large. */
 export function sizeWords({ code, details }: FolkmootError): string | undefined {
   const words = tooLarge[code];
   return words === undefined ? undefined : `${words} ${String(details['bytesMax'])} bytes`;

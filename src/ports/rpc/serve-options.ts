@@ -11,8 +11,7 @@ import type { RpcServerOptions } from './server/rpc-server.ts';
 
 export interface ServeRpcOptions extends Omit<RpcServerOptions, 'listen'>, NodeBackendOptions {
   /**
-   * The address to listen on, as a text or as an object. Default `'127.0.0.1:7373'`, as in Serf.
-   * Port 0: any free port.
+   * The address to listen on, as a string or an object. Default `'127.0.0.1:7373'`, as in Serf. Port 0: any free port.
    */
   readonly listen?: Address | string;
 }
@@ -36,13 +35,13 @@ const anywhere = { ip: '127.0.0.1', port: rpcPort };
 const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
- * @throws FolkmootError `ERR_OPTION`, also for a misspelt option, and for an unknown one that looks
- * like a secret in place of `authKey`: the port would be open.
+ * @throws FolkmootError `ERR_OPTION`. This includes a misspelt option, and an unknown option such as `token` that was
+ * probably meant as `authKey`. Ignoring it would leave the port unprotected.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,
 ): RpcServerOptions & NodeBackendOptions {
-  // The first release ignored unknown options, and programs may pass their whole configuration.
+  // Version 0.1.0 ignored unknown options, and programs may pass their whole configuration.
   refuseMistyped(options, names);
   if (!options.authKey) {
     const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));

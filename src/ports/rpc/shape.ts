@@ -10,7 +10,7 @@ import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 
 export interface ValueShape<T> {
-  /** The value that Go has if nothing was sent. Objects that could be modified are created anew. */
+  /** Go's zero value, which is used if nothing was sent. Mutable values are created anew for each call. */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Throws a `WireError` for a value of another shape. */
@@ -64,7 +64,7 @@ export const float: ValueShape<number> = {
   read: (reader) => reader.float(),
 };
 
-/** A field for which it matters whether it was sent: `undefined` if not. */
+/** A field that decodes as `undefined`, instead of the zero value, if it was not sent. */
 export function optional<T>(shape: ValueShape<T>): ValueShape<T | undefined> {
   return {
     zero: () => undefined,
@@ -93,7 +93,7 @@ export function list<T>(item: ValueShape<T>): ValueShape<readonly T[] | null> {
   };
 }
 
-/** A map whose keys are texts from an untrusted sender; nil is `null`. */
+/** A map with string keys. It is decoded to a `Map`, because the keys are untrusted; nil is `null`. */
 export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | null> {
   return {
     zero: () => null,

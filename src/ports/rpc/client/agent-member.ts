@@ -13,7 +13,7 @@ export interface AgentMember extends Address {
   readonly delegate: { readonly min: number; readonly max: number; readonly current: number };
 }
 
-/** Converts a member from the RPC protocol. An invalid address becomes an empty text. */
+/** Converts a member from the RPC protocol. An invalid address becomes an empty string. */
 export function agentMember(member: RpcMember): AgentMember {
   return {
     name: member.Name,

@@ -50,8 +50,8 @@ export function connectionError(
 }
 
 /**
- * The reason with the system's own words, because scripts look for them in Serf's errors. A host
- * with several addresses fails with an error for each, of which the first one is sufficient.
+ * The error message with the system's description, such as `connection refused`, which scripts written for Serf look
+ * for. If a host has several addresses, only the first error is used.
  */
 function reasonOf(error: Error & { readonly errno?: number }): string {
   if (error instanceof AggregateError && error.errors[0] instanceof Error) {

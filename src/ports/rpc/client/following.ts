@@ -1,4 +1,4 @@
-/** A stream that a client follows. After a lost connection it is started again. */
+/** A stream that a client subscribes to. It can restart after a lost connection. */
 
 import { backOffMs } from '../../../model/back-off.ts';
 import { FolkmootError } from '../../../model/error.ts';
@@ -15,7 +15,7 @@ export interface FollowOptions<T> {
   /** Called once, when the agent has accepted the first call and before any record. */
   readonly agreed?: (() => void) | undefined;
   record(this: void, value: T): void;
-  /** Called when the stream has failed for good. */
+  /** Called when the stream has failed and will not be restarted. */
   ended(this: void, error: unknown): void;
   /** Called when the client is closed. */
   closed(this: void): void;

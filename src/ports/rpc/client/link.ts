@@ -7,7 +7,7 @@ import type { ResolvedRpcOptions } from './rpc-options.ts';
 export class Link {
   readonly #options: ResolvedRpcOptions;
   readonly #closing = new AbortController();
-  /** Callbacks of the streams, for when the client is closed. */
+  /** The streams' callbacks, which are called when the client is closed. */
   readonly #followers = new Set<() => void>();
   #connection: Promise<RpcConnection> | undefined;
 
@@ -29,8 +29,8 @@ export class Link {
   }
 
   /**
-   * Resolves to the connection. It is a new one if there is none yet, or if the last one was lost
-   * and `reconnect` is set.
+   * Resolves to the current connection. Opens one if there is none yet, or if the last one was lost and `reconnect` is
+   * set.
    */
   async connected(signal?: AbortSignal): Promise<RpcConnection> {
     const { signal: closing } = this.#closing;

@@ -1,7 +1,4 @@
-/**
- * A client for the RPC port of an agent, Serf's or ours. Requests return promises, streams return
- * observables.
- */
+/** A client for the RPC port of a Serf or Folkmoot agent. Requests return promises, and streams return observables. */
 
 import { Observable } from 'rxjs';
 import type { Subscriber } from 'rxjs';
@@ -35,7 +32,7 @@ import type { Call } from './rpc-connection.ts';
 import { streamEvent } from './stream-event.ts';
 import type { StreamEvent } from './stream-event.ts';
 
-/** Selects members by regular expressions (RE2), which must match completely. */
+/** Selects members by RE2 regular expressions. Each is anchored as `^expression$`, as in Serf. */
 export interface MemberFilter {
   readonly name?: string;
   readonly status?: string;
@@ -48,7 +45,7 @@ export interface RpcQueryOptions {
   readonly tags?: Readonly<Record<string, string>>;
   readonly requestAck?: boolean;
   readonly relayFactor?: number;
-  /** Default: that of the agent. */
+  /** Default: the agent's default timeout. */
   readonly timeoutMs?: number;
   /** Called once, when the agent has accepted the query and before any answer is emitted. */
   readonly dispatched?: (() => void) | undefined;
@@ -74,9 +71,9 @@ export async function connectRpc(options: RpcClientOptions = {}): Promise<RpcCli
 }
 
 /**
- * All methods reject with a FolkmootError: `ERR_RPC` with the agent's own text;
- * `ERR_RPC_CONNECTION`; `ERR_TIMEOUT`; `ERR_OVERLOAD` if too many requests are waiting; `ERR_STATE`
- * after the client was closed. Observables fail with the same errors.
+ * All methods reject with a FolkmootError: `ERR_RPC` with the agent's error message; `ERR_RPC_CONNECTION`;
+ * `ERR_TIMEOUT`; `ERR_OVERLOAD` if too many requests are waiting; `ERR_STATE` after the client was closed. Observables
+ * fail with the same errors.
  */
 export class RpcClient implements AsyncDisposable {
   readonly #link: Link;
@@ -113,8 +110,8 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Follows a command that Serf's protocol does not have. It is sent at each subscription, and
-   * again after a reconnection.
+   * Subscribes to a streaming command that Serf's protocol does not have. The command is sent for each subscription,
+   * and again after a reconnection.
    */
   follow(command: ExtensionName, body: unknown): Observable<unknown> {
     return this.#following((subscriber) => ({
@@ -165,7 +162,7 @@ export class RpcClient implements AsyncDisposable {
     await this.request('event', { Name: name, Payload: payload ?? null, Coalesce: coalesce });
   }
 
-  /** Deletes tags, then sets tags. Other tags stay. */
+  /** Deletes the tags in `remove`, and then sets the tags in `set`. Other tags are kept. */
   async updateTags(
     set: Readonly<Record<string, string>>,
     remove: readonly string[] = [],
@@ -238,7 +235,7 @@ export class RpcClient implements AsyncDisposable {
     }));
   }
 
-  /** Responds to a query that came by {@link stream}. The method `respond` of its event does the same. */
+  /** Responds to a query that {@link stream} has emitted. You can also call `respond` on the event itself. */
   async respond(id: number, payload: Uint8Array): Promise<void> {
     await this.request('respond', { ID: id, Payload: payload });
   }
@@ -259,7 +256,7 @@ export class RpcClient implements AsyncDisposable {
     return keyReport(await this.request('list-keys', undefined));
   }
 
-  /** Sections (`agent`, `runtime`, `serf`, `tags`, `event_handlers`) of values by name. */
+  /** The agent's statistics, in the sections `agent`, `runtime`, `serf`, `tags` and `event_handlers`. */
   async stats(): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>> {
     const sections = (await this.request('stats', undefined)) ?? new Map();
     return new Map(Array.from(sections, ([name, values]) => [name, values ?? new Map()]));

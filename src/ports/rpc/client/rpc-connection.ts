@@ -151,7 +151,7 @@ export class RpcConnection {
     return this.#loss;
   }
 
-  /** Sends a command and resolves to the body of its response. Rejects with `ERR_RPC` and the agent's text. */
+  /** Sends a command and resolves to the body of its response. Rejects with `ERR_RPC` and the agent's error message. */
   request<Body>(call: Call<Body>): Promise<Body> {
     return this.#send(++this.#lastSeq, call);
   }
@@ -281,7 +281,7 @@ export class RpcConnection {
   }
 
   #end(error: FolkmootError): void {
-    // Streams that the agent has not accepted yet are notified by their request, which rejects.
+    // A stream that the agent has not accepted yet learns of the loss when its request rejects.
     const begun = [...this.#running].filter(([seq]) => !this.#waiting.has(seq));
     this.#running.clear();
     for (const { timer, reject } of this.#waiting.values()) {

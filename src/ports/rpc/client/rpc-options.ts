@@ -39,7 +39,7 @@ export interface ResolvedRpcOptions {
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
-  // The first release ignored unknown options, and programs may pass their whole configuration.
+  // Version 0.1.0 ignored unknown options, and programs may pass their whole configuration.
   refuseMistyped(options, optionNames);
   const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
   const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;

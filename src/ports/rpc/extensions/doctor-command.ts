@@ -27,8 +27,7 @@ export function doctorCommand(
     ask: (body) => {
       const { peers = peersDefault } = fieldsOf(body);
       const count = parseInteger('peers', peers, { min: 1, max: peersMax });
-      // Concurrent requests share one examination, because the packets of two would distort each
-      // other's counters.
+      // Concurrent requests share one examination, because two at once would distort each other's packet counters.
       running ??= examine({ node, registry: registry(), disputes, count, isAgent }).finally(() => {
         running = undefined;
       });

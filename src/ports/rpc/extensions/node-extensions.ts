@@ -16,25 +16,24 @@ import type { Register } from './registry-commands.ts';
 import { topCommand } from './top-command.ts';
 import { whyCommand } from './why-command.ts';
 
-/** What those commands work with. */
+/** The dependencies of these commands. */
 export interface ExtensionContext extends RefusalCounters {
-  /** The error message of registry commands for a node without a registry. It says how to get one. */
+  /** The error message of registry commands if the node has no registry. It tells the user how to open one. */
   readonly withoutRegistry: string;
   /** Whether the process runs nothing but the node, so that all of its memory and CPU time are the node's. */
   readonly isAgent?: boolean;
   /** Registers the service of a client, in place of the registry's own method. */
   readonly register?: Register | undefined;
-  /** Rewords a text that may name options of the node. */
+  /** Rewords a message that may contain the names of node options. */
   readonly reword?: (text: string) => string;
 }
 
 export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   const { node, withoutRegistry } = context;
   const internals = internalsOf(node);
-  // Read at each call, because a program may open its registry later, and close it.
+  // Read at each call, because a program may open or close its registry at any time.
   const registry = () => internals.openRegistry as ServiceRegistry | undefined; // The registry sets it.
-  // A node has one doctor, even with several RPC ports: it also answers the doctors of other
-  // members, and ends with the node.
+  // All RPC ports of a node share one doctor, because the doctor also answers the queries of other members' doctors.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry, context.register),

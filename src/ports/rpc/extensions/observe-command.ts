@@ -1,6 +1,6 @@
 /**
- * `folkmoot-observe`: the changes of members and services after a cursor, as soon as there are any. Observers ask
- * again and again, so the member keeps nothing for each of them, and a slow one costs it no memory.
+ * `folkmoot-observe`: a long poll for the changes of members and services after a cursor. The member keeps no state for
+ * an observer, so a slow observer costs no memory.
  */
 
 import { auditTime, firstValueFrom, merge, race, share, timer } from 'rxjs';
@@ -20,7 +20,7 @@ import { demandReady } from './readiness.ts';
 import type { Readiness } from './readiness.ts';
 import { bodyError, fieldsOf } from './request-body.ts';
 
-/** Changes of owners that are remembered; an observer that is further behind gets everything. */
+/** Maximum number of service changes that are remembered. An observer that is further behind gets the full state. */
 const changesMax = 20_000;
 
 /** Changes within this time are sent together. */
@@ -34,7 +34,7 @@ export function observeCommand(
   return {
     ask: async (body) => {
       const cursor = cursorOf(body);
-      // Observers of every release keep what they have after a refusal, and try the next member.
+      // An observer of any version handles this refusal: it keeps its data and tries the next member.
       await demandReady(registry() ?? node);
       return (feed ??= new ObserverFeed(node)).next(cursor);
     },
@@ -47,7 +47,7 @@ class ObserverFeed {
   /** The owners of the latest changes, oldest first. */
   readonly #changed: string[] = [];
   #forgotten = 0;
-  /** All observers that wait at one cursor get the same text. */
+  /** The last response, which all observers with the same cursor share. */
   #last: { readonly key: string; readonly text: string } | undefined;
 
   constructor(node: FolkmootNode) {

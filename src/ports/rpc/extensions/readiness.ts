@@ -1,6 +1,6 @@
 /**
- * `folkmoot-ready`, and the wait of other commands for a node that does not know its cluster yet. An
- * answer from such a node would say that healthy services have no instances.
+ * `folkmoot-ready`, and helpers that delay other commands until the node knows its cluster. Before that, the node would
+ * wrongly answer that healthy services have no instances.
  */
 
 import { Observable, switchMap } from 'rxjs';
@@ -16,7 +16,7 @@ export type Readiness = Pick<FolkmootNode, 'isReady' | 'ready'>;
 
 export interface ReadyAnswer {
   readonly isReady: boolean;
-  /** Why it is not ready; empty if it is. */
+  /** Why the node is not ready; empty if it is ready. */
   readonly reason: string;
 }
 
@@ -41,14 +41,17 @@ export function readyCommand(
 export async function demandReady<T extends Readiness>(subject: T): Promise<T> {
   if (!subject.isReady) {
     const signal = AbortSignal.timeout(rpcLimits.readyWaitMs);
-    // It rejects at the deadline, and when the node is shut down.
+    // `ready` rejects at the deadline, and when the node shuts down.
     await subject.ready({ signal }).catch(() => undefined);
   }
   if (subject.isReady) return subject;
   throw new FolkmootError('ERR_STATE', notReadyError, { state: 'starting' });
 }
 
-/** Subscribes to a stream when a node or a registry is ready. Until then, its client keeps what it had. */
+/**
+ * Subscribes to a stream once the node or registry is ready. Until then the client receives nothing, and keeps its old
+ * data.
+ */
 export function onceReady<T>(subject: Readiness, value$: Observable<T>): Observable<T> {
   if (subject.isReady) return value$;
   const ready$ = new Observable<void>((subscriber) => {
@@ -56,7 +59,7 @@ export function onceReady<T>(subject: Readiness, value$: Observable<T>): Observa
     void subject
       .ready({ signal: stop.signal })
       .then(() => subscriber.next())
-      // The client or the node has ended, and with it the stream.
+      // The client has disconnected or the node has shut down, so the stream just completes.
       .catch(() => undefined)
       .finally(() => subscriber.complete());
     return () => stop.abort();

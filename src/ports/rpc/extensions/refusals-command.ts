@@ -5,8 +5,8 @@ import type { RpcExtension } from '../server/extensions.ts';
 import type { RpcServerStats } from '../server/rpc-server.ts';
 
 /**
- * Counters in groups. Those that are 0 are included, except in `unreadable` and `disbelieved`,
- * whose counters are named after reasons.
+ * The counters in groups. The groups `unreadable` and `disbelieved` omit counters that are 0; the other groups include
+ * them.
  */
 export type RefusalsAnswer = Readonly<Record<string, Readonly<Record<string, number>>>>;
 

@@ -1,4 +1,4 @@
-/** Reads the request bodies of our own commands, which are JSON values of any kind. */
+/** Reads the JSON request bodies of Folkmoot's own commands. */
 
 import { FolkmootError } from '../../../model/error.ts';
 import { isObject } from '../../../model/is-object.ts';

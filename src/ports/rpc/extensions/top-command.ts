@@ -1,4 +1,4 @@
-/** `folkmoot-top`: the cluster at a glance, again after each change. */
+/** `folkmoot-top`: streams a summary of the cluster after each change. */
 
 import {
   auditTime,
@@ -26,7 +26,7 @@ import type { ServiceSummary } from '../../../registry/api.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 
-/** Complete, so that a client that misses one has lost nothing. All times are milliseconds since the Unix epoch. */
+/** Each record is complete, so a client can skip records. All times are milliseconds since the Unix epoch. */
 export interface TopRecord extends TopMembers, TopServices {
   /** The node whose view this is. */
   readonly observer: string;
@@ -47,7 +47,7 @@ interface TopMembers {
 }
 
 interface TopServices {
-  /** How many services are on each level; missing if this agent has no registry. */
+  /** How many services have each health level; missing if this agent has no registry. */
   readonly services?: Readonly<Record<ServiceLevel, number>>;
   /** The services, the worst first. */
   readonly worst: readonly ServiceCondition[];
@@ -55,11 +55,11 @@ interface TopServices {
   readonly freeze: string;
 }
 
-/** Maximum length of each list: more than a terminal has lines. */
+/** Maximum length of each list. It is more than a terminal can show. */
 const shownMax = 100;
 /** Changes within this time are sent together. */
 const gatherMs = 200;
-/** The longest time between two records. A clock that stands still shows that the agent does, too. */
+/** The longest time between two records. The clock in `folkmoot top` therefore stops only if the agent hangs. */
 const beatMs = 1_000;
 
 export function topCommand(
@@ -114,7 +114,7 @@ function membersOf({ members }: FolkmootNode): Pick<TopMembers, 'members' | 'ill
 }
 
 function topServices$(registry: ServiceRegistry): Observable<TopServices> {
-  /** Those that have not changed are not looked at again. */
+  /** The cached condition of each service that has not changed. */
   const known = new Map<string, ServiceCondition>();
   const forget = (services: ServiceChanges): void => {
     for (const name of services.keys()) known.delete(name);

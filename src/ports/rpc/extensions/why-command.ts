@@ -9,13 +9,13 @@ export interface WhyAnswer {
   /** The node whose view this is. */
   readonly observer: string;
   readonly status: string;
-  /** Milliseconds since the Unix epoch, as all times here. */
+  /** Like all times here, in milliseconds since the Unix epoch. */
   readonly since?: number;
   readonly refutedBefore: number;
   readonly gaps: readonly string[];
   readonly journalSince?: number;
   readonly chain: readonly WhyStep[];
-  /** The whole explanation as text for people, as of now. */
+  /** The whole explanation as human-readable text. */
   readonly text: string;
 }
 
@@ -48,7 +48,7 @@ export function whyCommand(
         gaps,
         ...(journalSince !== undefined && { journalSince }),
         chain,
-        // A client cannot call the node's `history`.
+        // The hint about `history` is removed, because an RPC client cannot call that method.
         text: reword(reasons.explain().replace(`; history({ name: '${name}' }) has them`, '')),
       };
     },

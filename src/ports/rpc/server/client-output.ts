@@ -1,11 +1,8 @@
-/** Sends everything that is written to a client in one tick by a single system call. */
+/** Batches everything that is written to a client in one tick into a single system call. */
 
 import type { Socket } from 'node:net';
 
-/**
- * Responses and the records after them are sent separately, because some clients look for a single value of
- * either kind in each read.
- */
+/** Responses and stream records are written separately, because some clients expect only one kind in each read. */
 export type OutputKind = 'answers' | 'records';
 
 /** Up to this mean size, copying the parts into one buffer costs less than writing each of them. */

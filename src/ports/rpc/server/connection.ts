@@ -105,8 +105,7 @@ export class ClientConnection implements Holder {
     if (this.#isOver) return;
     this.#values.push(chunk);
     this.#account();
-    // Reading stops until the earlier requests are done, so that a fast client fills its own buffers and
-    // not ours.
+    // Reading pauses until the earlier requests are done, so that a fast client cannot fill the server's memory.
     if (this.#isWorking) this.#socket.pause();
     else void this.#work(); // Never rejects.
   }
@@ -118,7 +117,7 @@ export class ClientConnection implements Holder {
     try {
       for (let value = this.#next(); value !== undefined; value = this.#next()) {
         const taken = this.#session.take(value);
-        // An `await` costs more than an answer from a cache.
+        // Only a promise is awaited, because an `await` costs more than a cached response.
         const verdict = typeof taken === 'string' ? taken : await taken;
         if (this.#isOver) break;
         if (verdict === 'close') this.end();
@@ -147,7 +146,7 @@ export class ClientConnection implements Holder {
     return this.#output.unsentBytes > rpcLimits.unsentBytesMax;
   }
 
-  /** Resolves when the client has read enough. A client that does not is disconnected. */
+  /** Resolves when the client has read enough. A client that reads too slowly is disconnected. */
   #drained(): Promise<void> {
     const socket = this.#socket;
     this.#output.flush();

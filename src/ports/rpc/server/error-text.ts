@@ -4,6 +4,6 @@ import { errorMessage } from '../../../model/error-message.ts';
 
 export function errorText(error: unknown): string {
   const text = errorMessage(error);
-  // An empty text would mean success.
+  // An empty string would mean success.
   return text === '' ? 'failed, and it is not known why' : text;
 }

@@ -21,7 +21,7 @@ export class EventCache {
   }
 }
 
-/** Go agents send an empty payload as nil, which their clients show. */
+/** Go agents send an empty payload as nil, and their clients print the two differently. */
 export function payloadOf({ payload }: { readonly payload: Uint8Array }): Uint8Array | null {
   return payload.length === 0 ? null : payload;
 }

@@ -2,12 +2,12 @@
 
 import type { Observable } from 'rxjs';
 
-/** The implementation of such a command. If it throws, the client receives the error's message. */
+/** The implementation of an extension command. If it throws, the client receives the error's message. */
 export type RpcExtension =
   /** Responds once. */
   | {
       ask(body: unknown): Promise<unknown>;
-      /** Whether a run of such requests may start together. `ask` must then apply them in the order of its calls. */
+      /** Whether consecutive requests may run concurrently. `ask` must then apply them in the order of its calls. */
       readonly mayOverlap?: boolean;
     }
   /** Sends values until it completes, the client stops it, or the connection ends. */
@@ -24,7 +24,7 @@ export type ExtensionName = `folkmoot-${string}`;
 
 export type RpcExtensions = ReadonlyMap<ExtensionName, RpcExtension>;
 
-/** Whether a command may be one of ours. No command of Serf has this prefix. */
+/** Whether a command has the prefix of extensions. No command of Serf has it. */
 export function isExtensionName(command: string): command is ExtensionName {
   return command.startsWith('folkmoot-');
 }

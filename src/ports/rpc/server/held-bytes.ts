@@ -37,7 +37,7 @@ export class HeldBytes {
       if (most === undefined) return;
       const before = this.#bytes;
       most.giveWay();
-      // Closing it has released nothing. Exceeding the limit is better than an endless loop.
+      // Closing the holder has released nothing. Exceeding the limit is better than an endless loop.
       if (this.#bytes >= before) return;
     }
   }

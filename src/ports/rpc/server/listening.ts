@@ -1,4 +1,4 @@
-/** Listens for RPC clients. An error contains a remedy. */
+/** Opens the listening socket of the RPC port. */
 
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
@@ -14,8 +14,8 @@ export function listenOn(server: Server, { ip, port }: Address): Promise<void> {
 }
 
 /**
- * Checks that an RPC server can listen at an address. This is done before a node joins its cluster:
- * otherwise each failed start would appear there as a join and a failure.
+ * Checks that an RPC server can listen at an address. An agent does this before it joins the cluster. Otherwise the
+ * other members would see each failed start as a join followed by a failure.
  *
  * @throws FolkmootError `ERR_BIND`
  */

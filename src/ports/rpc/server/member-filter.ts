@@ -59,8 +59,7 @@ const literal = /^[\w-]+$/;
 function anchored(expression: string): Matches {
   if (expression === '') return () => true;
   if (literal.test(expression)) return (text) => text === expression;
-  // The size is limited, because compiling the expression and matching all members blocks the
-  // process.
+  // The size is limited, because compiling and each single match block the process.
   if (expressionSize(expression) > rpcLimits.filterProgramMax) throw new RangeError('too large');
   const pattern = compileRe2(`^${expression}$`);
   return (text) => pattern.matcher(text).find();

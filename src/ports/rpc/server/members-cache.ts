@@ -1,4 +1,4 @@
-/** Encodes members for the responses to `members` and `members-filtered`, each member once. */
+/** Encodes the responses to `members` and `members-filtered`, and caches the encoding of each member. */
 
 import { ipToBytes } from '../../../model/address.ts';
 import type { Member } from '../../../model/member.ts';

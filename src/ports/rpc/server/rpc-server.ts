@@ -23,8 +23,8 @@ export interface RpcServerOptions {
   /** The key that clients have to present; empty: none. */
   readonly authKey?: string;
   /**
-   * Whether to listen without `authKey` even if other machines can reach the address. Default
-   * false, because whoever connects can make the node leave, and read the fingerprints of its keys.
+   * Whether to listen without `authKey` on an address that other machines can reach. Default false, because any client
+   * can make the node leave, and can list and change its keys.
    */
   readonly allowUnauthenticated?: boolean;
   /** Default `rpcLimits.connectionsMax`. */
@@ -33,7 +33,10 @@ export interface RpcServerOptions {
   readonly heldBytesMax?: number;
   /** Commands that Serf does not have, by name. */
   readonly extensions?: RpcExtensions;
-  /** Rewords the error of a command before it is sent. An agent names its keys by this. */
+  /**
+   * Rewords the error of a command before it is sent. The agent uses this to name its configuration keys instead of
+   * options.
+   */
   readonly reword?: (error: string) => string;
 }
 
@@ -41,14 +44,11 @@ export interface RpcServerOptions {
 export interface RpcServerStats {
   readonly connections: number;
   readonly accepted: number;
-  /**
-   * Connections that were closed at once, because there were `connectionsMax` already, or hardly
-   * any file descriptors left.
-   */
+  /** Connections that were closed at once, at `connectionsMax` or for lack of file descriptors. */
   readonly overflowed: number;
   /**
-   * Clients that were disconnected: for invalid data, without a handshake in time, for not reading,
-   * or for holding the most bytes at `heldBytesMax`.
+   * Clients that were disconnected because they sent invalid data, were too slow to authenticate or to read, or had the
+   * largest buffers at `heldBytesMax`.
    */
   readonly refused: number;
   /** Wrong auth keys that were received. */
@@ -129,10 +129,7 @@ export class RpcServer implements AsyncDisposable {
     };
   }
 
-  /**
-   * @throws FolkmootError `ERR_OPTION` for an address that other machines reach, without `authKey`;
-   * `ERR_BIND`.
-   */
+  /** @throws FolkmootError `ERR_OPTION` for an address other than loopback without `authKey`; `ERR_BIND`. */
   async open(): Promise<void> {
     const { listen, authKey = '', allowUnauthenticated = false } = this.#options;
     if (isIP(listen.ip) === 0) {

@@ -1,7 +1,7 @@
 /**
- * The protocol state of one client, without its socket: handshake, authentication, and the dispatch
- * of requests. Requests are processed one after another, as by Go agents; records of streams come
- * in between. Only registrations that follow each other overlap, and are still answered in order.
+ * The protocol state of one client: handshake, authentication, and the dispatch of requests. As in Go agents, requests
+ * are processed one after another, and stream records are sent in between. Consecutive registrations may run
+ * concurrently, but their responses stay in order.
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
@@ -49,7 +49,7 @@ export interface SessionOptions {
   requested?(this: void, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(this: void): void;
-  /** Called for each other request that is refused without being processed. */
+  /** Called for each request that is refused without being processed, except for wrong auth keys. */
   commandRefused?(this: void): void;
   /** Sends one message to the client, in several parts. */
   send(this: void, parts: readonly Uint8Array[]): void;
@@ -162,13 +162,12 @@ export class Session {
     const refusal = isFree ? undefined : rpcErrors.authRequired;
     const command = this.#commandOf(name);
     if (command === undefined) {
-      // It is unknown whether a body follows, so the next value could not be interpreted.
+      // The connection must close: an unknown command may or may not have a body, so the next value is ambiguous.
       this.#refuse(seq, refusal ?? rpcErrors.unsupportedCommand);
       return 'close';
     }
     if (typeof command !== 'string' || commands[command].request !== undefined) {
-      // The body of a refused command is awaited too, or else it would be taken for the next
-      // header.
+      // The body of a refused command is read too. Otherwise it would be mistaken for the next header.
       this.#pending = { command, seq, refusal };
       return 'go-on';
     }
@@ -227,8 +226,7 @@ export class Session {
       this.#wrongKeys += 1;
       this.#options.wrongKey?.();
       this.#reply(seq, rpcErrors.invalidAuthToken);
-      // A client has a single key, and gives up if it is wrong. One that continues is guessing
-      // keys.
+      // A real client has one key and gives up if it is wrong. A client that keeps trying is guessing.
       return this.#wrongKeys < rpcLimits.wrongKeysMax ? 'go-on' : 'close';
     }
     this.#isAuthenticated = true;
@@ -253,7 +251,7 @@ function mayOverlap(command: CommandName | RpcExtension | undefined): boolean {
 
 type Handler = (exchange: Exchange, body: unknown) => Handled;
 
-/** Compares in a time that reveals neither where the texts differ, nor the length of the secret. */
+/** Compares in constant time, which reveals neither where the strings differ nor the length of the secret. */
 function isSameSecret(given: string, secret: string): boolean {
   const digest = (text: string): Uint8Array => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(given), digest(secret));

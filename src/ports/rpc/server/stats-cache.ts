@@ -1,19 +1,16 @@
-/**
- * Keeps the response to `stats` for a moment. Making it takes a round trip to the engine's thread, which would
- * otherwise be woken as often as clients ask.
- */
+/** Caches the response to `stats` briefly, because each read wakes the engine's thread. */
 
 import type { RpcBackend } from '../backend.ts';
 import { encodeValues, valueOf } from '../messages.ts';
 import { commands } from '../protocol.ts';
 
-/** The age of a response, in milliseconds. */
+/** Maximum age of the cached response, in milliseconds. */
 export const statsAgeMsMax = 10;
 
 interface KeptStats {
   readonly at: number;
   readonly revision: number;
-  /** A promise until it has been read. */
+  /** The encoded response, or a promise of it while the statistics are being read. */
   body: Uint8Array | Promise<Uint8Array>;
 }
 

@@ -38,7 +38,7 @@ export interface StreamedQuery {
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   send(this: void, record: QueryRecord): void;
-  /** Notifies the client that the query is over, but not immediately after an answer. */
+  /** Tells the client that the query is over, at least `queryQuietMs` after the last answer. */
   end(this: void): void;
   /** Removes a query that could not be started. */
   cancel(this: void): void;
@@ -176,7 +176,7 @@ export class ClientStreams {
     this.#options.send(seq, record, isRequired);
   }
 
-  /** Emits when a stream of states may go on after a record of this size. */
+  /** Emits when a stream of states may send again after a record of this size. */
   #readyAfter(bytes: number): Observable<unknown> {
     const { caughtUp$ } = this.#options;
     if (bytes <= rpcLimits.promptStateBytesMax) return caughtUp$;
