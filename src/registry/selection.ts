@@ -4,9 +4,9 @@ import { nameKey } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from './api.ts';
 
 export interface Selection {
-  /** The {@link nameKey} of each. */
+  /** The {@link nameKey} of each tag. */
   readonly tags: readonly string[];
-  /** `undefined`: any. */
+  /** `undefined` selects all zones. */
   readonly zone: string | undefined;
   readonly hasPort: boolean;
   readonly healthy: NonNullable<ResolveOptions['healthy']>;
@@ -51,8 +51,8 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 }
 
 /**
- * Whether an instance can be used: it is serving and not critical, and its member has not failed, or is held
- * by a freeze.
+ * Whether an instance can be used: it is serving and not critical, and its member either has not failed or is kept by a
+ * freeze.
  */
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;
@@ -60,17 +60,15 @@ export function isHealthy(instance: ServiceInstance<unknown>): boolean {
 }
 
 /**
- * Whether `minHealthy` may add an instance that is not healthy: not if it is draining or in maintenance,
- * which its owner has decided.
+ * Whether `minHealthy` may add this unhealthy instance. It may not if the owner has set it to draining or maintenance.
  */
 export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
   return mode === 'serving';
 }
 
 /**
- * The level of doubt about an instance. Lower ones are preferred, whatever the strategy: 0 for healthy ones,
- * then those of suspected or leaving members, then those of failed members that are held by a freeze, then
- * unhealthy ones.
+ * Ranks an instance; every strategy prefers lower numbers. The order is: healthy, member suspected or leaving, member
+ * failed but kept by a freeze, unhealthy.
  */
 export function doubt(instance: ServiceInstance<unknown>): number {
   if (instance.mode !== 'serving') return 6;

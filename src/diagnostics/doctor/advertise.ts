@@ -21,7 +21,7 @@ export interface AdvertisedAddress {
 
 const check = 'advertise';
 const anotherRemedy =
-  'advertise an address of this machine that the others reach (-advertise, -iface), or one that is forwarded to this node, TCP and UDP';
+  'advertise an address that the other members can reach (-advertise, -iface); if it is forwarded, forward both TCP and UDP';
 
 export function advertiseFinding(
   tests: readonly PeerTest[],
@@ -53,7 +53,7 @@ export function advertiseFinding(
   return { check, verdict: isProven ? 'fail' : 'warn', text, remedy: anotherRemedy };
 }
 
-/** Whether something answers at the address that is not this node. */
+/** Whether something other than this node answers at the address. */
 function isTaken({ reason }: PingFault): boolean {
   return !['refused', 'unreachable', 'timeout', 'overload'].includes(reason);
 }

@@ -1,14 +1,11 @@
-/** Records members that compete for one name, from the start of the agent, for the doctor's findings. */
+/** Records name conflicts from the start of the agent, so that the doctor can report them. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { FolkmootNode, NameConflict } from '../../index.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 
-/**
- * A conflict that was not reported for this long may be resolved, because every push/pull repeats
- * the alive messages that cause it.
- */
+/** A conflict that has not recurred for this long is probably resolved, because each push/pull would repeat it. */
 const freshMs = 5 * 60_000;
 
 export class Disputes {

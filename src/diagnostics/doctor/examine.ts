@@ -53,8 +53,7 @@ export async function examine(subject: Subject): Promise<Examination> {
     Promise.all(gone(node).map((member) => lookFor(node, member))),
     callByTcp(node, node.name),
   ]);
-  // A node with another key or label keeps probing, about once a second. Waiting shows whether one
-  // still does.
+  // A node with a wrong key or label sends a probe about once a second. Waiting shows whether that is still happening.
   if (hasStrangers(before)) await delay(watchMs);
   const after = await node.stats();
   const address = formatAddress(node.address);
@@ -102,14 +101,14 @@ function usageOf(
   };
 }
 
-/** Random members among those that should be reachable, so that another examination tests others. */
+/** Picks live members at random, so that repeated examinations test different members. */
 function chosen({ members, name: own }: FolkmootNode, count: number): readonly Member[] {
   const isPeer = ({ name, status }: Member): boolean =>
     name !== own && (status === 'alive' || status === 'suspect');
   return shuffle(Array.from(members.values()).filter(isPeer), Math.random).slice(0, count);
 }
 
-/** Random members among those that have failed. */
+/** Picks failed members at random. */
 function gone({ members }: FolkmootNode): readonly Member[] {
   const failed = Array.from(members.values()).filter(({ status }) => status === 'failed');
   return shuffle(failed, Math.random).slice(0, missingMax);

@@ -19,7 +19,7 @@ export async function lookFor(node: Pick<FolkmootNode, 'ping'>, member: Member):
   return { name: member.name, address: formatAddress(member), fault };
 }
 
-/** Failed members that do not answer cause no finding, because that is expected of them. */
+/** A failed member that does not answer is as expected, so it causes no finding. */
 export function missingFindings(all: readonly Missing[]): readonly Finding[] {
   const show = ({ name, address }: Missing): string => `${name} at ${address}`;
   const present = all.filter(({ fault }) => fault === undefined);
@@ -35,16 +35,16 @@ export function missingFindings(all: readonly Missing[]): readonly Finding[] {
       verdict: 'fail',
       text: `${present.length} failed members answer by TCP${listed(present, show)}`,
       remedy:
-        'let UDP through both ways between here and their gossip ports; if they have just been started, they are back within a minute',
+        'allow UDP in both directions between this node and their gossip ports; if they have just restarted, they rejoin within a minute',
     });
   }
   if (strange.length > 0) {
     findings.push({
       check: 'failed',
       verdict: 'fail',
-      text: `at the address of ${strange.length} failed members somebody listens who does not understand this node${listed(strange, show)}`,
+      text: `at the address of ${strange.length} failed members something listens that does not understand this node${listed(strange, show)}`,
       remedy:
-        'compare its key (-encrypt, keyring file) and its -label with those here, and look whether it is still the same node',
+        'compare its key (-encrypt, keyring file) and its -label with this node\'s, and check that it is still the same node',
     });
   }
   return findings;

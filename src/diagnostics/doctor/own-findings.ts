@@ -14,8 +14,7 @@ export interface Numbers {
 }
 
 /**
- * A pause of this length is reported. In a LAN, a probe waits this long for an ack, and a node that
- * does not answer is suspected.
+ * Pauses of at least this length are reported. It is the probe timeout in a LAN, so such a pause can cause a suspicion.
  */
 const pauseMsBad = 500;
 /**
@@ -25,15 +24,15 @@ const pauseMsBad = 500;
 const healthScoreBad = 4;
 
 const wireDrops = {
-  undecryptable: 'packets that none of the keys here opens',
+  undecryptable: 'packets that no installed key decrypts',
   'not-encrypted': 'packets that are not encrypted, though this cluster is',
   encrypted: 'encrypted packets, though this node has no key',
-  label: 'packets of another label, or without the one of this node',
+  label: 'packets with a different or missing label',
 } as const;
 
 const wireRemedies = {
   undecryptable:
-    'compare the keys of all members (folkmoot keys -list), and look who else sends to this port',
+    'compare the keys of all members (folkmoot keys -list), and check what else sends to this port',
   'not-encrypted':
     'give the senders the key of the cluster (-encrypt), or keep strangers off this port',
   encrypted: 'give this node the key of the cluster (-encrypt), or keep strangers off this port',
@@ -83,7 +82,7 @@ export function healthFinding({ healthScore, refutations }: NodeStats): Finding 
   const text = `local health is ${healthScore} (0 is best, 8 worst); ${refutations} suspicions of this node were refuted since the start`;
   if (healthScore === 0) return { check, verdict: 'ok', text };
   const remedy =
-    'probes go unanswered, or this node answers late: look at its load, and at the ways above';
+    'probes go unanswered, or this node answers late: check its load, and the TCP and UDP findings above';
   return { check, verdict: healthScore >= healthScoreBad ? 'fail' : 'warn', text, remedy };
 }
 
@@ -92,7 +91,7 @@ export function pauseFinding({ pausedMsMax }: NodeStats): Finding {
   const text = `the longest time that gossip stood still since the start was ${Math.round(pausedMsMax)} ms`;
   if (pausedMsMax < pauseMsBad) return { check, verdict: 'ok', text };
   const remedy =
-    'give the machine more CPU, or look for what stops its processes (suspended, swapping, throttled): others suspect who is silent for so long';
+    'give the machine more CPU, or look for what stops its processes (suspended, swapping, throttled): other members suspect a node that is silent for this long';
   return { check, verdict: 'warn', text, remedy };
 }
 
@@ -120,7 +119,7 @@ export function membersFinding(alive: number, failed: readonly string[]): Findin
     check,
     verdict: 'warn',
     text: `${alive} members are alive, ${failed.length} failed, such as ${first}`,
-    remedy: `folkmoot why ${first} tells how that came about; folkmoot force-leave takes out who will not be back`,
+    remedy: `folkmoot why ${first} explains the failure; folkmoot force-leave removes a member that will not come back`,
   };
 }
 
@@ -129,6 +128,6 @@ export function freezeFindings(freeze: Freeze): readonly Finding[] {
     return [{ check: 'registry', verdict: 'ok', text: 'services are as current as the members' }];
   const text = `services of ${freeze.members.length} failed members are still resolved: ${freeze.text}`;
   const remedy =
-    'it ends by itself when the view of the cluster is sound again; look at the ways above';
+    'the freeze ends by itself when the cluster has recovered; check the TCP and UDP findings above';
   return [{ check: 'registry', verdict: 'warn', text, remedy }];
 }

@@ -35,7 +35,7 @@ function tcpOut(tests: readonly PeerTest[]): Finding {
   const text = `${goodOf(bad, tests)} are reached by TCP${faults}`;
   if (bad.length === 0) return { check: 'tcp-out', verdict: 'ok', text };
   const remedy =
-    'let TCP through to the gossip port of those members, and look whether they advertise an address that is reached from here (folkmoot members)';
+    'let TCP through to the gossip port of those members, and check that this node can reach the address they advertise (folkmoot members)';
   return { check: 'tcp-out', verdict: 'fail', text, remedy };
 }
 
@@ -60,7 +60,7 @@ function tcpIn(tests: readonly PeerTest[], address: string): readonly Finding[] 
   return [{ check: 'tcp-in', verdict: 'fail', text, remedy }];
 }
 
-/** Reports connections that are made but carry no messages. If all of them work, there is no finding. */
+/** Reports TCP connections that open but cannot carry a large message. Returns no finding if all of them work. */
 function streams(tests: readonly PeerTest[]): readonly Finding[] {
   const out = tests.flatMap(({ name, out: { stream } }) =>
     stream === undefined ? [] : [`to ${name}: ${stream.text}`],
@@ -72,8 +72,8 @@ function streams(tests: readonly PeerTest[]): readonly Finding[] {
   if (all.length === 0) return [];
   const hasTimeout = tests.some(({ out: { stream } }) => stream?.reason === 'timeout');
   const remedy = hasTimeout
-    ? 'small TCP packets come through and large ones do not: look at the MTU on the way, and let ICMP "fragmentation needed" through'
-    : 'who listens there does not understand this node: compare keys (folkmoot keys -list) and labels, and look whether the address is that of another node';
+    ? 'small TCP packets come through and large ones do not: check the MTU of the route, and let ICMP "fragmentation needed" through'
+    : 'the program at that address does not understand this node: compare keys (folkmoot keys -list) and labels, and check whether the address now belongs to another node';
   const text = `TCP connects, but messages of ${streamBytes.toLocaleString('en')} bytes are not answered${listed(all, (one) => one)}`;
   return [{ check: 'tcp-stream', verdict: 'fail', text, remedy }];
 }
@@ -97,8 +97,8 @@ function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
 
 function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-in';
-  // A member that has acknowledged a ping is heard. Without an ack, the loss is known to be on the
-  // way here only if the member reports that it hears this node.
+  // An ack proves that inbound UDP works. A missing ack proves that it fails only if the member has received this
+  // node's packets.
   const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
   if (known.length === 0) return [];
   const unheard = known.filter(({ out }) => out.udp === 0);
@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** This is no constant, because the first use of a locale would delay every start by some 20 ms. */
+/** This is a function, not a constant, because the first use of a locale would delay every start by about 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }
@@ -132,11 +132,11 @@ function tooLarge(
     verdict: 'fail',
     text: `only small UDP packets come through ${way} ${namesOf(clipped)}: those of ${fullBytes.toLocaleString('en')} bytes are lost`,
     remedy:
-      'look at the MTU on the way (tunnels, VPNs), which must be 1,500 or hold 1,400 bytes beside the headers, and at firewalls that drop fragments',
+      'check the MTU of the route (tunnels, VPNs): it must fit 1,400 bytes plus headers; also check for firewalls that drop fragments',
   };
 }
 
-/** Reports members from which nothing came back, so that the direction of the loss is unknown. */
+/** Reports members from which nothing came back. For these, the direction of the loss is unknown. */
 function silent(tests: readonly PeerTest[]): readonly Finding[] {
   const bad = tests.filter(({ out, report }) => out.udp === 0 && !isAble(report));
   if (bad.length === 0) return [];
@@ -145,14 +145,14 @@ function silent(tests: readonly PeerTest[]): readonly Finding[] {
   const text = `nothing comes back by UDP from ${bad.length} of ${tests.length} members tried${faults}`;
   const remedy = hasTcp
     ? `${openUdp}. folkmoot doctor on those members tells whether they hear this one`
-    : 'look whether those members still run, and whether there is a way to them at all';
+    : 'check that those members are still running, and that there is a route to them';
   return [{ check: 'udp', verdict: 'fail', text, remedy }];
 }
 
-/** Names members that could not be asked to dial back, which is no fault of theirs. */
+/** Lists the members that could not test the connection back to this node. This is not a failure. */
 function unable(tests: readonly PeerTest[]): readonly Finding[] {
   const heard = tests.filter(({ out, report }) => out.udp > 0 && !isAble(report));
   if (heard.length === 0) return [];
-  const text = `${namesOf(heard)} did not dial back: only Folkmoot agents do, and a few at a time. Whether large packets and TCP come in from there cannot be tried; acks of theirs do`;
+  const text = `${namesOf(heard)} did not dial back: only Folkmoot agents can, and only for a few nodes at a time. Their acks arrive, but TCP and large packets from them were not tested`;
   return [{ check: 'visits', verdict: 'ok', text }];
 }

@@ -1,4 +1,4 @@
-/** Tests the connection from this node to other members, and asks them to test the way back. */
+/** Tests the connection from this node to other members, and asks them to test the opposite direction. */
 
 import type { Member } from '../../model/member.ts';
 import type { FolkmootNode, PingFault } from '../../index.ts';
@@ -13,11 +13,11 @@ type TestingNode = Pick<FolkmootNode, 'query' | 'ping' | 'name'>;
 /** The results for one member. */
 export interface PeerTest {
   readonly name: string;
-  /** The way to the member, as tested by this node. */
+  /** The outbound direction, as tested by this node. */
   readonly out: Reachability;
   /** Whether the member acknowledged or answered the query, directly or through a relay. */
   readonly isHeard: boolean;
-  /** The way back, as tested by the member; `undefined`: it cannot test it, or did not answer. */
+  /** The inbound direction, as tested by the member; `undefined` if the member cannot test it or did not answer. */
   readonly report: VisitReport | undefined;
 }
 
@@ -32,7 +32,10 @@ export async function testPeer(node: TestingNode, member: Member): Promise<PeerT
   return { name: member.name, out, ...visit };
 }
 
-/** Asks for an echo first, to avoid the long wait for members that do not support visits. */
+/**
+ * Asks a member to test the connection back to this node. A quick echo comes first, to avoid a long wait for members
+ * that lack this feature.
+ */
 async function askToVisit(
   node: TestingNode,
   to: string,
@@ -59,7 +62,7 @@ export function isFull(bytes: number): boolean {
   return bytes >= fullBytes;
 }
 
-/** Why the member does not answer at its address; `undefined`: it does. */
+/** Pings a member by TCP. Returns the fault, or `undefined` if the member answers. */
 export async function callByTcp(
   node: Pick<FolkmootNode, 'ping'>,
   name: string,

@@ -10,11 +10,11 @@ import { dialMsMax, fullBytes, pingMsMax, pingTriesMax, streamBytes } from './li
 export interface Reachability {
   /** The address that was dialled, which is the member's address as the tester knows it. */
   readonly dialled: string;
-  /** The error of the TCP connection; empty: none. */
+  /** The error of connecting by TCP; empty if it succeeded. */
   readonly tcp: string;
-  /** The error for a message of many packets over TCP; `undefined`: none, or there was no connection. */
+  /** The error of sending a large message by TCP; `undefined` if it succeeded or there was no connection. */
   readonly stream: PingFault | undefined;
-  /** Size of the largest packet that was acknowledged; 0: none was. */
+  /** Size of the largest UDP packet that was acknowledged; 0 if none was. */
   readonly udp: number;
 }
 

@@ -4,7 +4,7 @@ import type { NodeStats, SeedStats } from '../../index.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { Finding } from './examination.ts';
 
-/** Addresses of a source that a finding names. */
+/** Maximum number of addresses that a finding lists for one source. */
 const namedMax = 3;
 
 /** One finding for each source of seeds. */

@@ -14,13 +14,13 @@ export interface NodeUsage {
   readonly catalogue: { readonly bytes: number; readonly bytesMax: number } | undefined;
 }
 
-/** Before this age, averages mostly show what the start has cost. */
+/** Before this uptime, averages are dominated by the cost of starting. */
 const settledMs = 10 * 60_000;
 
-/** The share of the catalogue's limit from which it counts as nearly full. */
+/** The catalogue counts as nearly full at this fraction of its limit. */
 const fullShare = 0.8;
 
-/** `factor`: how many times the cost at rest is still usual for a cluster that is used. */
+/** A cost is reported if it exceeds `factor` times the cost of an idle node. */
 const costs = {
   memoryMb: {
     unit: 'MB of memory',

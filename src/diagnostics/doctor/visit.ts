@@ -1,8 +1,7 @@
 /**
- * The part of an examination that other members do: they test the connection to the member that
- * asks, and report the result. A query spreads through all members, while the answer goes straight
- * to the asker (and through relays). This gives results even if a connection works in one direction
- * only.
+ * Helps with another member's examination: tests the connection to that member, and reports the result. The request
+ * travels by gossip and the response is also relayed, so both can arrive even if the direct route works in only one
+ * direction.
  */
 
 import type { FolkmootNode } from '../../index.ts';
@@ -13,16 +12,16 @@ import type { Reachability } from './reachability.ts';
 
 /** The query that asks for a {@link VisitReport}. */
 export const visitQuery = 'folkmoot:doctor';
-/** The query that asks for any answer, which goes straight to the asker. */
+/** The query that asks for a trivial response, to test whether responses arrive. */
 export const echoQuery = 'folkmoot:doctor-echo';
 
-/** A member's report on its connection to the asker. */
+/** A member's report on its connection to the node being examined. */
 export interface VisitReport extends Omit<Reachability, 'stream'> {
-  /** The error for a message of many packets over TCP; empty: none. */
+  /** The error of sending a large message by TCP; empty if it succeeded. */
   readonly stream: string;
   /**
-   * Whether packets from the asker arrive. If they do although no ping was acknowledged, it is the
-   * asker that receives nothing.
+   * Whether packets from the examined node arrive here. If they do but no ping was acknowledged, that node cannot
+   * receive UDP.
    */
   readonly hears: boolean;
   /** Whether the member declined, because it takes part in too many examinations. */
@@ -55,7 +54,9 @@ export function receiveVisits(node: VisitingNode): void {
   });
 }
 
-/** Tests only the known address of the asker, so that nobody can make members dial a third party. */
+/**
+ * Tests only the address that this node knows for the member, so that nobody can make members connect to a third party.
+ */
 async function visit(node: VisitingNode, name: string): Promise<VisitReport> {
   const asker = node.members.get(name);
   if (asker === undefined) return { ...nothing, tcp: 'not a member here' };
@@ -71,8 +72,8 @@ async function isEchoed(node: VisitingNode, name: string): Promise<boolean> {
 }
 
 /**
- * Parses a member's report; `undefined` if the answer is none, because another program may answer
- * queries of this name.
+ * Parses a member's report; `undefined` if the response is not a report. Another program might answer queries of the
+ * same name.
  */
 export function readReport(answer: Uint8Array): VisitReport | undefined {
   let value: unknown;

@@ -1,4 +1,4 @@
-/** Finds the name of a node by its address, for texts about who sent something. */
+/** Finds the name of a node by its address, so that explanations can name the sender of a message. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * The name of the node at an `ip:port`. An unknown port may be the source port of a stream; then the IP address is
-   * enough, if only one node has it.
+   * The name of the node at an `ip:port`. A TCP stream comes from an unknown port, so the IP address alone counts if
+   * only one node has it.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

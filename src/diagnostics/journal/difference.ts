@@ -1,6 +1,6 @@
 /**
- * Derives the facts that lead from the known members to those of a checkpoint. A gap is thus
- * reported by facts like everything else, and the state computed from the facts stays correct.
+ * Derives the facts that turn the known members into those of a checkpoint. Subscribers then see missed changes as
+ * ordinary facts, and the state that is computed from facts stays correct.
  */
 
 import { evolve } from '../../model/evolve.ts';
@@ -10,11 +10,11 @@ import type { Member, MemberState, NodeState } from '../../model/member.ts';
 import { sameDescription, sameTags } from './same-member.ts';
 
 /**
- * The facts, all with the cause `checkpoint`, that evolve `known` into `members`: the shortest
- * sequence that fits for each node. Detours, such as a suspicion that was refuted in the gap, are
- * not invented. But a gone member that was not known as gone at that time first gets a join. The
- * times come from the records if they have them, else from `at`. Accusers are unknown and left
- * empty.
+ * Returns the shortest sequence of facts that turns `known` into `members`. All of them have the cause `checkpoint`.
+ *
+ * Changes that left no trace, such as a refuted suspicion, are not reconstructed. A member that joined and departed
+ * during the gap does get a join first. Times come from the member records where possible, and otherwise from `at`. The
+ * accusers are unknown, so they are empty.
  */
 export function factsBetween(
   known: ReadonlyMap<string, Member>,
@@ -36,7 +36,7 @@ export function factsBetween(
 
 const cause: Cause = { kind: 'checkpoint' };
 
-/** A fact without the fields that a story adds. Distributes over the union. */
+/** A fact without the fields that `NodeFacts` fills in. The type distributes over the union. */
 type FactParts<F extends Fact> = F extends Fact ? Omit<F, 'name' | 'cause'> : never;
 
 /** The facts about one node so far, and the state that they lead to. */
@@ -94,8 +94,8 @@ function addChange(facts: NodeFacts, before: Member | undefined, now: Member, at
 }
 
 /**
- * Whether the member joined, for the first time or again: it was unknown or gone before, or has
- * been gone since another time.
+ * Whether the member has joined or rejoined during the gap. A changed `goneSince` shows that it rejoined and departed
+ * again.
  */
 function hasMemberJoined(before: Member | undefined, now: Member): boolean {
   if (!isListed(now)) return false;
@@ -109,14 +109,12 @@ function hasMemberJoined(before: Member | undefined, now: Member): boolean {
 function hasNodeJoined(before: Member | undefined, now: Member): boolean {
   if (before === undefined) return true;
   if (isUp(before.nodeState)) {
-    // The node is up since another time, but had no suspicion to refute, so it must have come up
-    // again.
+    // The node has been up since a different time, and had no suspicion to refute. So it must have restarted.
     const isSame = before.nodeStateSince === now.nodeStateSince;
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // A gone node is forgotten after a while. If it had come back before that, its member record
-  // would show it.
+  // A departed node is forgotten after a while. If it had come back before that, its member record would show it.
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);
@@ -161,7 +159,7 @@ function addNodeState(facts: NodeFacts, now: Member): void {
   }
 }
 
-/** A forgotten node must have gone before; the member's state shows whether it left or failed. */
+/** A forgotten node must have departed first. The member's state shows whether it left or failed. */
 function addDeparture(facts: NodeFacts, now: Member): void {
   if (!isUp(facts.nodeState)) return;
   const at = now.goneSince ?? now.nodeStateSince;

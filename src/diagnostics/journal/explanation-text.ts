@@ -3,7 +3,7 @@
 import type { Reasons } from './explanation.ts';
 import { agoText, durationText, timeText } from './time-text.ts';
 
-/** The text, as seen at `now` (Unix epoch ms). Lines end in `\n` but for the last. */
+/** Formats the explanation, with ages relative to `now` (Unix epoch ms). The last line has no `\n`. */
 export function explanationText(reasons: Reasons, now: number): string {
   const { chain } = reasons;
   const agos = chain.map(({ at }) => agoText(at, now));

@@ -6,25 +6,19 @@ import type { Journal, JournalEntry } from './journal.ts';
 import { isMissed, Narrator } from './narrator.ts';
 import type { KnownStatus, NarratedFact } from './narrator.ts';
 
-/**
- * Maximum number of steps in a chain. Beyond this the second step is dropped, so that the first one
- * stays.
- */
+/** Maximum number of steps in a chain. Beyond this, the oldest step after the join is dropped. */
 export const stepsMax = 64;
 
-/**
- * Maximum number of name conflicts in a chain, and of refutations by the observer; the latest ones
- * are kept.
- */
+/** Maximum number of name conflicts, and of this node's own refutations, in a chain. The latest ones are kept. */
 export const asidesMax = 3;
 
-/** One thing that happened. */
+/** One step in the explanation of a member's status. */
 export interface Step {
   /** When, in milliseconds of the node's clock (Unix epoch). */
   readonly at: number;
-  /** The fact, with its cause, and those that followed from it in the same step. */
+  /** The fact and its direct consequences. */
   readonly entries: readonly JournalEntry[];
-  /** The same in English: one line. */
+  /** The step as one line of English. */
   readonly text: string;
 }
 
@@ -34,7 +28,7 @@ export interface Reasons {
   /** The node whose view is explained. */
   readonly observer: string;
   readonly status: KnownStatus;
-  /** When it got this status, by the clock of the observer; `undefined` if it is unknown. */
+  /** When the member got this status, by the observer's clock; `undefined` if that is unknown. */
   readonly since: number | undefined;
   /** The steps that led to the status, oldest first, since the member last joined. */
   readonly chain: readonly Step[];
@@ -48,7 +42,7 @@ export interface Reasons {
    * `checkpoint`: some facts never reached this thread, so their causes are unknown.
    */
   readonly gaps: readonly ('dropped' | 'checkpoint')[];
-  /** When the journal begins; `undefined` if it has everything since the start. */
+  /** The time at which the journal begins; `undefined` if it has dropped nothing yet. */
   readonly journalSince: number | undefined;
 }
 
@@ -75,7 +69,7 @@ export function reasonsFor(journal: Journal, name: string, observer: string): Re
   };
 }
 
-/** Keeps those of the facts about one node that are relevant for its status. */
+/** Collects the facts about one node that explain its status. */
 class Story {
   readonly #narrator: Narrator;
   #steps: NarratedFact[] = [];
@@ -113,10 +107,7 @@ class Story {
     this.refutedBefore = 0;
   }
 
-  /**
-   * Removes earlier suspicions or leaves when a new one begins. Of the suspicions, only the number
-   * that was refuted is kept.
-   */
+  /** Removes earlier suspicions or leaves when a new one begins. Refuted suspicions are still counted. */
   #forgetWhatIsSettled(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;

@@ -1,6 +1,6 @@
 /**
- * The latest facts in order, up to a limit, and a base: the members before these facts. Together
- * they give the current members.
+ * Keeps the latest facts in order, and a base: the state of the members before those facts. Together they give the
+ * current members.
  */
 
 import { evolve } from '../../model/evolve.ts';
@@ -8,10 +8,10 @@ import type { Members } from '../../model/evolve.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/** Facts kept by default: some megabytes, and an hour or more of a lively cluster. */
+/** The default number of facts to keep. They take a few megabytes, and cover at least an hour in a busy cluster. */
 export const journalEntriesMaxDefault = 10_000;
 
-/** A fact and its index: 1 for the first one ever, without gaps. */
+/** A fact and its index. Indexes start at 1 and have no gaps. */
 export interface JournalEntry {
   readonly index: number;
   readonly fact: Fact;
@@ -23,12 +23,12 @@ export interface JournalOptions {
 }
 
 /**
- * Keeps the facts. `replay()` gives the same result as folding every fact ever appended, although
- * only the latest are kept: dropped facts are folded into the base first.
+ * Keeps the latest facts. A fact is applied to the base before it is dropped, so `replay()` gives the same result as
+ * applying all facts from the start.
  */
 export class Journal {
   readonly #entriesMax: number;
-  /** A ring once it is full: the oldest entry is at `#oldest`. */
+  /** A ring buffer. Once it is full, the oldest entry is at `#oldest`. */
   readonly #ring: JournalEntry[] = [];
   #oldest = 0;
   #lastIndex = 0;
@@ -44,14 +44,14 @@ export class Journal {
     return this.#lastIndex;
   }
 
-  /** How many facts it keeps. */
+  /** The maximum number of facts that the journal keeps. */
   get entriesMax(): number {
     return this.#entriesMax;
   }
 
   /**
-   * The time of the latest fact that was dropped into the base: how far back {@link Journal.at}
-   * reaches. `undefined` as long as every fact is kept.
+   * The time of the latest dropped fact, which is the earliest time that {@link Journal.at} accepts. It is `undefined`
+   * if no fact was dropped.
    */
   get baseAt(): number | undefined {
     return this.#baseAt;
@@ -83,8 +83,8 @@ export class Journal {
   }
 
   /**
-   * The entries after `index`, oldest first. If the first of them is not `index + 1`, those between
-   * were dropped.
+   * The entries after `index`, oldest first. If the first result is not `index + 1`, the entries in between were
+   * dropped.
    */
   since(index: number): readonly JournalEntry[] {
     const wanted = Math.min(this.#ring.length, Math.max(0, this.#lastIndex - index));

@@ -1,4 +1,4 @@
-/** Puts the facts about one node into words: a step for each, with its consequences. */
+/** Describes the facts about one node in English. Each step has one fact and its consequences. */
 
 import { evolve } from '../../model/evolve.ts';
 import type { Members } from '../../model/evolve.ts';
@@ -9,10 +9,10 @@ import type { JournalEntry } from './journal.ts';
 import { consequenceText, sentenceOf } from './sentences.ts';
 import type { Setting } from './sentences.ts';
 
-/** `reaped`: it was a member once; `unknown`: nothing is known of it. */
+/** `reaped` means that the node was a member and has been removed. `unknown` means that nothing is known about it. */
 export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
 
-/** A fact and its consequences, which are added as they come. */
+/** A fact and its consequences. Consequences are appended as they arrive. */
 export interface NarratedFact {
   readonly entries: JournalEntry[];
   text: string;
@@ -21,7 +21,7 @@ export interface NarratedFact {
 export interface NarratorOptions {
   /** The node before the first fact. */
   readonly before: Member | undefined;
-  /** The node whose journal it is. */
+  /** The node that keeps the journal. */
   readonly observer: string;
   readonly book: AddressBook;
 }
@@ -31,7 +31,7 @@ export class Narrator {
   readonly #observer: string;
   readonly #book: AddressBook;
   readonly #members: Members = new Map();
-  /** The last step, to which the consequences of its fact are added. */
+  /** The latest step, which may still get further consequences. */
   #open: NarratedFact | undefined;
   #suspectedAt: number | undefined;
   #confirmations = 0;
@@ -54,19 +54,19 @@ export class Narrator {
     return this.#members.get(this.#name);
   }
 
-  /** After the facts so far. */
+  /** The node's status after the facts so far. */
   get status(): KnownStatus {
     const member = this.#members.get(this.#name);
     if (member !== undefined && isListed(member)) return member.status;
     return this.#wasListed ? 'reaped' : 'unknown';
   }
 
-  /** When it got this status; `undefined` if it is unknown. */
+  /** When the node got this status; `undefined` if that is unknown. */
   get since(): number | undefined {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
-  /** The step of an entry: a new one, or the last one if the entry follows from it. */
+  /** Returns the step of an entry. If the entry is a consequence of the latest step, it joins that step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);
@@ -142,8 +142,8 @@ function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
 }
 
 /**
- * Whether a fact of Serf follows from the one before it in the same step: from a fact of SWIM, or
- * from an intent with `prune`.
+ * Whether a Serf fact is a direct consequence of the previous fact, which is then a SWIM fact or an intent with
+ * `prune`.
  */
 function isConsequence(fact: Fact, { kind }: Fact): boolean {
   switch (fact.kind) {
@@ -174,7 +174,7 @@ function isConsequence(fact: Fact, { kind }: Fact): boolean {
   }
 }
 
-/** Whether the fact itself never reached this thread, and only the difference is known. */
+/** Whether the original fact was missed, so that this one was derived from a checkpoint. */
 export function isMissed(fact: Fact | undefined): boolean {
   return fact?.cause.kind === 'checkpoint';
 }

@@ -1,4 +1,4 @@
-/** Compares the records of members: all of their data, or only what a node announces of itself. */
+/** Compares member records, either completely or only by what the node announces about itself. */
 
 import { sameAddress } from '../../model/address.ts';
 import { sameBytes } from '../../model/bytes.ts';

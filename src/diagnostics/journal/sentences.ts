@@ -15,7 +15,7 @@ export interface Setting {
   readonly before: Member | undefined;
   /** When the running suspicion began; `undefined` if there is none. */
   readonly suspectedAt: number | undefined;
-  /** Number of accusers in the running suspicion after the first. */
+  /** Number of members that have confirmed the current suspicion. */
   readonly confirmations: number;
   /** The name of the node at an `ip:port`, if it is known. */
   readonly nameAt: (address: string) => string | undefined;
@@ -65,7 +65,7 @@ export function sentenceOf(fact: Fact, setting: Setting): string {
   }
 }
 
-/** The addition for a fact that followed from `first` in the same step; empty if it is obvious. */
+/** The sentence to append for a fact that is a consequence of `first`; empty if the consequence is obvious. */
 export function consequenceText(fact: Fact, first: Fact): string {
   if (fact.kind === 'member-joined' && fact.memberState === 'leaving') {
     return ` Its leave intent (Lamport time ${fact.statusTime}) had been heard before, so it is leaving at once.`;
@@ -84,7 +84,7 @@ export function consequenceText(fact: Fact, first: Fact): string {
     : '';
 }
 
-/** ` Its tags changed: version=2 (was 1), no zone (was eu).` */
+/** Describes changed tags, for example ` Its tags changed: version=2 (was 1), no zone (was eu).` */
 function tagsText(before: Tags, after: Tags): string {
   const changes = changedTags(before, after).map((key) => {
     const now = after.has(key) ? `${key}=${after.get(key)}` : `no ${key}`;
@@ -105,7 +105,7 @@ export function changedTags(before: Tags, after: Tags): readonly string[] {
   );
 }
 
-/** `local health 0 (healthy)`: Lifeguard's score of the observer itself. */
+/** Describes the observer's own Lifeguard health score. */
 export function healthText(observer: string, awareness: number): string {
   const meaning = awareness === 0 ? 'healthy' : 'it may itself be slow to hear';
   return `local health of ${observer}: ${awareness} (${meaning})`;

@@ -5,7 +5,7 @@ const minuteMs = 60 * secondMs;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
 
-/** `350 ms`, `4.2 s`, `4 min 12 s`, `3 h 5 min`, `2 d 4 h`: two units at the most. */
+/** Formats a duration with at most two units: `350 ms`, `4.2 s`, `4 min 12 s`, `3 h 5 min`, `2 d 4 h`. */
 export function durationText(ms: number): string {
   const rounded = Math.max(0, Math.round(ms));
   if (rounded < secondMs) return `${rounded} ms`;
@@ -21,7 +21,7 @@ export function timeText(at: number): string {
   return new Date(at).toISOString();
 }
 
-/** `12 s ago`; a time in the future, by another clock, is `now`. */
+/** Formats an age, such as `12 s ago`. A time in the future, which can come from another clock, gives `now`. */
 export function agoText(at: number, now: number): string {
   const ms = now - at;
   return ms < 1 ? 'now' : `${durationText(ms)} ago`;

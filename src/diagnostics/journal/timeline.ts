@@ -1,4 +1,4 @@
-/** What happened in the cluster, in words, in the order in which this node learnt it. */
+/** The history of the cluster as English sentences, in the order in which this node learned of the changes. */
 
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
@@ -20,7 +20,7 @@ export interface TimelineStep {
   readonly text: string;
 }
 
-/** Reads a journal from its beginning, and then what is new in it. */
+/** Reads a journal incrementally, starting at its beginning. */
 export class Timeline {
   readonly #journal: Pick<Journal, 'base' | 'since'>;
   readonly #observer: string;
@@ -38,7 +38,7 @@ export class Timeline {
     }
   }
 
-  /** The steps since the last call, oldest first. Facts that change nothing for people are left out. */
+  /** The steps since the last call, oldest first. Facts without a visible effect are left out. */
   read(): readonly TimelineStep[] {
     const entries = this.#journal.since(this.#lastIndex);
     for (const { fact } of entries) if ('address' in fact) this.#book.note(fact.name, fact.address);
@@ -83,7 +83,7 @@ export class Timeline {
   }
 }
 
-/** Whether a fact changes what people know of the node. `first`: that of its step. */
+/** Whether a fact has an effect that is worth showing. `first` is the first fact of the same step. */
 function isNoteworthy(fact: Fact, first: Fact): boolean {
   switch (fact.kind) {
     case 'member-updated':

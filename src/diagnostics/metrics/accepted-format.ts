@@ -1,8 +1,8 @@
-/** Chooses the format in which a client that asks for metrics gets them. */
+/** Chooses the format of a metrics response from the request's `Accept` header. */
 
 import type { TextFormat } from './text-format.ts';
 
-/** OpenMetrics if the `Accept` header prefers it to plain text, as that of Prometheus does. */
+/** Returns OpenMetrics if the header prefers it to plain text, as Prometheus's header does. */
 export function acceptedFormat(accept = ''): TextFormat {
   const ranges = accept.split(',').map(rangeOf);
   const qualityOf = (wanted: RegExp): number =>

@@ -1,12 +1,12 @@
-/** Resolves histograms into the series of numbers as which Prometheus stores them. */
+/** Expands histograms into the separate time series that Prometheus stores. */
 
 import type { MetricValues } from './metric.ts';
 
 /** One number of a metric. */
 export interface FlatSample {
-  /** What follows the name of the metric: `_bucket`, `_sum` and `_count` for histograms. */
+  /** The suffix of the metric's name: `_bucket`, `_sum` or `_count` for histograms. */
   readonly suffix: string;
-  /** Only the upper limit of a bucket, `le`, is a number. */
+  /** Label values are strings, except for a bucket's upper limit, `le`. */
   readonly labels: readonly (readonly [string, string | number])[];
   readonly value: number;
 }

@@ -15,10 +15,10 @@ export interface MetricsText {
 }
 
 /**
- * The present metrics of a node as text: in Prometheus's format, or in OpenMetrics if `accept`, the header of the
- * request, prefers it.
+ * The current metrics of a node as text. Pass the request's `Accept` header to get OpenMetrics if the client prefers
+ * it; the default is Prometheus's format.
  *
- * @throws FolkmootError `ERR_OPTION` for something that is not a node.
+ * @throws FolkmootError `ERR_OPTION` if `node` is not a node.
  */
 export async function metricsText(node: FolkmootNode, accept?: string): Promise<MetricsText> {
   const metrics = metricsOf(node);
@@ -27,9 +27,9 @@ export async function metricsText(node: FolkmootNode, accept?: string): Promise<
 }
 
 /**
- * Adds the metrics of a node to a registry of the package `prom-client`, which reads them whenever it is asked.
+ * Adds the metrics of a node to a `prom-client` registry, which then reads them at each scrape.
  *
- * @throws FolkmootError `ERR_OPTION` for something that is not a node or not a registry.
+ * @throws FolkmootError `ERR_OPTION` if an argument is not a node or not a registry.
  */
 export function registerMetrics(node: FolkmootNode, register: PromRegistry): void {
   if (typeof register?.registerMetric !== 'function') {

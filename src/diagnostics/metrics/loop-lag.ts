@@ -1,7 +1,4 @@
-/**
- * Measures how late the event loop of this thread is. A timer is needed for this, so it only runs while
- * somebody reads the result.
- */
+/** Measures the event loop lag of this thread. This needs a timer, so it runs only while somebody reads the result. */
 
 import { Histogram } from '../../model/histogram.ts';
 import type { HistogramCounts } from '../../model/histogram.ts';
@@ -9,7 +6,7 @@ import type { HistogramCounts } from '../../model/histogram.ts';
 export const lagTimes = {
   /** Interval at which the delay is measured. */
   intervalMs: 100,
-  /** The timer stops when nobody has read the result for this long, which is more than scrapers wait. */
+  /** The timer stops if nobody has read the result for this long. Scrape intervals are shorter than this. */
   idleMs: 300_000,
 } as const;
 

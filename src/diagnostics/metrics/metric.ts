@@ -1,9 +1,9 @@
-/** How a metric is described, and the values that it has. */
+/** The types for a metric's description and values. */
 
 import type { HistogramCounts } from '../../model/histogram.ts';
 
 export interface MetricDescription {
-  /** By Prometheus's conventions: with a base unit, and `_total` if it only rises. */
+  /** The name follows Prometheus's conventions: it uses a base unit, and a counter ends in `_total`. */
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
   /** One sentence, without its full stop. */
@@ -17,7 +17,7 @@ export interface Sample {
   readonly value: number | HistogramCounts;
 }
 
-/** A metric as it was at one time. */
+/** A metric with its values at one moment. */
 export interface MetricValues extends MetricDescription {
   readonly samples: readonly Sample[];
 }

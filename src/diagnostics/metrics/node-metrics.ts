@@ -37,7 +37,7 @@ export class NodeMetrics {
     try {
       this.#stats = await this.#node.stats();
     } catch (error) {
-      // While the thread is restarted, and after the end, its latest counters remain true.
+      // While the thread restarts, and after shutdown, the last counters are still valid.
       if (!FolkmootError.is(error)) throw error;
     }
     const { requests, openRegistry } = this.#internals;
@@ -53,7 +53,7 @@ export class NodeMetrics {
   }
 }
 
-/** The metrics of a node. Throws `ERR_OPTION` unless `createNode` of this copy of the package created it. */
+/** The metrics of a node. Throws `ERR_OPTION` unless the node comes from `createNode` of this same copy of Folkmoot. */
 export function metricsOf(node: FolkmootNode): NodeMetrics {
   const internals = internalsOf(node);
   internals.metrics ??= new NodeMetrics(node);

@@ -1,4 +1,4 @@
-/** The metrics of a node for a registry of the package `prom-client`, which is not needed here. */
+/** Adapts the metrics of a node to a `prom-client` registry, without importing that package. */
 
 import { flatSamples } from './flat-samples.ts';
 import type { MetricDescription, MetricValues } from './metric.ts';
@@ -6,14 +6,14 @@ import type { NodeMetrics } from './node-metrics.ts';
 import { metrics } from './table.ts';
 import type { Metric } from './table.ts';
 
-/** A `Registry` of prom-client. Its metrics are classes with private members, so their type is left open. */
+/** A prom-client `Registry`. The type of its metrics is left open, because they are classes with private members. */
 export interface PromRegistry {
   registerMetric(metric: never): void;
 }
 
-/** What a registry of prom-client calls of a metric. */
+/** The part of a metric's interface that a prom-client registry uses. */
 class Collector {
-  /** The registry removes `_total` for OpenMetrics, and expects the new name in the answer. */
+  /** The name is mutable: for OpenMetrics the registry removes `_total`, and expects the new name in the result. */
   name: string;
   readonly help: string;
   readonly type: MetricDescription['type'];
@@ -23,7 +23,8 @@ class Collector {
   readonly #source: NodeMetrics;
 
   constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
-    // Each process sees the whole cluster, and those that share a node all report its counters.
+    // Use `max` for values that several processes report: gauges of the whole cluster, and the counters of a shared
+    // node.
     this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;
@@ -33,16 +34,18 @@ class Collector {
   }
 
   async get(): Promise<object> {
-    // The registry asks all metrics at once, and so they share one reading.
+    // The registry collects all metrics at once, so they share one reading.
     const values = await this.#source.read();
     const own = values.find(({ name }) => name === this.#own);
     const { name, help, type, aggregator } = this;
     return { name, help, type, aggregator, values: own === undefined ? [] : this.#valuesOf(own) };
   }
 
-  /** The registry calls it for tests of its user. These counters are the node's, and only rise. */
+  /**
+   * Called by `register.resetMetrics()`, typically in tests. It does nothing, because the counters belong to the node.
+   */
   reset(): void {
-    // Nothing is kept here.
+    // There is no state to reset.
   }
 
   #valuesOf(metric: MetricValues): readonly object[] {

@@ -10,7 +10,7 @@ export interface Reading {
   /** The name of the node. */
   readonly name: string;
   readonly members: Iterable<Member>;
-  /** `undefined` as long as the protocol's thread has not answered once. */
+  /** `undefined` until the engine's thread has answered for the first time. */
   readonly stats: NodeStats | undefined;
   /** `undefined` if the node has no open registry. */
   readonly services: Services | undefined;

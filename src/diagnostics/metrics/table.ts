@@ -1,6 +1,6 @@
 /**
- * All metrics of a node. The texts for Prometheus, the collectors for prom-client, the instruments of
- * OpenTelemetry and the table in docs/METRICS.md are made from this one.
+ * The table of all metrics of a node. It is the source for the Prometheus text, the prom-client collectors, the
+ * OpenTelemetry instruments and docs/METRICS.md.
  */
 
 import type { HistogramCounts } from '../../model/histogram.ts';
@@ -10,9 +10,9 @@ import type { MetricDescription, Sample } from './metric.ts';
 import type { Reading, Services } from './reading.ts';
 
 export interface Metric extends MetricDescription {
-  /** Whether each process counts it for itself, even if several share a node. */
+  /** Whether each process has its own value, even if several processes share a node. */
   readonly isOfProcess?: true;
-  /** The present values; none if what the metric is about does not exist. */
+  /** The current values; empty if the measured part, such as the registry, does not exist. */
   readonly read: (reading: Reading) => readonly Sample[];
 }
 
@@ -232,7 +232,7 @@ export const metrics: readonly Metric[] = [
 
 const msPerSecond = 1_000;
 
-/** A metric without labels, from the statistics of the protocol's thread. */
+/** A metric without labels that is read from the engine's statistics. */
 function ofThread(
   type: Metric['type'],
   name: string,
@@ -270,7 +270,7 @@ function byTransport(all: number | undefined, streams: number | undefined): read
   ]);
 }
 
-/** By reason: what could not be opened as a packet, and messages that the protocol refused. */
+/** Sums the undecodable packets and the rejected messages, by reason. */
 function dropsOf({ drops, wireDrops }: NodeStats): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
   for (const [reason, count] of [...Object.entries(drops), ...Object.entries(wireDrops)]) {
@@ -296,7 +296,7 @@ function instancesByStatus({ instances }: Services): readonly Sample[] {
   });
 }
 
-/** An instance that its owner has taken out on purpose is no problem, whatever its checks say. */
+/** An instance that is draining or in maintenance counts as `maintenance`, whatever its checks report. */
 function statusOf({
   mode,
   nodeStatus,

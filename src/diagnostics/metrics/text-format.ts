@@ -33,7 +33,7 @@ function lineOf(name: string, { suffix, labels, value }: FlatSample, format: Tex
 
 function labelText(value: string | number, format: TextFormat): string {
   if (typeof value === 'string') return escaped(value).replaceAll('"', String.raw`\"`);
-  // OpenMetrics wants whole limits to have a fraction, so that all programs write them alike.
+  // OpenMetrics requires integer bucket limits to be written with `.0`.
   return format === 'openmetrics' && Number.isInteger(value) ? `${value}.0` : numberText(value);
 }
 

@@ -9,11 +9,10 @@ import { metrics } from '../metrics/table.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 
 /**
- * Lets a meter read the metrics of a node whenever they are collected, until the node is shut down or the returned
- * function is called.
+ * Exports the metrics of a node through a meter, until the node shuts down or you call the returned function.
  *
- * @param meter Default: one of the global provider.
- * @throws FolkmootError `ERR_OPTION` for something that is not a node.
+ * @param meter Default: a meter from the global provider.
+ * @throws FolkmootError `ERR_OPTION` if `node` is not a node.
  */
 export function exportMetrics(
   node: FolkmootNode,
@@ -42,13 +41,13 @@ export function exportMetrics(
 }
 
 interface Instrument {
-  /** The name of the metric in our table. */
+  /** The name of the metric in `metrics/table.ts`. */
   readonly metric: string;
   readonly instrument: Observable;
   readonly valueOf: (sample: Sample) => number;
 }
 
-/** There are no observable histograms. Their number of values and their sum still give the average. */
+/** OpenTelemetry has no observable histograms, so a histogram becomes a count and a sum. */
 function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instrument[] {
   const { name, type, help: description } = metric;
   const base = baseName(name);
@@ -66,7 +65,10 @@ function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instru
   return [{ metric: name, instrument, valueOf: sumOf }];
 }
 
-/** `folkmoot_received_bytes_total` → `folkmoot.received`: exporters for Prometheus add unit and type again. */
+/**
+ * Turns `folkmoot_received_bytes_total` into `folkmoot.received`. Prometheus exporters add the unit and the suffix
+ * again.
+ */
 function baseName(name: string): string {
   return name
     .replace(/_total$/, '')

@@ -16,10 +16,10 @@ const kinds: Readonly<Record<OperationInfo['kind'], SpanKind>> = {
 };
 
 /**
- * Makes a span of each join, event and query, each query that is answered here, and each request to a service by
- * `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`, until the returned function is called.
+ * Creates spans until you call the returned function. There is a span for each join, event and query, for each query
+ * that is answered here, and for each request by `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`.
  *
- * @param tracer Default: one of the global provider.
+ * @param tracer Default: a tracer from the global provider.
  */
 export function exportSpans(tracer: Tracer = trace.getTracer('folkmoot')): () => void {
   const begin = (message: unknown): void => {
@@ -29,7 +29,7 @@ export function exportSpans(tracer: Tracer = trace.getTracer('folkmoot')): () =>
     const span = tracer.startSpan(name, { kind: kinds[kind], attributes }, outer);
     const inner = trace.setSpan(outer, span);
     operation.observe({
-      // Spans of what is used underneath, such as undici, become children of this one.
+      // Spans from underlying libraries, such as undici, become children of this span.
       run: (part) => context.with(inner, part),
       ended: (outcome) => end(span, outcome),
     });
@@ -49,7 +49,7 @@ function end(span: Span, { failure, attributes = {} }: Outcome): void {
   span.end();
 }
 
-/** The value by which failures are grouped. It must have few values, so the message does not serve. */
+/** The error type by which failures are grouped. The message is unsuitable, because it has too many distinct values. */
 function typeOf(failure: Error | string): string {
   if (typeof failure === 'string') return failure;
   const { code } = failure as NodeJS.ErrnoException;

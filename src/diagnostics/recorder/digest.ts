@@ -6,9 +6,9 @@ const offsetBasis = 0x811c9dc5;
 const prime = 0x01000193;
 
 /**
- * The digest of plain data: 32 bits of FNV-1a over its objects, arrays, maps, sets, bytes, texts and numbers.
- * `undefined` properties count as missing, and all types of byte arrays as equal, so that a value has the
- * same digest after encoding and decoding. Known encryption keys are replaced by their placeholders.
+ * A 32-bit FNV-1a hash of plain data. A value has the same digest after encoding and decoding, because `undefined`
+ * properties are skipped and all types of byte arrays are treated alike. Known encryption keys are replaced by their
+ * placeholders.
  */
 export function digestOf(value: unknown, guard: KeyGuard): number {
   const digest = new Digest(guard);

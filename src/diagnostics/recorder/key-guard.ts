@@ -1,7 +1,6 @@
 /**
- * Keeps encryption keys out of recordings. Key queries carry keys through the engine. Each known key is
- * replaced by a placeholder of the same length, always by the same one, so that a replay behaves like the
- * original run.
+ * Keeps encryption keys out of recordings, although key queries carry them through the engine. Each key is always
+ * replaced by the same placeholder of equal length, so that a replay behaves like the original run.
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
@@ -14,7 +13,7 @@ import { isKeyQuery, serfTypes } from '../../wire/message-types.ts';
 /** Maximum number of keys remembered. Beyond that the oldest is forgotten, until it is seen again. */
 export const guardedKeysMax = 256;
 
-/** Shorter texts and byte strings are not treated as keys, because they would match by chance everywhere. */
+/** Shorter values are not treated as keys, because they would often match by chance. */
 const keyBytesMin = 8;
 
 interface Secret {
@@ -26,7 +25,7 @@ export class KeyGuard {
   readonly #codec: Codec;
   /** A secret salt that is never recorded, so that nobody can test guessed keys against the placeholders. */
   readonly #salt = randomBytes(32);
-  /** Keys as raw bytes and as base64 texts; each is indexed by its own base64 encoding. */
+  /** Each key as raw bytes and as a base64 string. Both forms are indexed by their own base64 encoding. */
   readonly #secrets = new Map<string, Secret>();
 
   constructor(codec: Codec) {
@@ -55,7 +54,7 @@ export class KeyGuard {
     return copy ?? bytes;
   }
 
-  /** As {@link KeyGuard.bytes}, for a text. */
+  /** Like {@link KeyGuard.bytes}, but for a string. */
   text(text: string): string {
     if (this.#secrets.size === 0 || text.length < keyBytesMin) return text;
     const bytes = Buffer.from(text);

@@ -48,7 +48,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** The number of dropped changes after which the array is compacted. Compacting it for each one would cost O(n). */
+/** The array is compacted after this many dropped changes. Compacting after each one would cost O(n) each time. */
 const movedUpAfter = 1_024;
 
 export class Recorder {
@@ -109,8 +109,8 @@ export class Recorder {
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
     const { length, pieces } = this.#tape;
     const parts = { start, dropped: this.#dropped, base: [...this.#base.values()], steps: length };
-    // Replace keys once more in the whole recording: a key may have been recorded before it was known to be
-    // one.
+    // Replace keys again in the whole recording, because a key may have been recorded before it was recognised as a
+    // key.
     return new Uint8Array(this.#guard.bytes(this.#encoder.recording(parts, pieces)));
   }
 
@@ -128,7 +128,7 @@ export class Recorder {
     this.#slack = 0;
   }
 
-  /** Records the answers of the keyring, which is outside the engine, so its answers are inputs as well. */
+  /** Records the keyring's answers. The keyring is outside the engine, so its answers are inputs too. */
   #watched(keyring: KeyringAccess): KeyringAccess {
     const guard = this.#guard;
     const replied = <T extends KeyringReply>(reply: T): T => {
@@ -150,7 +150,9 @@ export class Recorder {
   }
 }
 
-/** The digest of all outputs except facts, which are compared separately, and notes, whose wording may change. */
+/**
+ * The digest of the outputs. It omits facts, which are compared separately, and log entries, whose wording may change.
+ */
 export function digestOutputs(outputs: readonly Output[], guard: KeyGuard): number {
   const said = outputs.filter(({ kind }) => kind !== 'fact' && kind !== 'note');
   return said.length === 0 ? 0 : digestOf(said, guard);

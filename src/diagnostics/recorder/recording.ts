@@ -33,7 +33,7 @@ export interface RecordedStep {
   readonly at: number;
   readonly input: Input;
   readonly facts: readonly Fact[];
-  /** The digest of all other outputs except notes, see {@link ./digest.ts}. */
+  /** The digest of all outputs except facts and log entries; see {@link ./digest.ts}. */
   readonly digest: number;
   readonly keyring: readonly KeyringReply[];
   /** The message of the error that the engine threw, if it did. Then this is the last step. */
@@ -72,7 +72,7 @@ export class StepEncoder {
     return this.#packr.pack(step);
   }
 
-  /** Encodes a recording of steps that this encoder has encoded; `pieces` come from their tape. */
+  /** Encodes a whole recording. `pieces` are the steps from the tape, which this same encoder must have encoded. */
   recording(
     parts: Omit<Header, 'structures'>,
     pieces: readonly Uint8Array[],

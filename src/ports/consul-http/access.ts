@@ -31,10 +31,10 @@ export type Access = Required<AccessOptions>;
 export function resolveAccess(options: AccessOptions): Access {
   const { readToken = '', writeToken = '', hosts = [], scriptChecks = false } = options;
   for (const [option, token] of Object.entries({ readToken, writeToken })) {
-    if (typeof token !== 'string') throw optionError(option, '(hidden)', 'Give a text.');
+    if (typeof token !== 'string') throw optionError(option, '(hidden)', 'Give a string.');
   }
   if (!Array.isArray(hosts) || !hosts.every((host) => typeof host === 'string')) {
-    throw optionError('hosts', hosts, "Give a list of host names, such as ['consul.example'].");
+    throw optionError('hosts', hosts, "Give an array of host names, such as ['consul.example'].");
   }
   parseBoolean('scriptChecks', scriptChecks);
   return { readToken, writeToken, hosts: hosts.map((host) => host.toLowerCase()), scriptChecks };

@@ -23,7 +23,7 @@ const label = /^[a-z\d_](?:[\w-]{0,61}[a-z\d_])?$/i;
 export function resolveZone(options: DnsZoneOptions): ZoneOptions {
   const { domains, datacenter, ttlSeconds } = { ...dnsDefaults, ...options };
   if (!Array.isArray(domains) || domains.length === 0) {
-    throw optionError('domains', domains, "Give a list such as ['folkmoot', 'consul'].");
+    throw optionError('domains', domains, "Give an array such as ['folkmoot', 'consul'].");
   }
   return {
     domains: domains.map(parseDomain),

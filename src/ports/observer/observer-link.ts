@@ -114,7 +114,7 @@ export class ObserverLink {
     if (member === undefined) return;
     this.#options.log.warn(
       { member, reason: reasonOf(error) },
-      'the observed member is lost; what was last known is kept until one answers',
+      'the observed member is lost; the last known state is kept until a member answers',
     );
     this.source.next(undefined);
   }
@@ -131,6 +131,6 @@ function explained(error: unknown): unknown {
   if (!FolkmootError.is(error) || error.details['error'] !== rpcErrors.unsupportedCommand)
     return error;
   const message =
-    "This agent serves no observers: it is Serf's, or an earlier Folkmoot. Give the address of another member.";
+    "This agent serves no observers: it is a Serf agent, or an older Folkmoot agent. Give the address of another member.";
   return new FolkmootError('ERR_RPC', message, error.details, { cause: error });
 }

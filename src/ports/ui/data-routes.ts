@@ -36,7 +36,7 @@ function reasonsFor(name: string, { node }: UiSources): ShownReasons {
   const { chain, gaps, refutedBefore } = node.why(name);
   const remarks = [
     ...(refutedBefore > 0 ? [`It refuted ${refutedBefore} earlier suspicions.`] : []),
-    ...(gaps.includes('dropped') ? ['What was before is not known any more.'] : []),
+    ...(gaps.includes('dropped') ? ['Earlier steps are no longer in the journal.'] : []),
   ];
   return { steps: chain.map(({ at, text }) => ({ at, text })), remark: remarks.join(' ') };
 }

@@ -44,8 +44,8 @@ export function answersTo(questions: readonly Question[], service: MdnsService):
 }
 
 /**
- * `legacy`: the id and questions of a querier that is no full mDNS host. It expects them to be
- * repeated in the response.
+ * `legacy` has the id and questions of a simple querier (RFC 6762, section 6.7), which expects the response to repeat
+ * them.
  */
 export function responseOf(
   answers: readonly Answer[],

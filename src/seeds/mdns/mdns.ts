@@ -39,9 +39,9 @@ export interface MdnsStats {
 /** Finds members of the same cluster, and answers those who look for them. */
 export interface Mdns {
   readonly stats: MdnsStats;
-  /** The IP families that were wanted and cannot be used, each with the reason. */
+  /** The requested IP families that cannot be used, each with the reason. */
   readonly missing: readonly string[];
-  /** Gives the other members that have answered. */
+  /** Returns the addresses of the other members that have answered. */
   readonly lookUp: LookUp;
   close(): void;
 }
@@ -68,7 +68,7 @@ class RunningMdns implements Mdns {
   readonly #limits: MdnsLimits;
   #sockets: readonly MdnsSocket[] = [];
   #finder: ServiceFinder;
-  /** The addresses that no look-up has given yet. */
+  /** The addresses that no look-up has returned yet. */
   readonly #found = new Set<string>();
   readonly #answered = { second: 0, count: 0 };
   readonly #stats = { unreadable: 0, unanswered: 0 };

@@ -49,7 +49,7 @@ export class Link {
 
   async close(): Promise<void> {
     if (!this.#closing.signal.aborted) {
-      const text = 'This RPC client is closed: make another one.';
+      const text = 'This RPC client is closed. Create a new one.';
       this.#closing.abort(new FolkmootError('ERR_STATE', text, { state: 'closed' }));
       for (const follower of this.#followers) follower();
     }

@@ -78,7 +78,7 @@ export function registryCommands(
     ['folkmoot-instances', { ask: async (body) => listInstances(await ready(), fieldsOf(body)) }],
     ['folkmoot-outputs', { ask: async (body) => outputs(open(), fieldsOf(body)) }],
     ['folkmoot-changes', { follow: () => changes(open()), isState: true }],
-    ['folkmoot-register', { ask: (body) => register(offer, body) }],
+    ['folkmoot-register', { ask: (body) => register(offer, body), mayOverlap: true }],
     ['folkmoot-update', { ask: (body) => update(open, body) }],
     ['folkmoot-deregister', { ask: (body) => deregister(open, body) }],
     ['folkmoot-report', { ask: (body) => report(open, body) }],
@@ -175,7 +175,7 @@ async function report(open: () => Registry, body: unknown): Promise<RegisteredAn
   if (status === undefined) {
     throw bodyError(`status: ${said} is none of passing, warning and critical.`, said);
   }
-  if (typeof output !== 'string') throw bodyError('output: give a text.', output);
+  if (typeof output !== 'string') throw bodyError('output: give a string.', output);
   await registration.report(textOf(fields, 'check'), status, output);
   return { service, id };
 }

@@ -5,5 +5,5 @@ import { errorMessage } from '../../../model/error-message.ts';
 export function errorText(error: unknown): string {
   const text = errorMessage(error);
   // An empty string would mean success.
-  return text === '' ? 'failed, and it is not known why' : text;
+  return text === '' ? 'failed for an unknown reason' : text;
 }

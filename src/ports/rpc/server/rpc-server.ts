@@ -133,12 +133,12 @@ export class RpcServer implements AsyncDisposable {
   async open(): Promise<void> {
     const { listen, authKey = '', allowUnauthenticated = false } = this.#options;
     if (isIP(listen.ip) === 0) {
-      const text = `The RPC address ${listen.ip} is no IP address: give one of this machine, such as 127.0.0.1.`;
+      const text = `The RPC address ${listen.ip} is not an IP address. Give an address of this machine, such as 127.0.0.1.`;
       throw new FolkmootError('ERR_OPTION', text, { option: 'rpcAddress', value: listen.ip });
     }
     if (authKey === '' && !allowUnauthenticated && !isLoopback(listen.ip)) {
       const address = formatAddress(listen);
-      const text = `The RPC address ${address} can be reached from other machines, and no auth key is set: whoever connects controls this node. Set an auth key, listen on 127.0.0.1, or allow it explicitly (allowUnauthenticated).`;
+      const text = `The RPC address ${address} can be reached from other machines, and no auth key is set: anyone who connects would control this node. Set an auth key, listen on 127.0.0.1, or allow it explicitly (allowUnauthenticated).`;
       throw new FolkmootError('ERR_OPTION', text, { option: 'rpcAddress', value: address });
     }
     await listenOn(this.#server, listen);
