@@ -214,9 +214,9 @@ describe.runIf(hasNamespaces).concurrent('the doctor', () => {
     await expectFindings(one, {
       failed: {
         verdict: 'fail',
-        text: /somebody listens who does not understand this node; n1 at /,
+        text: /something listens that does not understand this node; n1 at /,
       },
-      keys: { verdict: 'fail', text: /packets that none of the keys here opens/ },
+      keys: { verdict: 'fail', text: /packets that no installed key decrypts/ },
     });
   });
 });
@@ -236,7 +236,7 @@ describe.runIf(hasNamespaces)('the doctor among Serf’s agents', () => {
         'tcp-out': { verdict: 'ok', text: '1 of 1' },
         'udp-out': { verdict: 'ok', text: whole },
         'udp-in': { verdict: 'ok', text: '1 of 1' },
-        visits: { verdict: 'ok', text: /go did not dial back: only Folkmoot agents do/ },
+        visits: { verdict: 'ok', text: /go did not dial back: only Folkmoot agents can/ },
       });
       await on.on(1, 'ip', 'link', 'set', 'eth0', 'mtu', '1000');
       await expectFindings(one, { 'udp-out': { verdict: 'fail', text: 'only small UDP packets' } });
