@@ -10,17 +10,19 @@ import type { Tags } from '../model/member.ts';
 import type { QueryFilter } from '../model/serf-message.ts';
 import { compilingSteps } from './compiling-steps.ts';
 import { expressionSize } from './expression-size.ts';
-import { encodeKey, StructFields } from './fields.ts';
+import { encodeKey } from './fields.ts';
+import { goStruct } from './go-struct.ts';
 import { limits } from './limits.ts';
 import { readList, readText } from './msgpack-containers.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import { compileRe2 } from './re2.ts';
+import { readOrNothing } from './struct.ts';
 import { replaceInvalid } from './text.ts';
-import { WireError, wireErrors } from './wire-error.ts';
+import { wireErrors } from './wire-error.ts';
 
 const filterTypes = { nodes: 0, tag: 1 } as const;
-const tagFields = new StructFields('Tag', 'Expr');
+const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr', readText, ''] });
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
@@ -64,30 +66,10 @@ export function readFilter(bytes: Uint8Array): QueryFilter {
     case filterTypes.nodes:
       return { kind: 'nodes', names: readList(reader, readText) ?? [] };
     case filterTypes.tag:
-      return readTagFilter(reader);
+      return { kind: 'tag', ...readTagFilter(reader) };
     default:
       throw wireErrors.unknownType;
   }
-}
-
-function readTagFilter(reader: MsgpackReader): QueryFilter {
-  let tag = '';
-  let expression = '';
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    switch (reader.field(tagFields, shape, index)) {
-      case 'Expr':
-        expression = reader.text();
-        break;
-      case 'Tag':
-        tag = reader.text();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  return { kind: 'tag', tag, expression };
 }
 
 /** Matches filters, and caches the last {@link limits.filterCacheMax} compiled expressions. */
@@ -112,7 +94,7 @@ export class FilterMatcher {
   }
 
   #matchesOne(bytes: Uint8Array, subject: FilterSubject, budget?: FilterBudget): boolean {
-    const filter = tryReadFilter(bytes);
+    const filter = readOrNothing(() => readFilter(bytes));
     if (filter === undefined) return false;
     switch (filter.kind) {
       case 'nodes':
@@ -155,15 +137,6 @@ export class FilterMatcher {
 /** Whether a filter can use this expression: it has to be valid RE2 and not too large. */
 export function isUsableExpression(expression: string): boolean {
   return expression.length <= limits.filterExpressionLengthMax && tryCompile(expression) !== null;
-}
-
-function tryReadFilter(bytes: Uint8Array): QueryFilter | undefined {
-  try {
-    return readFilter(bytes);
-  } catch (error) {
-    if (error instanceof WireError) return undefined;
-    throw error;
-  }
 }
 
 function tryCompile(expression: string): RE2JS | null {

@@ -37,12 +37,5 @@ export function sameTags(a: Tags, b: Tags): boolean {
 }
 
 function sameVersions(a: Versions, b: Versions): boolean {
-  return (
-    a.protocolMin === b.protocolMin &&
-    a.protocolMax === b.protocolMax &&
-    a.protocolCurrent === b.protocolCurrent &&
-    a.delegateMin === b.delegateMin &&
-    a.delegateMax === b.delegateMax &&
-    a.delegateCurrent === b.delegateCurrent
-  );
+  return (Object.keys(a) as (keyof Versions)[]).every((key) => a[key] === b[key]);
 }

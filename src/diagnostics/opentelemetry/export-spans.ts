@@ -39,13 +39,12 @@ export function exportSpans(tracer: Tracer = trace.getTracer('folkmoot')): () =>
 }
 
 function end(span: Span, { failure, attributes = {} }: Outcome): void {
-  if (failure !== undefined) span.setAttribute('error.type', typeOf(failure));
-  span.setAttributes(attributes);
-  if (failure instanceof Error) span.recordException(failure);
   if (failure !== undefined) {
-    const message = failure instanceof Error ? failure.message : failure;
-    span.setStatus({ code: SpanStatusCode.ERROR, message });
+    span.setAttribute('error.type', typeOf(failure));
+    span.setStatus({ code: SpanStatusCode.ERROR, message: typeof failure === 'string' ? failure : failure.message });
+    if (failure instanceof Error) span.recordException(failure);
   }
+  span.setAttributes(attributes);
   span.end();
 }
 

@@ -1,6 +1,5 @@
 /** Access control of Consul's HTTP API: by tokens, and by the host name of the request. */
 
-import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 
@@ -9,6 +8,7 @@ import type { Address } from '../../model/address.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { parseBoolean } from '../../model/parse-option.ts';
 import { optionError } from '../../node/option-values.ts';
+import { isSameSecret } from '../../system/same-secret.ts';
 
 /** The port of Consul's HTTP API. */
 export const consulHttpPort = 8_500;
@@ -101,11 +101,5 @@ function tokenOf({ headers, url = '' }: Asking): string {
 }
 
 function isAmong(given: string, tokens: readonly string[]): boolean {
-  return given !== '' && tokens.some((token) => isSame(token, given));
-}
-
-/** Compares tokens in constant time, which does not reveal where they differ. */
-function isSame(wanted: string, given: string): boolean {
-  const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
-  return timingSafeEqual(digest(wanted), digest(given));
+  return given !== '' && tokens.some((token) => isSameSecret(given, token));
 }

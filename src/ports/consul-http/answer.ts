@@ -18,19 +18,19 @@ export class ReadyBody {
 export class Answer {
   readonly status: number;
   /** The complete body, or an observable that is streamed until the client disconnects. */
-  readonly body: string | ReadyBody | Observable<string>;
+  readonly body: ReadyBody | Observable<string>;
   readonly headers: Headers;
   /** Called when the response has been sent, or the client has disconnected. */
   readonly sent: () => void;
 
   constructor(
     status: number,
-    body: Answer['body'],
+    body: string | Answer['body'],
     headers: Headers = {},
     sent = (): void => undefined,
   ) {
     this.status = status;
-    this.body = body;
+    this.body = typeof body === 'string' ? new ReadyBody(Buffer.from(body)) : body;
     this.headers = headers;
     this.sent = sent;
   }

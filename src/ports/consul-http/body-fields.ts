@@ -110,7 +110,6 @@ export function textsAt(fields: Fields, name: string): readonly string[] {
  */
 export function durationAt(fields: Fields, name: string): number | undefined {
   const value = fields.get(name.toLowerCase()) ?? 0;
-  if (typeof value === 'object') throw wrongType(value, name, 'time.Duration');
   const fromText = typeof value === 'string' ? parseGoDuration(value) : undefined;
   const ms = typeof value === 'number' ? value / 1_000_000 : fromText;
   if (ms !== undefined) return ms > 0 ? ms : undefined;

@@ -67,7 +67,6 @@ export async function handle(
   response.once('close', answer.sent);
   const { body } = answer;
   if (body instanceof ReadyBody) cluster.responses.hold(response, body.bytes.length, body);
-  else if (typeof body === 'string') cluster.responses.hold(response, body.length);
   else cluster.responses.hold(response, consulHttpLimits.unreadBytesMax);
   return send(answer, request, response);
 }

@@ -67,7 +67,7 @@ export function consulHandler(
     response.once('finish', () => requests.answered('http', String(response.statusCode)));
     // A readiness probe needs no token, because the response reveals nothing about the cluster.
     if (isProbe(request)) {
-      void send(probeAnswer(cluster), request, response);
+      send(probeAnswer(cluster), request, response);
       return;
     }
     const kind = UiHandler.kindOf(request);
@@ -76,7 +76,7 @@ export function consulHandler(
     const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);
     if (refusal === undefined && kind !== undefined) void page(request, response);
     else if (refusal === undefined) void handle(request, response, cluster);
-    else void send(text(refusal.status, refusal.text), request, response);
+    else send(text(refusal.status, refusal.text), request, response);
   };
   const close = (): void => {
     requests.waiting.delete(waiting);

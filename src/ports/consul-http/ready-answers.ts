@@ -3,12 +3,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { SlicedQueue } from '../../system/sliced-queue.ts';
-import { Answer, ReadyBody } from './answer.ts';
+import { ReadyBody } from './answer.ts';
+import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { ConsulError } from './consul-request.ts';
 import type { Indexes } from './indexes.ts';
 import type { OwnServices } from './own-services.ts';
-import { headersOf, sendReady } from './send.ts';
+import { headersOf, send } from './send.ts';
 
 /** The versions of the data behind a response. The response is valid while they stay the same. */
 interface Basis {
@@ -22,7 +23,7 @@ interface Basis {
 interface Kept extends Basis {
   readonly answer: Answer;
   readonly body: ReadyBody;
-  readonly headers: readonly string[];
+  readonly headers: string[];
 }
 
 interface Asked {
@@ -63,7 +64,7 @@ export class ReadyAnswers {
   serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
     const kept = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
     if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return undefined;
-    sendReady(kept.body, kept.headers, request, response);
+    send(kept.answer, request, response, kept.headers);
     return kept.body;
   }
 
@@ -101,7 +102,7 @@ export class ReadyAnswers {
     }
     this.#queued += 1;
     try {
-      return withBytes(await this.#queue.resultOf(afterYield(make)));
+      return await this.#queue.resultOf(afterYield(make));
     } finally {
       this.#queued -= 1;
     }
@@ -111,8 +112,7 @@ export class ReadyAnswers {
     const { body } = answer;
     if (!(body instanceof ReadyBody)) return;
     this.#drop(url);
-    const headers = headersOf(answer.headers).flat();
-    this.#byUrl.set(url, { ...basis, answer, body, headers });
+    this.#byUrl.set(url, { ...basis, answer, body, headers: headersOf(answer) });
     this.#bytes += body.bytes.length;
     for (const oldest of this.#byUrl.keys()) {
       if (this.#byUrl.size <= answersMax && this.#bytes <= bytesMax) break;
@@ -138,13 +138,6 @@ export class ReadyAnswers {
 function* afterYield<T>(run: () => T): Generator<void, T, void> {
   yield;
   return run();
-}
-
-/** Encodes the body once, so that all responses can send it without copying. */
-function withBytes(answer: Answer): Answer {
-  const { status, body, headers } = answer;
-  if (typeof body !== 'string') return answer;
-  return new Answer(status, new ReadyBody(Buffer.from(body)), headers);
 }
 
 /** Removes `index`, `wait` and `token` from a URL. They do not affect the body, so clients can share one response. */

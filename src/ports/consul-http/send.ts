@@ -6,6 +6,7 @@ import { gzip } from 'node:zlib';
 
 import type { Observable } from 'rxjs';
 
+import { acceptsGzip } from '../ui/accepts-gzip.ts';
 import { ReadyBody } from './answer.ts';
 import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
@@ -18,75 +19,42 @@ const compressionsMax = 64;
 let compressions = 0;
 
 /** Shorter answers are not worth compressing. */
-const gzipCharactersMin = 200;
+const gzipBytesMin = 200;
 
-/** Never rejects. */
-export async function send(
-  { status, headers, body }: Answer,
+/** `headers` is the result of {@link headersOf}. A cache can pass it to save that work. */
+export function send(
+  answer: Answer,
   request: IncomingMessage,
   response: ServerResponse,
-): Promise<void> {
-  response.statusCode = status;
-  if (body instanceof ReadyBody)
-    return sendReady(body, headersOf(headers).flat(), request, response);
-  for (const [name, value] of headersOf(headers)) response.setHeader(name, value);
-  if (typeof body === 'string') {
-    const zipped = isWorthGzip(body.length, request) ? compressed(body) : undefined;
-    if (zipped !== undefined) response.setHeader('Content-Encoding', 'gzip');
-    response.end(zipped === undefined ? body : await zipped);
-  } else stream(body, response);
-}
-
-/** Sends an encoded body. `headers` is a flat array of names and values. */
-export function sendReady(
-  body: ReadyBody,
-  headers: readonly string[],
-  request: IncomingMessage,
-  response: ServerResponse,
+  headers = headersOf(answer),
 ): void {
-  const zipping = isWorthGzip(body.bytes.length, request)
-    ? (body.zipped ??= compressed(body.bytes))
-    : undefined;
-  if (zipping === undefined) {
-    response.writeHead(200, [...headers, 'Content-Length', String(body.bytes.length)]);
-    response.end(body.bytes);
-    return;
-  }
-  void zipping.then((zipped) => {
-    const length = String(zipped.length);
-    response.writeHead(200, [...headers, 'Content-Encoding', 'gzip', 'Content-Length', length]);
-    response.end(zipped);
-  });
+  const { status, body } = answer;
+  if (!(body instanceof ReadyBody)) return stream(body, response.writeHead(status, headers));
+  const end = (bytes: Buffer, ...more: readonly string[]): void => {
+    response.writeHead(status, [...headers, ...more, 'Content-Length', String(bytes.length)]);
+    response.end(bytes);
+  };
+  const isWorthGzip = body.bytes.length > gzipBytesMin && acceptsGzip(request);
+  const zipping = isWorthGzip ? (body.zipped ??= compressed(body.bytes)) : undefined;
+  if (zipping === undefined) return end(body.bytes);
+  return void zipping.then((zipped) => end(zipped, 'Content-Encoding', 'gzip'));
 }
 
-function isWorthGzip(length: number, { headers }: IncomingMessage): boolean {
-  return length > gzipCharactersMin && takesGzip(headers['accept-encoding']);
-}
-
-function compressed(body: string | Buffer): Promise<Buffer> | undefined {
+function compressed(body: Buffer): Promise<Buffer> | undefined {
   if (compressions >= compressionsMax) return undefined;
   compressions += 1;
   return promisify(gzip)(body).finally(() => (compressions -= 1));
 }
 
-/** The headers of an answer as they are sent. */
-export function headersOf(headers: Answer['headers']): readonly (readonly [string, string])[] {
+/** The headers to send, as a flat array of names and values. */
+export function headersOf({ headers }: Answer): string[] {
   return [
-    ...Object.entries(headers).map(([name, value]) => [name, headerText(value)] as const),
+    // A value may contain untrusted text.
+    ...Object.entries(headers).map(([name, value]) => [name, value.replaceAll(/[^ -~]/g, '?')]),
     ['Vary', 'Accept-Encoding'],
     // A body may contain untrusted text, so browsers must never treat it as HTML.
     ['X-Content-Type-Options', 'nosniff'],
-  ];
-}
-
-/** Makes untrusted text safe for use as a header value. */
-function headerText(value: string): string {
-  return value.replaceAll(/[^ -~]/g, '?');
-}
-
-/** Whether an `Accept-Encoding` header allows gzip. Note that `gzip;q=0` forbids it. */
-export function takesGzip(accepted = ''): boolean {
-  return /(?:^|,)\s*gzip\s*(?:$|,|;(?!\s*q=0(?:\.0*)?\s*(?:$|,)))/i.test(accepted);
+  ].flat();
 }
 
 function stream(body: Observable<string>, response: ServerResponse): void {

@@ -26,21 +26,15 @@ export class ResponseWriter {
     this.#buffer = Buffer.allocUnsafe(bytesMax + ednsBytes);
   }
 
-  question(bytes: Uint8Array): void {
-    let at = 0;
-    const labels: { readonly text: string; readonly at: number }[] = [];
-    while (at < bytes.length && bytes[at] !== 0) {
-      const length = bytes[at] as number;
-      const text = Buffer.from(bytes.subarray(at + 1, at + 1 + length)).toString('utf8');
-      labels.push({ text, at });
-      at += length + 1;
-    }
+  /** `bytes` is the encoded question, and `name` the name in it. */
+  question(bytes: Uint8Array, name: string): void {
+    const labels = name.split('.');
+    let at = this.#at;
     for (const [index, label] of labels.entries()) {
-      const rest = labels.slice(index).map(({ text }) => text);
-      this.#names.set(rest.join('.'), this.#at + label.at);
+      this.#names.set(labels.slice(index).join('.'), at);
+      at += 1 + Buffer.byteLength(label);
     }
-    this.#buffer.set(bytes, this.#at);
-    this.#at += bytes.length;
+    this.plainQuestion(bytes);
   }
 
   /** Writes the question without registering its name for compression. */

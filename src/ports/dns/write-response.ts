@@ -25,7 +25,7 @@ export function writeResponse(
   const writer = new ResponseWriter(Math.min(roomBytes, neededBytes));
   const { answers, authorities, additionals, isCut } =
     ready === undefined
-      ? writeRecords(writer, questionBytes, answer)
+      ? writeRecords(writer, query, answer)
       : writeReady(writer, questionBytes, ready, random);
   const rcode = rcodes[answer.rcode];
   if (edns !== undefined) writer.edns(rcode >> 4, edns.isDnssecOk ? dnssecOkFlag : 0);
@@ -49,8 +49,8 @@ export function writeResponse(
 
 type Written = Omit<Filled, 'end'> & { readonly authorities: number };
 
-function writeRecords(writer: ResponseWriter, question: Uint8Array, answer: DnsAnswer): Written {
-  writer.question(question);
+function writeRecords(writer: ResponseWriter, query: DnsQuery, answer: DnsAnswer): Written {
+  writer.question(query.questionBytes, query.question?.name ?? '');
   const answers = writer.records(answer.answers);
   const authorities = writer.records(answer.authorities);
   const isCut = answers < answer.answers.length || authorities < answer.authorities.length;

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 
 import { errorMessage } from '../../model/error-message.ts';
+import { acceptsGzip } from './accepts-gzip.ts';
 import { LiveFeed } from './live-feed.ts';
 import { dataRoutes } from './data-routes.ts';
 import { uiLimits } from './ui-limits.ts';
@@ -125,10 +126,6 @@ const gzipCharactersMin = 1_000;
 
 function pathOf(url: string): string {
   return url.replace(/[?#].*$/s, '');
-}
-
-function acceptsGzip({ headers }: IncomingMessage): boolean {
-  return /\bgzip\b/.test(headers['accept-encoding'] ?? '');
 }
 
 function redirect(response: ServerResponse, location: string): void {

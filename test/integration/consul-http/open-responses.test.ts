@@ -60,5 +60,5 @@ it('refuses too many pipelined requests or parameters, and deeply nested JSON', 
   expect([many.status, await many.text()]).toEqual([400, 'More than 256 query parameters']);
   const body = `{"Name":"a","Check":{"TTL":${'['.repeat(30_000)}${']'.repeat(30_000)}}}`;
   const nested = await fetch(`${base}/agent/service/register`, { method: 'PUT', body });
-  expect([nested.status, await nested.text()]).toEqual([400, expect.stringContaining('.TTL')]);
+  expect([nested.status, await nested.text()]).toEqual([400, expect.stringContaining('nested')]);
 });

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 
 import { errorMessage } from '../../../model/error-message.ts';
 import { FolkmootError } from '../../../model/error.ts';
+import { abortable } from '../../../node/abort.ts';
 import { rpcLimits } from '../limits.ts';
 import { decodeValue, encodeValues, valueOf } from '../messages.ts';
 import {
@@ -121,24 +122,20 @@ export class RpcConnection {
   static async dial(options: RpcConnectionOptions, signal: AbortSignal): Promise<RpcConnection> {
     const { address, timeoutMs, authKey } = options;
     const controller = new AbortController();
-    const onAbort = (): void => controller.abort(signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
-    if (signal.aborted) onAbort();
+    const either = AbortSignal.any([signal, controller.signal]);
     const timer = setTimeout(() => {
       controller.abort(connectionError(address, `no answer within ${timeoutMs} ms`));
     }, timeoutMs);
     let connection: RpcConnection | undefined;
     try {
-      connection = new RpcConnection(options, await dial(address, controller.signal));
-      const introduced = connection.#introduce(authKey);
-      await unlessAborted(introduced, controller.signal);
+      connection = new RpcConnection(options, await dial(address, either));
+      await abortable(connection.#introduce(authKey), either);
       return connection;
     } catch (error) {
       connection?.close();
       throw error;
     } finally {
       clearTimeout(timer);
-      signal.removeEventListener('abort', onAbort);
     }
   }
 
@@ -292,14 +289,4 @@ export class RpcConnection {
     this.#values.clear();
     for (const [, { lost }] of begun) lost(error);
   }
-}
-
-/** Settles like `promise`, or rejects with the signal's reason if that is aborted first. */
-function unlessAborted(promise: Promise<void>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
-    if (signal.aborted) onAbort();
-    promise.then(resolve, reject);
-  });
 }

@@ -6,7 +6,6 @@ import { expressionSize } from '../../../wire/expression-size.ts';
 import { compileRe2 } from '../../../wire/re2.ts';
 import { rpcLimits } from '../limits.ts';
 import type { RequestOf } from '../protocol.ts';
-import { rpcStatus } from './members-cache.ts';
 
 type Matches = (text: string) => boolean;
 
@@ -28,7 +27,7 @@ export function memberFilter({
     });
     return (member) =>
       name(member.name) &&
-      status(rpcStatus(member)) &&
+      status(member.memberState) &&
       tags.every(({ tag, matches }) => matches(member.tags.get(tag) ?? ''));
   } catch {
     return undefined;

@@ -74,7 +74,7 @@ export function rpcMember(member: Member): RpcMember {
     Addr: ipToBytes(member.ip),
     Port: member.port,
     Tags: member.tags,
-    Status: rpcStatus(member),
+    Status: member.memberState,
     ProtocolMin: versions.protocolMin,
     ProtocolMax: versions.protocolMax,
     ProtocolCur: versions.protocolCurrent,
@@ -82,9 +82,4 @@ export function rpcMember(member: Member): RpcMember {
     DelegateMax: versions.delegateMax,
     DelegateCur: versions.delegateCurrent,
   };
-}
-
-/** One of Serf's five statuses. A suspected member counts as alive. */
-export function rpcStatus({ memberState }: Pick<Member, 'memberState'>): string {
-  return memberState;
 }

@@ -4,11 +4,10 @@
  * concurrently, but their responses stay in order.
  */
 
-import { createHash, timingSafeEqual } from 'node:crypto';
-
 import type { Observable } from 'rxjs';
 
 import { processNow } from '../../../system/process-now.ts';
+import { isSameSecret } from '../../../system/same-secret.ts';
 import type { Uint64 } from '../../../model/message.ts';
 import type { RpcBackend } from '../backend.ts';
 import { rpcLimits } from '../limits.ts';
@@ -250,9 +249,3 @@ function mayOverlap(command: CommandName | RpcExtension | undefined): boolean {
 }
 
 type Handler = (exchange: Exchange, body: unknown) => Handled;
-
-/** Compares in constant time, which reveals neither where the strings differ nor the length of the secret. */
-function isSameSecret(given: string, secret: string): boolean {
-  const digest = (text: string): Uint8Array => createHash('sha256').update(text).digest();
-  return timingSafeEqual(digest(given), digest(secret));
-}

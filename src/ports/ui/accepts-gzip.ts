@@ -1,0 +1,9 @@
+/** Reads the `Accept-Encoding` header of a request. */
+
+import type { IncomingMessage } from 'node:http';
+
+/** Whether the client accepts gzip. Note that `gzip;q=0` forbids it. */
+export function acceptsGzip({ headers }: IncomingMessage): boolean {
+  const accepted = headers['accept-encoding'] ?? '';
+  return /(?:^|,)\s*gzip\s*(?:$|,|;(?!\s*q=0(?:\.0*)?\s*(?:$|,)))/i.test(accepted);
+}
