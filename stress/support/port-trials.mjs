@@ -288,7 +288,6 @@ export const ordinaryRequests = {
   'HTTP health/service': uncached(`${list}?passing`),
   'HTTP health/service, filtered': uncached(filtered('Service.ID matches `1$`')),
   'HTTP catalog/service, by distance': uncached('/v1/catalog/service/web?near=_agent'),
-  'HTTP health/state': uncached('/v1/health/state/any?'),
   'HTTP agent/services': uncached('/v1/agent/services?'),
   'HTTP internal/ui/nodes': uncached('/v1/internal/ui/nodes?'),
   'HTTP metrics': uncached('/metrics?'),

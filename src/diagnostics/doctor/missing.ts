@@ -44,7 +44,7 @@ export function missingFindings(all: readonly Missing[]): readonly Finding[] {
       verdict: 'fail',
       text: `at the address of ${strange.length} failed members something listens that does not understand this node${listed(strange, show)}`,
       remedy:
-        'compare its key (-encrypt, keyring file) and its -label with this node\'s, and check that it is still the same node',
+        "compare its key (-encrypt, keyring file) and its -label with this node's, and check that it is still the same node",
     });
   }
   return findings;

@@ -41,7 +41,10 @@ export function exportSpans(tracer: Tracer = trace.getTracer('folkmoot')): () =>
 function end(span: Span, { failure, attributes = {} }: Outcome): void {
   if (failure !== undefined) {
     span.setAttribute('error.type', typeOf(failure));
-    span.setStatus({ code: SpanStatusCode.ERROR, message: typeof failure === 'string' ? failure : failure.message });
+    span.setStatus({
+      code: SpanStatusCode.ERROR,
+      message: typeof failure === 'string' ? failure : failure.message,
+    });
     if (failure instanceof Error) span.recordException(failure);
   }
   span.setAttributes(attributes);

@@ -112,7 +112,7 @@ function* partsOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let at = prefix.length; at < bytes.length;) {
     const begin = at + lengthBytes;
     const end = begin + view.getUint32(at);
-    if (end > bytes.length) throw new RangeError('a part is cut off');
+    if (end === begin || end > bytes.length) throw new RangeError('a part is empty or cut off');
     yield bytes.subarray(begin, end);
     at = end;
   }

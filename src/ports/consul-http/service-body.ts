@@ -3,7 +3,7 @@
 import type { TaggedAddress } from '../../model/service.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { NamedService } from '../../registry/local-registration.ts';
-import { isObject } from '../../registry/service-values.ts';
+import { isObject } from '../../model/is-object.ts';
 import {
   booleanAt,
   fieldName,

@@ -131,6 +131,6 @@ function explained(error: unknown): unknown {
   if (!FolkmootError.is(error) || error.details['error'] !== rpcErrors.unsupportedCommand)
     return error;
   const message =
-    "This agent serves no observers: it is a Serf agent, or an older Folkmoot agent. Give the address of another member.";
+    'This agent serves no observers: it is a Serf agent, or an older Folkmoot agent. Give the address of another member.';
   return new FolkmootError('ERR_RPC', message, error.details, { cause: error });
 }

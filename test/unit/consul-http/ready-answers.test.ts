@@ -39,7 +39,9 @@ it('lets the event loop run between different answers that take long to make', a
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
     return new Answer(200, '');
   };
-  const made = ['a', 'b', 'c', 'd'].map((url) => answers.get({ url, key: 'all', mayKeep: true }, make));
+  const made = ['a', 'b', 'c', 'd'].map((url) =>
+    answers.get({ url, key: 'all', mayKeep: true }, make),
+  );
   setImmediate(() => order.push('others'));
   await Promise.all(made);
   expect(order.at(-1)).toBe('answer');
