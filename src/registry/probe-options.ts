@@ -190,7 +190,7 @@ function parseHeaders(option: string, input: unknown): Readonly<Record<string, s
     if (/^[!#$%&'*+.^_`|~\w-]+$/.test(name) && !/[^\t\u0020-\u007e\u0080-\u00ff]/.test(value)) {
       continue;
     }
-    throw optionError(`${option}.${name}`, '(hidden)', 'This is not a valid HTTP header.');
+    throw optionError(`${option}.${name}`, '(hidden)', 'Give a header that HTTP can carry.');
   }
   return headers;
 }

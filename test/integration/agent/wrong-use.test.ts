@@ -48,7 +48,7 @@ describe.concurrent('the command line', () => {
   it.each<[line: string, exitCode: number, err: RegExp]>([
     ['', 127, /^Usage: folkmoot <command>/],
     ['membres', 127, /unknown command 'membres'\n\(Did you mean members\?\)/],
-    ['members -bogus', 1, /unknown option '--bogus'\nAdd --help for the flags/],
+    ['members -bogus', 1, /unknown option '--bogus'\nAdd --help to see the valid flags/],
     ['query -timeout=soon x', 1, /"soon" for flag -timeout: give a duration, such as 500ms/],
     ['join', 1, /At least one address.*\nFor flags and examples, run: folkmoot join --help/],
     ['completion tcsh', 1, /Say which shell: bash, zsh or fish/],
