@@ -41,6 +41,9 @@ const needed = [
 const allowed =
   /^(?:[A-Z]+(?:\.md)?|package\.json|(?:docs|examples|packaging)\/.*|dist\/.*\.(?:c?js|map|d\.ts|json|txt))$/;
 
+/** The bundler writes these chunks itself, so they have no source to map to. */
+const bundlerHelpers = /rolldown-runtime|usingCtx/;
+
 const peers = Object.keys(manifest.peerDependencies);
 const verbTimeoutMs = 30_000;
 
@@ -112,7 +115,7 @@ function look({ files, size, unpackedSize }) {
   const code = paths.filter((path) => /^dist\/(?:agent|chunks)\/.*\.js$/.test(path));
   refuse(
     'without a source map',
-    code.filter((path) => !paths.includes(`${path}.map`) && !path.includes('rolldown-runtime')),
+    code.filter((path) => !paths.includes(`${path}.map`) && !bundlerHelpers.test(path)),
   );
   if (size > packedBytesMax || unpackedSize > unpackedBytesMax) {
     throw new Error(
