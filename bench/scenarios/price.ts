@@ -105,10 +105,14 @@ function onceRunning(context: RunContext, { script }: Build): Promise<Samples> {
       ? { warmUpMs: 100, durationMs: 200 }
       : { warmUpMs: 2_000, durationMs: 3_000 };
     const load = await ask({ ...times, address: agent.rpcAddress, command: 'members', depth: 32 });
-    const events = isQuick ? 20 : 1_000;
+    const events = isQuick ? 20 : 3_000;
+    const emitAll = async (): Promise<void> => {
+      for (let sent = 0; sent < events; sent++) await client.emit(`deploy-${sent}`);
+    };
+    await emitAll(); // Warms up the compiler.
     const pid = agent.child.process.pid ?? 0;
     const beforeMs = cpuMs(pid);
-    for (let sent = 0; sent < events; sent++) await client.emit(`deploy-${sent}`);
+    await emitAll();
     return {
       'RPC requests': load.requestsPerSecond,
       'CPU time of a user event': ((cpuMs(pid) - beforeMs) * 1_000) / events,
