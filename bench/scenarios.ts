@@ -1,6 +1,7 @@
 /** Every benchmark there is, in the order of the document. */
 
 import type { Scenario } from './scenario.ts';
+import { calls } from './scenarios/calls.ts';
 import { catalogueJoin, serviceBurst } from './scenarios/catalogue.ts';
 import { changes } from './scenarios/changes.ts';
 import { clients } from './scenarios/clients.ts';
@@ -41,6 +42,7 @@ export const scenarios: readonly Scenario[] = [
   rpc,
   consulPorts,
   clients,
+  calls,
   vanish,
   pushPull,
   codec,
