@@ -2,6 +2,7 @@
 
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
+import { shuffle } from '../../src/model/random.ts';
 import { service, sidesOf } from './sides.ts';
 import type { Call } from './sides.ts';
 
@@ -28,7 +29,8 @@ export async function cpuTimes(plan: Plan): Promise<Readonly<Record<string, numb
   const sides = Object.entries(sidesOf[client]?.(registry) ?? {});
   const times: Record<string, number> = {};
   for (let round = -warmUpRounds; round < rounds; round += 1) {
-    for (const [side, call] of round % 2 === 0 ? sides : sides.toReversed()) {
+    // Each side inherits caches and garbage from the side before it, so the order changes.
+    for (const [side, call] of shuffle(sides, Math.random)) {
       const microseconds = await cpuTimeOf(call, requestsPerRound);
       if (round >= 0) times[side] = (times[side] ?? 0) + microseconds / requestsPerRound / rounds;
     }

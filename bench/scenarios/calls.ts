@@ -23,7 +23,7 @@ const clients = [
     requestsPerRound: 1_000,
     sides: ['floor', 'by name', 'guarded'],
   },
-  { client: 'gRPC', protocol: 'grpc', requestsPerRound: 500, sides: ['by name', 'guarded'] },
+  { client: 'gRPC', protocol: 'grpc', requestsPerRound: 300, sides: ['by name', 'guarded'] },
 ] as const;
 
 const figures: Record<string, Figure> = {};
@@ -48,7 +48,7 @@ export const calls: Scenario = {
   cases: [caseOf(10), caseOf(1_000)],
   quickCases: [caseOf(10)],
   async run({ isQuick, case: { nodes } }) {
-    const rounds = isQuick ? { warmUpRounds: 0, rounds: 1 } : { warmUpRounds: 6, rounds: 10 };
+    const rounds = isQuick ? { warmUpRounds: 0, rounds: 1 } : { warmUpRounds: 6, rounds: 20 };
     const samples: Samples[] = [];
     for (const { client, protocol, requestsPerRound } of clients) {
       samples.push(await measure({ client, requestsPerRound, ...rounds }, protocol, nodes));
