@@ -17,7 +17,7 @@ const manifest = JSON.parse(read('package.json'));
 /** Matches the imports of these packages and of their subpaths. */
 const packages = (names) => names.map((name) => new RegExp(`^${name}(?:/|$)`));
 
-/** `dist/NAME.js` for each export of the package, from the source file that the export's types are made of. */
+/** The library's entry points: one source file for each subpath in the `exports` of package.json. */
 const libraryEntries = Object.fromEntries(
   Object.values(manifest.exports)
     .filter((target) => target.types !== undefined)
@@ -27,7 +27,9 @@ const libraryEntries = Object.fromEntries(
     ]),
 );
 
-/** Source maps have the comments. Node.js keeps a script that is all ASCII in one byte per character. */
+/**
+ * Comments are removed, because the source maps contain them. Node.js stores an ASCII script in one byte per character.
+ */
 const plainOutput = {
   minify: 'dce-only',
   charset: 'ascii',
@@ -92,8 +94,8 @@ const commonJsFolder = {
 const exportsOf = (name) => Object.keys(createRequire(import.meta.url)(name));
 
 /**
- * Makes a file for each of these CommonJS packages that requires the installed package and exports it again. If an ES
- * module imports such a package directly, Node.js 20 scans its text for exports, which takes 7 MB for good.
+ * Writes one small file per CommonJS package, which requires the package and re-exports it. If an ES module imports
+ * these packages directly, Node.js 20 scans their text for exports, and keeps 7 MB more memory.
  */
 const forwarders = {
   name: 'forwarders',
@@ -121,7 +123,7 @@ const library = {
     dir: 'dist',
     chunkFileNames: 'chunks/[name].js',
     sourcemap: true,
-    // The packages that `imports` in package.json names.
+    // Imports these packages through the `imports` map of package.json.
     paths: Object.fromEntries(Object.keys(manifest.imports).map((id) => [id.slice(1), id])),
   },
 };

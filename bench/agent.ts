@@ -1,4 +1,4 @@
-/** An agent as a process, Go's or ours: both are started by the same flags and reached by the same client. */
+/** Runs an agent of Serf or of Folkmoot as a process. Both take the same flags and answer the same RPC client. */
 
 import { launchGoAgent } from '../test/support/go-agent.ts';
 import { launchOurAgent } from '../test/support/our-agent.ts';
@@ -17,7 +17,7 @@ export interface AgentOptions {
   readonly peer: Peer;
   readonly name: string;
   readonly profile: Profile;
-  /** Of both kinds: `-join=…`, `-tag=…`. */
+  /** Flags that both kinds of agent accept, such as `-join=…` and `-tag=…`. */
   readonly flags?: readonly string[];
   /** The command of another version of Folkmoot. */
   readonly script?: string;
@@ -32,18 +32,18 @@ export interface Agent extends AsyncDisposable {
   readonly child: Child;
   /** `SIGKILL`; resolves when the process is gone. */
   kill(): Promise<void>;
-  /** Starts it again: same name, addresses and flags. Waits for nothing. */
+  /** Starts the agent again with the same name, addresses and flags. Does not wait until it is ready. */
   restart(): Promise<void>;
 }
 
 const readyDeadlineMs = 60_000;
-/** Between two attempts to reach a port that nobody listens on yet. */
+/** The pause between two attempts to connect to the RPC port. */
 const readyEveryMs = 1;
 
-/** Starts the process, and waits for nothing. */
+/** Starts the process. Does not wait until it is ready. */
 export async function launch(options: AgentOptions): Promise<Agent> {
   const { kind, peer, name, profile, flags: own = [], script } = options;
-  // What operators run: neither side spends time on debug lines.
+  // As in production, neither agent spends time on debug lines.
   const flags = ['-log-level=info', ...own];
   const started =
     kind === 'go'
@@ -67,7 +67,7 @@ export async function launch(options: AgentOptions): Promise<Agent> {
   };
 }
 
-/** A client, as soon as the agent answers its handshake. */
+/** Resolves to a client as soon as the agent answers the handshake. */
 export async function whenReady(agent: Agent): Promise<RpcClient> {
   const { address, rpcAddress, child } = agent;
   const deadlineMs = performance.now() + readyDeadlineMs;

@@ -1,4 +1,4 @@
-/** One process, an agent or a program with a node in it, that knows many members who are there by name only. */
+/** Runs one agent, or one program that embeds a node, among many simulated members. */
 
 import type { Agent, Profile } from './agent.ts';
 import { launch, whenReady } from './agent.ts';
@@ -13,7 +13,7 @@ export interface CrowdedOptions {
   readonly kind: 'go' | 'ours';
   readonly peer: Peer;
   readonly profile: Profile;
-  /** Itself included. */
+  /** The number of members, including the agent. */
   readonly members: number;
   /** The command of another version of Folkmoot. */
   readonly script?: string;
@@ -55,14 +55,14 @@ export async function withCrowdedAgent<T>(
 
 export interface EmbeddedUse {
   readonly profile: Profile;
-  /** 0: nothing is embedded. */
+  /** The number of members. With 0, the program embeds no node. */
   readonly members: number;
   readonly settleMs: number;
   /** The URL of another version's main entry. */
   readonly entry?: string;
 }
 
-/** Runs a program that embeds a node among a crowd, lets it settle, and looks at its process. */
+/** Runs a program that embeds a node among a crowd. After `settleMs`, calls `look` with the id of its process. */
 export async function withEmbedded<T>(
   { members, settleMs, ...options }: EmbeddedUse,
   look: (pid: number) => T,

@@ -1,10 +1,10 @@
-/** A program that embeds a node: it says in a line of JSON how long that took, and runs until it is ended. */
+/** A program that embeds a node. It prints how long that took as one line of JSON, and runs until it is killed. */
 
 const [options = '{}'] = process.argv.slice(2);
 const { name, profile, join = [], isBare = false, entry = 'folkmoot' } = JSON.parse(options);
 
 if (isBare) {
-  // What Node itself costs.
+  // The baseline: an idle Node.js process.
   setInterval(() => undefined, 60_000);
   console.log('{}');
 } else {

@@ -1,4 +1,4 @@
-/** A process that embeds a node of ours, as a user's program does; or one that embeds nothing. */
+/** Starts a process that embeds a node, as a user's program does, or an idle process as a baseline. */
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../test/support/child.ts';
@@ -9,7 +9,7 @@ export interface EmbeddedOptions {
   readonly name: string;
   readonly profile: Profile;
   readonly join?: readonly string[];
-  /** A Node process alone, for what that costs. */
+  /** Whether to run an idle Node.js process without a node, as a baseline. */
   readonly isBare?: boolean;
   /** The URL of another version's main entry. */
   readonly entry?: string;
@@ -29,7 +29,7 @@ export function launchEmbedded(options: EmbeddedOptions): Child {
   return new Child({ command: process.execPath, args: [program, JSON.stringify(options)] });
 }
 
-/** What it says when it runs. */
+/** Resolves to the report that the program prints once its node runs. */
 export async function embeddedRuns(child: Child): Promise<Embedded> {
   const isSaid = await until(() => child.lines.length > 0 || child.hasEnded, deadlineMs);
   const [line = ''] = child.lines;

@@ -1,4 +1,4 @@
-/** Runs the benchmarks that were asked for, and writes down what came of them. */
+/** Runs the requested benchmarks and records their results. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const documents = join(root, 'docs', 'internals');
 const cache = join(root, '.cache', 'bench');
 
-/** Returns the exit code: 1 if something broke off. */
+/** Returns the exit code, which is 1 if a benchmark failed. */
 export async function main(args: readonly string[]): Promise<number> {
   let plan: BenchArguments | undefined;
   try {
@@ -48,10 +48,10 @@ async function run(plan: BenchArguments): Promise<number> {
   for (const scenario of plan.scenarios) {
     const result = await runScenario(scenario, { ...plan, peer, say });
     const documented = { scenario, result, environment };
-    // A quick run is no result.
+    // The figures of a quick run are not kept.
     if (!plan.isQuick) keep(documented);
     console.log(`\n${scenario.title}\n\n${tableOf(scenario, result)}\n`);
-    // After each: who interrupts a long run keeps what there is.
+    // Written after each scenario, so that an interrupted run keeps its results so far.
     const isWhole = plan.cases === undefined && plan.kinds === undefined;
     if (plan.isWritten && isWhole) await writeDocument(documents, [documented]);
     hasFailures ||= result.failures.length > 0;
@@ -65,7 +65,7 @@ function keep(documented: Documented): void {
   writeFileSync(fileOf(scenario), `${JSON.stringify(rest, undefined, 2)}\n`);
 }
 
-/** What was kept of these scenarios, as far as there is something. */
+/** The saved result of a scenario, if there is one. */
 function kept(scenario: Scenario): readonly Documented[] {
   const file = fileOf(scenario);
   if (!existsSync(file)) return [];

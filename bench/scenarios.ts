@@ -1,4 +1,4 @@
-/** Every benchmark there is, in the order of the document. */
+/** All benchmarks, in the order of the document. */
 
 import type { Scenario } from './scenario.ts';
 import { calls } from './scenarios/calls.ts';

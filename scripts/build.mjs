@@ -1,6 +1,6 @@
 /**
- * Builds `dist` of `src` if it is not up to date; with `--always` in any case, as before packing. With `--if-tools`, as
- * after every install in a clone and from a git URL, it is no error that the development packages were left out.
+ * Builds `dist` if it is out of date. `--always` builds in any case. `--if-tools` skips the build if the development
+ * packages are not installed; npm's `prepare` script uses that flag.
  */
 
 import { areToolsInstalled, build, ensureBuilt } from './packages.mjs';

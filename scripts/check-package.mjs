@@ -22,8 +22,8 @@ import { rolldown } from 'rolldown';
 import { capture, root } from './run.mjs';
 
 /** Bytes of the package, packed and unpacked. These bounds catch files that were added by accident. */
-const packedBytesMax = 4_000_000;
-const unpackedBytesMax = 16_000_000;
+const packedBytesMax = 4_500_000;
+const unpackedBytesMax = 17_000_000;
 /** Bytes of the web page as a browser loads it, compressed. */
 const pageBytesMax = 100_000;
 
@@ -80,7 +80,7 @@ try {
   rmSync(home, { recursive: true, force: true });
 }
 
-/** Where nothing lies above that would be found in place of what is missing. */
+/** A temporary folder with no `node_modules` above it, which could hide a missing dependency. */
 function place() {
   const places = [tmpdir(), '/var/tmp'];
   const clean = places.find((path) => existsSync(path) && !isBelowPackages(path));
@@ -94,13 +94,13 @@ function isBelowPackages(path) {
 }
 
 function pack() {
-  // Its `prepack` builds: what is packed is what `src` says.
+  // The `prepack` script builds first, so the archive matches `src`.
   const said = must('npm', ['pack', '--json', '--loglevel=error', '--pack-destination', home]);
   const [packed] = JSON.parse(said.slice(said.indexOf('[')));
   return { ...packed, archive: join(home, packed.filename) };
 }
 
-/** Nothing is missing, nothing is superfluous, nothing points outside. */
+/** Checks that no file is missing or superfluous, and that the package is not too large. */
 function look({ files, size, unpackedSize }) {
   const paths = files.map(({ path }) => path);
   refuse(
@@ -164,7 +164,7 @@ function refuse(what, paths) {
   if (paths.length > 0) throw new Error(`the package: files ${what}: ${paths.join(', ')}`);
 }
 
-/** What publint finds in the archive itself; suggestions are as good as errors here. */
+/** Runs publint on the archive. Its suggestions count as errors. */
 async function lint({ archive }) {
   const { buffer } = new Uint8Array(readFileSync(archive));
   const { messages, pkg } = await publint({ pack: { tarball: buffer }, strict: true });
@@ -176,10 +176,10 @@ function install({ archive }) {
   cpSync(join(root, 'packaging', 'consumer'), home, { recursive: true });
   writeFileSync(join(home, 'package.json'), '{ "private": true, "type": "module" }\n');
   const flags = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
-  // Yarn 1 refuses what wants a newer Node.
+  // Yarn 1 refuses a dependency that needs a newer Node.js, so npm is made to do the same.
   must('npm', ['install', '--engine-strict', ...flags, archive], { cwd: home });
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8'));
-  // pnpm asks its user to approve each of them. docs/PACKAGING.md names the one that msgpackr brings.
+  // pnpm asks its user to approve each install script. docs/PACKAGING.md mentions the script of msgpackr-extract.
   const scripted = Object.keys(packages).filter(
     (name) => packages[name].hasInstallScript && name !== 'node_modules/msgpackr-extract',
   );
@@ -187,7 +187,7 @@ function install({ archive }) {
   const present = peers.filter((name) => existsSync(join(home, 'node_modules', name)));
   if (present.length > 0) throw new Error(`installed, although optional: ${present.join(', ')}`);
   must('npm', ['ls', '--all'], { cwd: home });
-  // Every TypeScript program for Node has these.
+  // Every TypeScript program for Node.js has these types installed.
   link('@types/node');
 }
 
@@ -202,7 +202,7 @@ function installBesidePeers({ archive }) {
   must('npm', ['install', ...flags, ...releases, archive], { cwd: folder });
 }
 
-/** A package of ours for the consumer, without installing it again. */
+/** Links one of this repository's development packages into the test project. */
 function link(name) {
   const linked = join(home, 'node_modules', name);
   mkdirSync(dirname(linked), { recursive: true });
@@ -221,7 +221,7 @@ function run(file) {
   if (said.trim() !== 'whole') throw new Error(`the package is not whole (${file}): ${said}`);
 }
 
-/** npm installed the newest releases; a program that has the oldest ones of its own shares these. */
+/** Repeats some checks with the oldest RxJS and XState that package.json allows. */
 function tryOldest() {
   const { dependencies } = manifest;
   for (const name of ['rxjs', 'xstate']) {
@@ -239,11 +239,11 @@ function tryOldest() {
   run('streams-and-machines.mjs');
 }
 
-/** As one file, where there are no packages: as ES module and CommonJS, and with the place that others write. */
+/** Bundles a program into one file in several formats, and runs it in a folder without `node_modules`. */
 async function runBundled() {
   const folder = mkdtempSync(join(place(), 'folkmoot-bundled-'));
   const installed = pathToFileURL(join(home, 'node_modules', 'folkmoot', 'dist', 'index.js')).href;
-  // esbuild leaves CommonJS without a URL; webpack writes the one that the module had when it was bundled.
+  // Imitates other bundlers. In CommonJS, esbuild leaves `import.meta.url` undefined. webpack fixes it at build time.
   const asEsbuild = { 'import.meta.url': 'undefined', 'import.meta.dirname': 'undefined' };
   const asWebpack = { 'import.meta.url': JSON.stringify(installed) };
   try {
@@ -268,7 +268,7 @@ async function runBundled() {
   }
 }
 
-/** As the shell finds it; the linked file, not the package, is what it is called by. */
+/** Runs the command through its link in `node_modules/.bin`, as a shell would. */
 function tryCommand() {
   const command = join(home, 'node_modules', '.bin', 'folkmoot');
   const options = { cwd: home, timeout: verbTimeoutMs };

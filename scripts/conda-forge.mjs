@@ -1,6 +1,6 @@
 /**
- * Gets programs that Debian does not have from conda-forge, into `.cache`. That needs `micromamba`; without it
- * their tests are skipped, in CI too.
+ * Downloads programs that Debian does not have from conda-forge into `.cache`. Without `micromamba`, the tests that
+ * need them are skipped.
  */
 
 import { rmSync } from 'node:fs';

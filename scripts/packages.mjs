@@ -1,4 +1,4 @@
-/** Makes sure that the npm packages of the lock file are installed and that `dist` is what `src` says. */
+/** Installs the packages of the lock file and builds `dist`, if either is out of date. */
 
 import {
   existsSync,
@@ -33,8 +33,8 @@ export function ensureBuilt() {
 }
 
 /**
- * Makes `dist`, the package, anew: its types by the compiler, its code by the bundler. The compiled modules are
- * left in `build`, for tests that exchange some of them.
+ * Rebuilds `dist`: the compiler makes the types, and the bundler makes the code. The compiled modules stay in `build`,
+ * for tests that replace some of them.
  */
 export function build() {
   for (const folder of ['build', 'dist'])
@@ -51,27 +51,27 @@ export function build() {
   shareThread();
 }
 
-/** The compiled modules run the bundled thread too, which starts in a fraction of the time. */
+/** Makes the modules in `build` use the bundled thread, which starts much faster than the unbundled modules. */
 function shareThread() {
   const text = "module.exports = require('../../dist/workers/folkmoot-thread.cjs');\n";
   writeFileSync(lastBuilt, text);
 }
 
-/** Programs that name the file of `folkmoot/http` itself find it where 0.1.0 had it. */
+/** Keeps `folkmoot/http` at the path that it had in 0.1.0, for programs that import the file directly. */
 function keepReleasedFile() {
   const folder = join(root, 'dist', 'http-agent');
   mkdirSync(folder);
   writeFileSync(join(folder, 'index.js'), "export * from '../http/index.js';\n");
 }
 
-/** Compiles the example of the distributed log, which runs on Nodes that do not read TypeScript. */
+/** Compiles the example of the distributed log, for versions of Node.js that cannot run TypeScript. */
 export function compileLogExample() {
   const project = join('examples', 'distributed-log', 'tsconfig.json');
   const result = capture(process.execPath, [tsc(), '-p', project]);
   if (!result.ok) throw new Error(`the example does not compile\n${result.stdout}`);
 }
 
-/** Whether there is what builds; `npm install --omit=dev` leaves it out. */
+/** Whether the compiler and the bundler are installed. `npm install --omit=dev` leaves them out. */
 export function areToolsInstalled() {
   return [tsc(), bundler()].every((path) => existsSync(path));
 }
@@ -89,7 +89,7 @@ function arePackagesInstalled() {
   if (!existsSync(installed)) return false;
   const wanted = packagesOf(join(root, 'package-lock.json'));
   const present = packagesOf(installed);
-  // Optional packages are the builds for other platforms: they are rightly absent.
+  // Optional packages may be missing, because they are binaries for other platforms.
   return Object.entries(wanted).every(
     ([path, { version, optional }]) =>
       path === '' || optional === true || present[path]?.version === version,

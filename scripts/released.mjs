@@ -1,16 +1,16 @@
 /**
- * Builds the released versions from this repository's own history, for tests that run them beside the present one.
- * Each is made once, in the folder of `.cache` that has its id.
+ * Builds the released versions from the git history, for tests that run them beside the current version. Each is built
+ * once, in `.cache/<id>`.
  */
 
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { capture, root } from './run.mjs';
 
-/** What programs, files and clusters of today have to work with. */
+/** The commits of 0.1.0 and 0.2.0, with which the current version must stay compatible. */
 const commits = { released: '4aefce7', 'released-917c1fb': '917c1fb' };
 
-/** `{ id, status, … }` of each, as for every peer of the tests. */
+/** Returns `{ id, status, … }` for each released version, in the same form as for the tests' other peers. */
 export function releasedPeers() {
   return Object.entries(commits).map(([id, commit]) => releasedPeer(id, commit));
 }
@@ -29,7 +29,7 @@ function releasedPeer(id, commit) {
   return { ...peer, status: 'ready' };
 }
 
-/** Why it could not be built. */
+/** Builds one commit. Returns the reason of a failure, or `undefined`. */
 function make(commit, directory) {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });

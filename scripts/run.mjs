@@ -1,11 +1,11 @@
-/** Runs programs for the other scripts: one way to call them, one way to tell what went wrong. */
+/** Helpers with which the other scripts run programs and report their failures. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Where the project is; every script works from here, wherever it was called from. */
+/** The root of the repository. Programs run in this folder by default. */
 export const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Runs a program and returns what it wrote; never throws. */
@@ -22,26 +22,26 @@ export function capture(command, args, options = {}) {
   return { ok, stdout, stderr, text: ok ? '' : reason(result, stderr || stdout) };
 }
 
-/** Runs a program with its output on ours; returns whether it ended well. */
+/** Runs a program and shows its output. Returns whether it succeeded. */
 export function show(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: root, stdio: 'inherit', ...options });
   if (result.error) console.error(`${command}: ${result.error.message}`);
   return result.status === 0;
 }
 
-/** What to put before a command that needs root: nothing, `sudo -n`, or `undefined` if there is no way. */
+/** The prefix for a command that needs root: nothing, `sudo -n`, or `undefined` if root is not available. */
 export function rootPrefix() {
   if (process.getuid?.() === 0) return [];
   return capture('sudo', ['-n', 'true']).ok ? ['sudo', '-n'] : undefined;
 }
 
-/** Runs a program as root; the caller has made sure that there is a way. */
+/** Runs a program as root, with a prefix from {@link rootPrefix}. */
 export function captureAsRoot(prefix, command, args, options) {
   const [first, ...rest] = [...prefix, command, ...args];
   return capture(first, rest, options);
 }
 
-/** Programs of administrators are not on everybody's path. */
+/** These folders are often missing from an ordinary user's `PATH`. */
 const adminPaths = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
 /** The path of a program, or `undefined` if it is not installed. */

@@ -13,6 +13,6 @@ try {
   process.exit(1);
 }
 
-// In this process, not in a child: a signal is then heard by the one that it is meant for.
+// The command runs in this process, not in a child, so that it receives signals directly.
 process.argv.splice(2, 0, 'start');
 await import('../dist/agent/main.js');

@@ -11,7 +11,7 @@ import { cpuMs } from '../usage.ts';
 const program = fileURLToPath(new URL('../rpc-process.mjs', import.meta.url));
 const durationMs = 5_000;
 const warmUpMs = 2_000;
-/** Requests under way at once. */
+/** The number of requests in flight. */
 const depth = 32;
 const rate = { unit: '1/s', better: 'higher' } as const;
 
@@ -52,7 +52,7 @@ export const rpc: Scenario = {
         ...(await askStats(agent.rpcAddress)),
         pipelined: many.requestsPerSecond,
         'one after the other': single.requestsPerSecond,
-        // Of the warm-up too, at much the same rate.
+        // Includes the warm-up, which runs at about the same rate.
         'CPU time of a request': (usedMs * 1_000) / requests,
       } satisfies Samples;
     });

@@ -1,4 +1,4 @@
-/** From the start of the process until its RPC port answers, and until the cluster has it. */
+/** Measures the time from the start of a process until its RPC port answers, and until the cluster lists it. */
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';

@@ -1,6 +1,6 @@
 /**
- * Two nodes, one with its engine in a thread and one without, find each other, a service, and whom an expression names;
- * then they leave, and the process ends by itself. Every way to install and to bundle has to run this.
+ * Starts one node with a worker thread and one without. They find each other and a service, answer a query with a tag
+ * filter, and leave. The process must then exit by itself, however it was installed or bundled.
  */
 
 import { createNode, formatAddress } from 'folkmoot';

@@ -1,4 +1,4 @@
-/** Runs an agent by the installed command, as the shell finds it, and asks it, until it has left. */
+/** Starts an agent with the installed command, runs some subcommands against it, and makes it leave. */
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +23,7 @@ try {
   agent.kill('SIGKILL');
 }
 
-/** Where it says that it is. */
+/** Reads the RPC address from the agent's output. */
 async function rpcAddress() {
   let said = '';
   for await (const chunk of agent.stdout.iterator({ destroyOnReturn: false })) {

@@ -1,4 +1,4 @@
-/** Uses Folkmoot's streams by the RxJS, and its machines by the XState, that are installed beside it. */
+/** Uses Folkmoot's streams with the installed RxJS, and its machines with the installed XState. */
 
 import { createNode } from 'folkmoot';
 import { followMember, lifecycleMachine } from 'folkmoot/machines';

@@ -1,4 +1,4 @@
-/** A program that uses Folkmoot's streams by its own RxJS, and the machines by its own XState. */
+/** Checks that Folkmoot's streams and machines fit the types of the program's own RxJS and XState. */
 
 import type { FolkmootNode, Member } from 'folkmoot';
 import {

@@ -1,4 +1,4 @@
-/** Loads what wants an optional package, with these packages there. */
+/** Loads the subpaths that need an optional peer, with these peers installed. */
 
 import folkmoot from 'folkmoot/fastify';
 import { registerResolver } from 'folkmoot/grpc';

@@ -1,4 +1,4 @@
-/** The same with undici, grpc-js, Fastify, OpenTelemetry and fast-check installed: their types and ours must fit. */
+/** Checks that Folkmoot's types fit those of undici, grpc-js, Fastify, OpenTelemetry and fast-check. */
 
 import { credentials } from '@grpc/grpc-js';
 import { metrics } from '@opentelemetry/api';

@@ -1,4 +1,4 @@
-/** Runs what works with the package alone; what wants an optional package says which one is missing. */
+/** Uses the package without its optional peers. A subpath that needs a peer must name it in its error. */
 
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';

@@ -1,4 +1,4 @@
-/** A program of somebody who installed the package and nothing else: its types, as they see them. */
+/** Checks the package's types in a project that has none of the optional peers. */
 
 import { createNode, defineEvent, FolkmootError, formatAddress } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
@@ -60,7 +60,7 @@ export async function tested(): Promise<string | undefined> {
   return cluster.apps.get('n1');
 }
 
-/** What is wrong in these must be seen to be wrong: a type that became `any` would pass. */
+/** Each of these calls must be a type error. If a type became `any`, they would compile. */
 export function refuse(node: FolkmootNode, error: unknown): void {
   // @ts-expect-error There is no such profile.
   void createNode({ profile: 'fast' });

@@ -34,10 +34,9 @@ function nameProcess(): void {
 }
 
 /**
- * Makes `pidof` find an agent that replaces Serf's. `pidof` compares the first argument, which is
- * `node`, or the process name if that argument contains a blank. So all arguments are joined into
- * one, which other tools then show as a single text. This is not done if the command is called
- * `folkmoot`.
+ * Lets `pidof serf` find an agent that was started through a link named `serf`. `pidof` looks at the first argument,
+ * which is `node`. It uses the process name only if that argument contains a space, so all arguments are joined into
+ * one.
  */
 function nameService(): void {
   if (commandName === 'folkmoot') return;
@@ -77,7 +76,7 @@ const host: Omit<ProgramHost, 'terminal'> = {
   interrupts,
   connect: async (options) =>
     (await import('../ports/rpc/client/rpc-client.ts')).connectRpc(options),
-  // The node is loaded on demand, because other subcommands end in less time than that takes.
+  // The node's code is loaded on demand, because loading it takes longer than most subcommands run.
   start: async (flags) => {
     becomeService();
     const [{ start }, { processSignals }] = await Promise.all([

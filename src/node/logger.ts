@@ -1,4 +1,4 @@
-/** Where a node writes its log lines. */
+/** The logger of a node: the user's, or a default that writes to standard error. */
 
 import { createRequire } from 'node:module';
 import { hostname } from 'node:os';
@@ -8,7 +8,7 @@ import type Pino from 'pino';
 import type { Note } from '../core/output.ts';
 import { optionError } from '../model/option-error.ts';
 
-/** The part of a pino logger that a node uses; any object with these four will do. */
+/** The part of a pino logger that a node uses. Any object with these four methods works. */
 export type NodeLogger = {
   readonly [level in Note['level']]: (fields: object, text: string) => void;
 };
@@ -62,7 +62,10 @@ function withErrors(_key: string, value: unknown): unknown {
   return { type: value.constructor.name, message: value.message, stack: value.stack };
 }
 
-/** The logger that was given; `false`: none. Throws `ERR_OPTION` for what is no logger. */
+/**
+ * Returns the given logger, the default logger for `undefined`, or a silent one for `false`. Throws `ERR_OPTION` for
+ * any other value.
+ */
 export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogger {
   if (logger === undefined) return defaultLogger();
   if (logger === false) return silentLogger;
@@ -78,9 +81,8 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
 const pinoFields = ['level', 'time', 'pid', 'hostname', 'msg'] as const;
 
 /**
- * Wraps a logger so that no line has duplicate keys: pino does not check for them, Elasticsearch refuses such
- * lines, and other tools keep only one of the values. If the logger itself adds a field of the same name,
- * ours is renamed to `folkmoot_…`.
+ * Wraps a logger so that no line has duplicate keys. pino does not check for them, and Elasticsearch refuses such
+ * lines. A field whose name the logger already uses gets the prefix `folkmoot_`.
  */
 export function distinctFields(
   logger: NodeLogger,

@@ -1,4 +1,6 @@
-/** packaging/Dockerfile: what it copies is there and builds, and what it runs runs. Docker itself is not needed. */
+/**
+ * Checks, without Docker, that the files which packaging/Dockerfile copies exist and build, and that its command runs.
+ */
 
 import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
