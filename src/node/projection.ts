@@ -4,6 +4,7 @@
  */
 
 import { Subject } from 'rxjs';
+
 import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-protocol.ts';
 import { processNow } from '../system/process-now.ts';
 import type { DelegateRequest, Verdict } from '../core/delegate-request.ts';

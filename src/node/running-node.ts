@@ -53,7 +53,6 @@ import { RequestTally } from './request-tally.ts';
 import { runJoin } from './run-join.ts';
 import { Seeder } from './seeding/seeder.ts';
 import type { StartRuntime } from './start-runtime.ts';
-
 import { stopTimeoutMsDefault, stopTimeoutOf, windDown } from './stopping.ts';
 
 type LeaveCommand = Extract<Command, { kind: 'leave' }>;
@@ -82,7 +81,8 @@ export async function startNode(
   } catch (cause) {
     await runtime.close();
     const details = { timeoutMs: arrivalTimeoutMs };
-    throw new FolkmootError('ERR_TIMEOUT', 'The node did not finish starting in time.', details, { cause });
+    const message = 'The node did not finish starting in time.';
+    throw new FolkmootError('ERR_TIMEOUT', message, details, { cause });
   }
   const address = formatAddress(runtime.advertised);
   if (options.runtime.keys.length === 0 && isPublic(runtime.advertised.ip)) {
@@ -106,9 +106,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   readonly #addressWatch: AddressWatch;
   readonly #options: ResolvedOptions;
   readonly #projection: Projection;
-
   readonly #commands: PendingCommands;
-
   readonly #followers: MemberFollowers;
   #leave: Promise<LeaveResult> | undefined;
   #stop: Promise<void> | undefined;
@@ -121,9 +119,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     this.#parts = parts;
     this.#options = options;
     this.#projection = projection;
-
     this.#followers = new MemberFollowers(this, options.logger);
-
     this.#commands = commands;
     this[internals] = internalsOfParts(parts);
     const { interfaces } = options.host;
