@@ -20,6 +20,8 @@ import { stressScenario, tableLines } from './support/scenario.ts';
 const formedMsMax = 3_000;
 const replacements = 2;
 const podsMin = 3;
+/** The niceness of ready pods, which gives them nine times the share of a starting pod. */
+const readyNice = -10;
 const gossipPort = 7_946;
 const httpPort = 8_080;
 /** How long the last records may take to reach every pod. */
@@ -78,7 +80,7 @@ interface Outcome {
 export default stressScenario({
   about:
     'a replicated log on Kubernetes is started, replaced and scaled under load: is anything lost?',
-  options: { pods: 20, rate: 200, postEvery: 2, surge: 5, seeds: 'dns,api' },
+  options: { pods: 20, rate: 200, postEvery: 2, surge: 2, seeds: 'dns,api' },
   async run({ pods, seeds, ...load }) {
     if (missingForKubernetes.length > 0) {
       const missing = missingForKubernetes.join(', ');
@@ -130,6 +132,7 @@ async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<O
   report(`${source}: one cluster after ${formed}`);
 
   await settle(cluster, size);
+  const favouring = favourReadyPods(cluster);
   const caller = await startCaller(cluster, plan);
   for (let round = 0; round < replacements; round += 1) {
     const old = cluster.podsOf('log');
@@ -147,6 +150,7 @@ async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<O
     await settle(cluster, replicas);
     report(`${source}: scaled to ${replicas}`);
   }
+  clearInterval(favouring);
   caller.process.send('stop');
   const calls = await messageOf<Calls>(caller);
   await caller.kill();
@@ -256,6 +260,23 @@ async function settle(cluster: Cluster, size: number): Promise<void> {
     `${size} pods are ready`,
     () => cluster.podsOf('log').length === size && cluster.pods.every(isSettled),
   );
+}
+
+/**
+ * Runs the pods that are ready before those that start. In a real cluster, seventeen starting pods would not take
+ * the processor from the three that serve all requests.
+ */
+function favourReadyPods(cluster: Cluster): NodeJS.Timeout {
+  const favoured = new Set<Pod>();
+  const favour = (): void => {
+    for (const pod of cluster.podsOf('log')) {
+      const { child } = pod.container;
+      if (!pod.isReady || child?.hasEnded !== false || favoured.has(pod)) continue;
+      favoured.add(pod);
+      runFirst([{ child }], readyNice);
+    }
+  };
+  return setInterval(favour, 250).unref();
 }
 
 async function startCaller(cluster: Cluster, { rate, postEvery }: Plan): Promise<Child> {

@@ -22,10 +22,12 @@ const underWay = new Set();
 
 async function send(number) {
   const body = `record ${number}`;
+  // A GET asks for the last ten records that were sent, acknowledged or not, so that its size stays the same.
+  const from = Math.max(0, Math.floor(number / postEvery) - 10);
   const request =
     number % postEvery === 0
       ? { method: 'POST', path: '/records', body }
-      : { method: 'GET', path: `/records?from=${Math.max(0, written.length - 10)}` };
+      : { method: 'GET', path: `/records?from=${from}` };
   const startedAt = performance.now();
   try {
     const signal = AbortSignal.timeout(timeoutMs);

@@ -8,11 +8,11 @@ import type { Child } from '../../test/support/child.ts';
 const firstOfAll = -20;
 
 /** To be called when they have started: from then on they hardly use the processor. Only root may. */
-export function runFirst(agents: readonly { readonly child: Child }[]): void {
+export function runFirst(agents: readonly { readonly child: Child }[], nice = firstOfAll): void {
   for (const { child } of agents) {
     const { pid } = child.process;
     if (pid === undefined || process.getuid?.() !== 0) continue;
     // Linux has a priority for each thread; new ones inherit it.
-    for (const thread of readdirSync(`/proc/${pid}/task`)) setPriority(Number(thread), firstOfAll);
+    for (const thread of readdirSync(`/proc/${pid}/task`)) setPriority(Number(thread), nice);
   }
 }
