@@ -1,7 +1,7 @@
 /**
- * Strangers at full size: bombs, nests, absurd counts and times, replayed and damaged ciphertexts, streams
- * that drip or never end, thousands of connections that say nothing, and a flood of packets. Members have
- * to stay alive, their memory bounded, and every refusal counted. In a network namespace of its own.
+ * Attacks the gossip port with decompression bombs, deep nesting, absurd counts and times, replayed and damaged
+ * ciphertexts, slow and endless streams, silent connections, and a packet flood. The members must stay alive, keep
+ * their memory bounded, and count every refusal. It runs in its own network namespace.
  */
 
 import { execFile } from 'node:child_process';
@@ -42,11 +42,11 @@ export default {
   },
 };
 
-/** What each attack came to. Rejects if there are no namespaces to be had here, or if the arena breaks. */
+/** Returns the result of each attack. Rejects if network namespaces are unavailable, or if the arena fails. */
 async function runArena(size) {
   const prefix = rootPrefix();
   if (prefix === undefined) throw new Error('It needs root, unshare and ip.');
-  // As many files as there may be: each connection is one, at both ends.
+  // Raise the limit of open files, because each connection takes a descriptor at both ends.
   const node = `ulimit -n $(ulimit -Hn); exec "${process.execPath}" "${arena}" '${JSON.stringify(size)}'`;
   const [command, ...args] = [...prefix, 'unshare', '--net', 'sh', '-c'];
   const { stdout } = await promisify(execFile)(

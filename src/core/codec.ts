@@ -15,49 +15,51 @@ export type Decoded<T> =
 
 /** Why something from the network was dropped; each has a counter in `stats()`. */
 export type DropReason =
-  /** A packet, a part of one, or a stream with nothing inside. */
+  /** An empty packet, packet part or stream. */
   | 'empty'
-  /** A message of no type that there is, or in a place where it means nothing. */
+  /** A message of an unknown type, or of a type that is not valid in its position. */
   | 'unknown-type'
-  /** A field with a value that it cannot have. */
+  /** A message with an invalid value in a field. */
   | 'malformed'
   /** A message that ends early. */
   | 'truncated'
-  /** A packet whose CRC-32 is another. */
+  /** A packet with a wrong CRC-32. */
   | 'checksum'
-  /** What no installed key opens: another key, changed, cut off. */
+  /** Data that no installed key decrypts, because it has another key or was changed or truncated. */
   | 'undecryptable'
-  /** A plain packet or stream, although a key is set. */
+  /** An unencrypted packet or stream, although a key is set. */
   | 'not-encrypted'
   /** An encrypted stream, although no key is set. */
   | 'encrypted'
-  /** Another label, none, or one where none is expected. */
+  /** A wrong, missing or unexpected label. */
   | 'label'
-  /** Compressed data that cannot be read. */
+  /** Compressed data that cannot be decompressed. */
   | 'compression'
-  /** More bytes, parts, nodes or items than the limit, also after decompression. */
+  /** Too many bytes, parts, nodes or items, before or after decompression; or query filters that take too much work. */
   | 'too-large'
-  /** Compounds, compressions or relays inside each other. */
+  /** Compound, compressed or relayed messages that are nested too deeply. */
   | 'too-nested'
-  /** An address of the wrong length, port 0, or where nobody can be. */
+  /** An address with a wrong length or port 0, or one that no member can have. */
   | 'bad-address'
-  /** Version vectors that are incomplete, or with which the states cannot be one cluster. */
+  /** Protocol versions that are incomplete, or incompatible with the cluster. */
   | 'bad-versions'
-  /** A Lamport time more than 2³² ahead, or beyond what can be counted. */
+  /** A Lamport time that is more than 2³² ahead, or too large to represent. */
   | 'bad-time'
-  /** An alive, suspect or dead message without a name, or with one that is too long; a ping for somebody else. */
+  /** An alive, suspect or dead message with an empty or too long name; or a ping addressed to another node. */
   | 'bad-name'
-  /** A message from, or about, an address outside `allowedCidrs`; a stranger's report. */
+  /** A message from or about an address outside `allowedCidrs`; or a report from an unknown node. */
   | 'not-allowed'
-  /** An answer to a query that is over. */
+  /** A response to a query that has ended. */
   | 'late'
-  /** What a delegate refused. */
+  /** A member or a merge that a delegate refused. */
   | 'vetoed'
-  /** Streams, relays, members or answers beyond their bound. */
+  /** Streams, relays, members or responses beyond their limit. */
   | 'overload';
 
 export interface Codec {
-  /** A memberlist message for a packet: type byte and body. Throws only on values that we should never send. */
+  /**
+   * Encodes a memberlist message for a packet: type byte and body. Throws only for values that the engine never sends.
+   */
   encode(message: PacketMessage): Uint8Array;
   /** A Serf message: type byte and body. */
   encodeSerf(message: SerfMessage): Uint8Array;
@@ -76,7 +78,7 @@ export interface Codec {
   encodeText(text: string): Uint8Array;
   decodeText(bytes: Uint8Array | null): string;
   /**
-   * The text of 4 or 16 address bytes (`undefined` for any other length), and the reverse. The
+   * Formats 4 or 16 address bytes as a string (`undefined` for any other length); the next method does the reverse. The
    * results are shared and must not be modified.
    */
   ipText(bytes: Uint8Array): string | undefined;
@@ -93,8 +95,8 @@ export interface Codec {
    */
   decodeCoordinate(payload: Uint8Array): Coordinate | undefined;
   /**
-   * Node meta as tags. Meta that has no encoded tags is the value of the tag `role`. Equal metas
-   * give the same objects.
+   * Decodes node meta as tags. Meta without the tags encoding becomes the value of the tag `role`. Equal input gives
+   * the same objects.
    */
   readMeta(meta: Uint8Array | null): { readonly bytes: Uint8Array; readonly tags: Tags };
   /** A query filter as the wire carries it. */

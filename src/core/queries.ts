@@ -15,7 +15,7 @@ import { answerInternal } from './internal-queries.ts';
 import { isInternalQuery } from './internal-query-names.ts';
 import { LamportWindow } from './lamport-window.ts';
 
-/** Queries of this node that run at once. */
+/** Maximum number of this node's queries that run at once. */
 export const runningQueriesMax = 1024;
 
 /** Maximum work for the filters of all queries in one packet, in steps of about 50 ns. Later filters match nothing. */
@@ -64,7 +64,7 @@ export class Queries {
     this.#own.end(query, 'timeout');
   }
 
-  /** Takes an answer to a query of this node. */
+  /** Handles a response to a query of this node. */
   respond(ctx: Context, response: QueryResponse): void {
     this.#own.respond(ctx, response);
   }
@@ -75,7 +75,7 @@ export class Queries {
   }
 
   /**
-   * Takes a query.
+   * Handles a received query.
    * @returns whether it is new and must be rebroadcast
    */
   handle(ctx: Context, query: Query): boolean {

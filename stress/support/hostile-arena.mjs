@@ -1,6 +1,6 @@
 /**
- * Members, and an attacker beside them, in a network namespace that nothing leaves. Run by
- * `stress/hostile.mjs`, and smaller by the tests: prints one JSON line with what each attack came to.
+ * Runs three members and an attacker in an isolated network namespace. Prints the result of each attack as one line of
+ * JSON. `stress/hostile.mjs` starts it, and the tests use it with smaller sizes.
  */
 
 import { fork } from 'node:child_process';
@@ -50,7 +50,7 @@ class Actor {
     return answer;
   }
 
-  /** The most memory that it ever had, in MiB. */
+  /** The peak memory of the process, in MiB. */
   get peakMb() {
     const status = readFileSync(`/proc/${this.process.pid}/status`, 'utf8');
     return Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1024);
@@ -94,7 +94,7 @@ class Arena {
     return this.members[0];
   }
 
-  /** Whether each sees all alive, in time. */
+  /** Whether all members see each other as alive before the deadline. */
   async settled() {
     const until = performance.now() + settleMs;
     for (;;) {
@@ -105,7 +105,7 @@ class Arena {
     }
   }
 
-  /** One attack: what it sent, which counters of the target rose, and how the members are after it. */
+  /** Runs one attack. Records what was sent, which counters of the target rose, and the state of the members. */
   async attack(what, expected, run) {
     const startedAt = performance.now();
     const before = await this.target.order('look');
@@ -127,7 +127,7 @@ class Arena {
     });
   }
 
-  /** What was sent last may still be on its way. */
+  /** Waits for the expected counters to rise, because the last packets may still be in flight. */
   async counted(before, expected) {
     const until = performance.now() + 20_000;
     while (performance.now() < until) {
@@ -193,9 +193,9 @@ async function attackPlain(arena) {
   await arena.attack('a flood of pings and junk', ['wireDrops.malformed'], (attacker) =>
     attacker.order('flood', { rate: size.rate, seconds: size.seconds }),
   );
-  // It takes part in exchanges again.
+  // Checks that the target accepts a push/pull again.
   await arena.members[1].order('join', arena.target.address);
-  // Last: from then on the target has no incarnation left to refute anything with.
+  // This attack comes last, because it leaves the target no incarnation for further refutations.
   await arena.attack(
     'accusations one below the last incarnation',
     [],

@@ -13,14 +13,14 @@ const socket = createSocket('udp4');
 socket.on('error', () => undefined);
 const random = randomOf(20_261);
 const recorded = recordedPackets();
-/** Sent together: what the receive buffer of a socket holds. */
+/** Packets that are sent without a pause. They fit into a socket's receive buffer. */
 const burst = 100;
 /** Sent by a flood in one turn of the event loop. */
 const floodBurst = 1_000;
 const held = new Set();
 
 const orders = {
-  /** Each of the packets, `times` over. */
+  /** Sends each packet `times` times. */
   async packets({ packets, times }) {
     for (let sent = 0; sent < times; sent += 1) {
       await Promise.all(packets.map((bytes) => send(Buffer.from(bytes, 'base64'))));
@@ -29,12 +29,12 @@ const orders = {
     return packets.length * times;
   },
 
-  /** Junk and pings, so many a second. Returns how many were sent, and how long it took. */
+  /** Sends `rate` junk packets and pings a second. Returns how many were sent, and how long that took. */
   async flood({ rate, seconds }) {
     const startedAt = performance.now();
     let sent = 0;
     const elapsed = () => (performance.now() - startedAt) / 1_000;
-    // Made before: making them takes longer than sending them.
+    // The packets are built in advance, because building takes longer than sending.
     const made = Array.from({ length: 4_096 }, (_, index) =>
       index % 2 === 0 ? Buffer.from(ping) : mutant(recorded, random, 1_400),
     );
@@ -47,7 +47,7 @@ const orders = {
     return { sent, seconds: elapsed() };
   },
 
-  /** Whole requests; resolves when each was answered or hung up on. */
+  /** Sends complete requests, and resolves when all connections have closed. */
   async streams({ streams }) {
     await Promise.all(
       streams.map(async (bytes) => {
@@ -68,7 +68,7 @@ const orders = {
     return held.size;
   },
 
-  /** Connections that say a byte at a time, of a message that they never end; until hung up on. */
+  /** Sends an endless message one byte at a time on each connection, until the target closes them. */
   async drip({ count, everyMs }) {
     const startedAt = performance.now();
     const streams = Array.from({ length: count }, () => open());
@@ -81,7 +81,7 @@ const orders = {
     return { seconds: (performance.now() - startedAt) / 1_000 };
   },
 
-  /** Connections that send as fast as they can, without end; until hung up on. */
+  /** Sends an endless message as fast as possible on each connection, until the target closes them. */
   async endless({ count }) {
     const chunk = Buffer.alloc(65_536, 0xc0);
     let bytes = 0;
@@ -126,7 +126,7 @@ function send(bytes) {
 function open() {
   const stream = connect(at);
   held.add(stream);
-  // Being cut off is what it may expect.
+  // Connection resets are expected.
   stream.on('error', nothing);
   stream.on('close', () => held.delete(stream));
   stream.resume();

@@ -1,4 +1,4 @@
-/** What the attackers of `stress/hostile.mjs` send: each is made to be refused for one reason. */
+/** The hostile input of `stress/hostile.mjs`. Each piece is built to be refused for one reason. */
 
 import { codec } from '../../build/wire/codec.js';
 import { Keyring } from '../../build/wire/keyring.js';
@@ -26,12 +26,12 @@ export const ping = codec.encode({
   sourceNode: '',
 });
 
-/** 32 MB of nothing in 40 KB. */
+/** 32 MB of zeros, compressed to 40 KB. */
 export function packetBomb() {
   return packed(new Uint8Array(32 * mebibyte));
 }
 
-/** Compounds and compressions inside each other, deeper than anybody reads. */
+/** Compound messages that are nested beyond the limit. */
 export function nested() {
   let message = ping;
   for (let depth = 0; depth < 12; depth += 1)
@@ -39,7 +39,7 @@ export function nested() {
   return message;
 }
 
-/** Serf messages with times at the end of what 64 bits count. */
+/** Serf messages with Lamport times at the 64-bit limit. */
 export function farTimes(time = 2n ** 63n - 1n) {
   return [
     { kind: 'join-intent', time, node: 'm-1' },
@@ -62,12 +62,12 @@ export const noQuery = {
   payload: null,
 };
 
-/** An accusation that leaves one step to refute it. */
+/** A suspicion whose incarnation is one below the maximum. */
 export function accusation(node) {
   return codec.encode({ kind: 'suspect', incarnation: 0xffff_fffe, node, from: 'nobody' });
 }
 
-/** Streams that announce, or unfold to, more than anybody has. */
+/** Streams that announce, or decompress to, more than the limits allow. */
 export function greedyStreams() {
   const options = { security: plain, isDialer: true };
   const text = (name) => Buffer.from([0xa0 | name.length, ...Buffer.from(name)]);
@@ -113,10 +113,10 @@ export function greedyStreams() {
   };
 }
 
-/** What a stream without end begins with: an array of four thousand million items. */
+/** The start of an endless stream: an array of four billion items. */
 export const endless = Buffer.from([6, 0xdd, 0xff, 0xff, 0xff, 0xff]);
 
-/** Ciphertexts that were heard, damaged, or are none at all. */
+/** A valid ciphertext, and variants that must be refused. */
 export function ciphertexts(security, message) {
   const options = { compression: false, checksum: false };
   const good = sealPacket(message, { ...options, security });

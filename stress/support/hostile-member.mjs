@@ -1,4 +1,4 @@
-/** A member of the arena of `stress/hostile.mjs`: a node that says over IPC what it sees and counts. */
+/** A member in the arena of `stress/hostile.mjs`. It reports its view and its counters over IPC. */
 
 import { createNode } from '../../dist/index.js';
 
