@@ -204,7 +204,10 @@ function faultsOf({ isHealthy }: Condition, before: Outcome, after: Outcome): re
   if (isHealthy && after.getsRepeated > 0) faults.push('a GET was sent twice');
   if (after.failures > before.failures) faults.push('more false failures');
   if (after.packetsPerSecond > packetsPerSecondMax) faults.push('too many packets');
-  if (after.lost.length > (isHealthy ? 0 : before.lost.length)) {
+  // With packet loss, both versions lose a few requests by chance, such as a POST on a connection that the server has
+  // just closed. Two such counts rarely differ by more than two standard deviations.
+  const chance = 2 * Math.sqrt(before.lost.length + after.lost.length);
+  if (after.lost.length > (isHealthy ? 0 : before.lost.length + chance)) {
     const kinds = new Set(
       after.lost.map(({ id, method, error }) => `${id.split('-')[0]} ${method} ${error}`),
     );
