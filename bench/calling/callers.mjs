@@ -61,7 +61,7 @@ const clients = {
 
 /** Returns the commands of a caller process. */
 export async function callerOf(client, registry, load, now) {
-  const destinations = watchDestinations(now);
+  const destinations = watchDestinations(client, now);
   const send = await clients[client](registry, load);
   const calls = [];
   let count = 0;

@@ -8,7 +8,7 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 
 const same = (bytes) => bytes;
 
-export const httpPort = 8080;
+const httpPort = 8080;
 const grpcPort = 8081;
 export const answerEnd = 'done';
 

@@ -26,7 +26,7 @@ export const vanish: Scenario = {
   about: [
     'Three callers, one for each client, each send 200 GETs a second to five instances. The gRPC method has a `retryPolicy`.',
     'One instance is then stopped and disconnected, so that no reset and no answer comes from it.',
-    'It "still gets requests" until the caller last writes a request to it, or opens an HTTP connection to it.',
+    'It "still gets requests" until the caller last chooses it for a request.',
     `Afterwards a new process joins and is killed ${youngMs} ms later.`,
     'A member is "known as failed" when all three callers have reported it.',
   ].join(' '),
