@@ -1,6 +1,4 @@
-/**
- * Hedging for `node:http` and `node:https`. An agent cannot repeat every kind of read, so this is a function.
- */
+/** Hedging for `node:http` and `node:https`: makes several requests, and resolves with the first response. */
 
 import { get } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
