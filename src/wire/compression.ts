@@ -4,7 +4,7 @@
  */
 
 import type { Bytes } from '../model/message.ts';
-import { encodeHead, encodeKey, StructFields } from './fields.ts';
+import { encodeHead, encodeKey, fieldCount, StructFields } from './fields.ts';
 import { decodeLzw } from './lzw-decoder.ts';
 import { encodeLzw } from './lzw-encoder.ts';
 import { messageTypes } from './message-types.ts';
@@ -62,8 +62,7 @@ export function decompress(
   let algorithm = 0;
   let packed: Bytes | undefined;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(fields, shape, index)) {
       case 'Algo':
         algorithm = reader.uint(uint8Max);

@@ -4,7 +4,7 @@
  */
 
 import type { Coordinate } from '../coordinates/coordinate.ts';
-import { encodeHead, encodeKey, StructFields } from './fields.ts';
+import { encodeHead, encodeKey, fieldCount, StructFields } from './fields.ts';
 import { readList } from './msgpack-containers.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
@@ -52,8 +52,7 @@ function readCoordinate(reader: MsgpackReader): Coordinate {
   let adjustment = 0;
   let height = 0;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(coordinateFields, shape, index)) {
       case 'Adjustment':
         adjustment = reader.float();

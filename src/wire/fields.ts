@@ -33,3 +33,8 @@ export function encodeKey(name: string): Uint8Array {
 export function encodeHead(type: number, entries: number, firstKey: string): Uint8Array {
   return Uint8Array.of(type, 0x80 | entries, ...encodeKey(firstKey));
 }
+
+/** The number of fields in a struct, given the result of `MsgpackReader.struct`. */
+export function fieldCount(shape: number): number {
+  return shape < 0 ? -1 - shape : shape;
+}

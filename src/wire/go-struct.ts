@@ -3,7 +3,7 @@
  * meant for rare messages.
  */
 
-import { StructFields } from './fields.ts';
+import { fieldCount, StructFields } from './fields.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 
 type Read<T> = (reader: MsgpackReader) => T;
@@ -24,8 +24,7 @@ export function goStruct<T extends object>(table: {
   return (reader) => {
     const value = { ...zeros };
     const shape = reader.struct();
-    const count = shape < 0 ? -1 - shape : shape;
-    for (let index = 0; index < count; index += 1) {
+    for (let index = 0; index < fieldCount(shape); index += 1) {
       const field = byName.get(reader.field(fields, shape, index));
       if (field === undefined) reader.skip();
       else value[field.key] = field.read(reader);

@@ -1,6 +1,6 @@
 /**
- * Reads memberlist's messages. Each has a hand-written reader, because a shared schema would decode these frequent
- * messages 5 to 25% more slowly.
+ * Reads memberlist's messages. The frequent ones have hand-written readers, because a shared schema would decode them
+ * 5 to 25% more slowly.
  */
 
 import type {
@@ -9,14 +9,15 @@ import type {
   Bytes,
   Dead,
   IndirectPing,
-  Nack,
   PacketMessage,
   Ping,
   StreamError,
   Suspect,
 } from '../model/message.ts';
-import { StructFields } from './fields.ts';
+import { fieldCount, StructFields } from './fields.ts';
+import { goStruct } from './go-struct.ts';
 import { messageTypes } from './message-types.ts';
+import { readBytes, readText } from './msgpack-containers.ts';
 import { copyBytes, MsgpackReader } from './msgpack-reader.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';
@@ -34,21 +35,24 @@ const pingFields = new StructFields(
   'SourceNode',
   'Tethers',
 );
-const indirectPingFields = new StructFields(
-  'SeqNo',
-  'Target',
-  'Port',
-  'Node',
-  'Nack',
-  'SourceAddr',
-  'SourcePort',
-  'SourceNode',
-);
 const ackFields = new StructFields('SeqNo', 'Payload', 'Tethers');
-const nackFields = new StructFields('SeqNo');
 const suspectFields = new StructFields('Incarnation', 'Node', 'From', 'Provisional');
 const aliveFields = new StructFields('Incarnation', 'Node', 'Addr', 'Port', 'Meta', 'Vsn');
-const errorFields = new StructFields('Error');
+
+const readSequence = (reader: MsgpackReader): number => reader.uint(uint32Max);
+const readPort = (reader: MsgpackReader): number => reader.uint(portMax);
+const readIndirectPing = goStruct<Omit<IndirectPing, 'kind'>>({
+  sequence: ['SeqNo', readSequence, 0],
+  target: ['Target', readBytes, none],
+  port: ['Port', readPort, 0],
+  node: ['Node', readText, ''],
+  nack: ['Nack', (reader) => reader.bool(), false],
+  sourceAddress: ['SourceAddr', readBytes, none],
+  sourcePort: ['SourcePort', readPort, 0],
+  sourceNode: ['SourceNode', readText, ''],
+});
+const readNack = goStruct({ sequence: ['SeqNo', readSequence, 0] });
+const readErrorFields = goStruct({ text: ['Error', readText, ''] });
 
 /**
  * Reads `bytes[start, end)` as one message of a packet, type byte first. Like Go, ignores bytes after the
@@ -65,11 +69,11 @@ export function readPacketMessage(bytes: Uint8Array, start: number, end: number)
     case messageTypes.ping:
       return readPing(reader);
     case messageTypes.indirectPing:
-      return readIndirectPing(reader);
+      return { kind: 'indirect-ping', ...readIndirectPing(reader) };
     case messageTypes.ack:
       return readAck(reader);
     case messageTypes.nack:
-      return readNack(reader);
+      return { kind: 'nack', ...readNack(reader) };
     case messageTypes.suspect:
       return readAccusation(reader, 'suspect');
     case messageTypes.alive:
@@ -89,8 +93,7 @@ export function readPing(reader: MsgpackReader): Ping {
   let sourceNode = '';
   let tethers: number | undefined;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(pingFields, shape, index)) {
       case 'Node':
         node = reader.text();
@@ -118,67 +121,12 @@ export function readPing(reader: MsgpackReader): Ping {
   return tethers === undefined ? ping : { ...ping, tethers };
 }
 
-function readIndirectPing(reader: MsgpackReader): IndirectPing {
-  let sequence = 0;
-  let target = none;
-  let port = 0;
-  let node = '';
-  let nack = false;
-  let sourceAddress = none;
-  let sourcePort = 0;
-  let sourceNode = '';
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    switch (reader.field(indirectPingFields, shape, index)) {
-      case 'Nack':
-        nack = reader.bool();
-        break;
-      case 'Node':
-        node = reader.text();
-        break;
-      case 'Port':
-        port = reader.uint(portMax);
-        break;
-      case 'SeqNo':
-        sequence = reader.uint(uint32Max);
-        break;
-      case 'SourceAddr':
-        sourceAddress = reader.byteString();
-        break;
-      case 'SourceNode':
-        sourceNode = reader.text();
-        break;
-      case 'SourcePort':
-        sourcePort = reader.uint(portMax);
-        break;
-      case 'Target':
-        target = reader.byteString();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  return {
-    kind: 'indirect-ping',
-    sequence,
-    target,
-    port,
-    node,
-    nack,
-    sourceAddress,
-    sourcePort,
-    sourceNode,
-  };
-}
-
 export function readAck(reader: MsgpackReader): Ack {
   let sequence = 0;
   let payload: Ack['payload'] = null;
   let tethers: number | undefined;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(ackFields, shape, index)) {
       case 'Payload':
         payload = reader.bytesOrNull();
@@ -197,25 +145,13 @@ export function readAck(reader: MsgpackReader): Ack {
   return tethers === undefined ? ack : { ...ack, tethers };
 }
 
-function readNack(reader: MsgpackReader): Nack {
-  let sequence = 0;
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    if (reader.field(nackFields, shape, index) === 'SeqNo') sequence = reader.uint(uint32Max);
-    else reader.skip();
-  }
-  return { kind: 'nack', sequence };
-}
-
 function readAccusation(reader: MsgpackReader, kind: 'suspect' | 'dead'): Suspect | Dead {
   let incarnation = 0;
   let node = '';
   let from = '';
   let isProvisional = false;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(suspectFields, shape, index)) {
       case 'From':
         from = reader.text();
@@ -245,8 +181,7 @@ function readAlive(reader: MsgpackReader): Alive {
   let meta: Alive['meta'] = null;
   let versions: Alive['versions'] = null;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(aliveFields, shape, index)) {
       case 'Addr':
         address = reader.byteString();
@@ -274,12 +209,5 @@ function readAlive(reader: MsgpackReader): Alive {
 }
 
 export function readError(reader: MsgpackReader): StreamError {
-  let text = '';
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    if (reader.field(errorFields, shape, index) === 'Error') text = reader.text();
-    else reader.skip();
-  }
-  return { kind: 'error', text };
+  return { kind: 'error', ...readErrorFields(reader) };
 }

@@ -1,7 +1,7 @@
 /** Reads the parts of a push/pull and of a user message on a stream. */
 
 import type { Bytes, NodeEntry } from '../model/message.ts';
-import { StructFields } from './fields.ts';
+import { fieldCount, StructFields } from './fields.ts';
 import { goStruct } from './go-struct.ts';
 import { limits } from './limits.ts';
 import { readInt } from './msgpack-containers.ts';
@@ -54,8 +54,7 @@ export function readNodeEntry(reader: MsgpackReader): NodeEntry {
   let state = 0;
   let versions: Bytes | null = null;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(nodeFields, shape, index)) {
       case 'Addr':
         address = reader.byteString();

@@ -9,7 +9,7 @@ import type {
   Query,
   QueryResponse,
 } from '../model/serf-message.ts';
-import { StructFields } from './fields.ts';
+import { fieldCount, StructFields } from './fields.ts';
 import { goStruct } from './go-struct.ts';
 import { isKeyQuery } from './message-types.ts';
 import {
@@ -87,8 +87,9 @@ export function readQuery(reader: MsgpackReader): Query {
     payload: null,
   };
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) readQueryField(reader, shape, index, query);
+  for (let index = 0; index < fieldCount(shape); index += 1) {
+    readQueryField(reader, shape, index, query);
+  }
   // Both cases crash a Go process, so forwarding them would take down other members.
   if (query.filters?.some((filter) => filter.length === 0) === true) throw wireErrors.malformed;
   if (isKeyQuery(query.name) && (query.payload?.length ?? 0) === 0) throw wireErrors.malformed;
@@ -147,8 +148,7 @@ export function readQueryResponse(reader: MsgpackReader): QueryResponse {
   let flags = 0;
   let payload: Bytes | null = null;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(responseFields, shape, index)) {
       case 'Flags':
         flags = reader.uint(uint32Max);

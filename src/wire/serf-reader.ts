@@ -9,7 +9,7 @@ import type {
   UserEventMessage,
 } from '../model/serf-message.ts';
 import { readCatalogueMessage } from './catalogue-reader.ts';
-import { StructFields } from './fields.ts';
+import { fieldCount, StructFields } from './fields.ts';
 import { goStruct } from './go-struct.ts';
 import { serfTypes } from './message-types.ts';
 import { readBytesOrNull, readInt, readText } from './msgpack-containers.ts';
@@ -91,8 +91,7 @@ function readLeaveIntent(reader: MsgpackReader): LeaveIntent {
   let node = '';
   let prune = false;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(leaveFields, shape, index)) {
       case 'LTime':
         time = reader.uint64();
@@ -114,8 +113,7 @@ function readJoinIntent(reader: MsgpackReader): JoinIntent {
   let time: Uint64 = 0;
   let node = '';
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(joinFields, shape, index)) {
       case 'LTime':
         time = reader.uint64();
@@ -136,8 +134,7 @@ function readUserEvent(reader: MsgpackReader): UserEventMessage {
   let payload: Bytes | null = null;
   let coalesce = false;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(eventFields, shape, index)) {
       case 'CC':
         coalesce = reader.bool();

@@ -2,7 +2,7 @@
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { EventSlot, SerfState } from '../model/serf-message.ts';
-import { StructFields } from './fields.ts';
+import { fieldCount, StructFields } from './fields.ts';
 import { readList, readMap, readText, readTime } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 
@@ -26,8 +26,7 @@ export function readState(reader: MsgpackReader): SerfState {
   let events: SerfState['events'] = null;
   let queryTime: Uint64 = 0;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(stateFields, shape, index)) {
       case 'EventLTime':
         eventTime = reader.uint64();
@@ -59,8 +58,7 @@ function readSlot(reader: MsgpackReader): EventSlot | null {
   let time: Uint64 = 0;
   let events: EventSlot['events'] = null;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(slotFields, shape, index)) {
       case 'Events':
         events = readList(reader, readSlotEvent);
@@ -79,8 +77,7 @@ function readSlotEvent(reader: MsgpackReader): { name: string; payload: Bytes | 
   let name = '';
   let payload: Bytes | null = null;
   const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < fieldCount(shape); index += 1) {
     switch (reader.field(slotEventFields, shape, index)) {
       case 'Name':
         name = reader.text();

@@ -53,7 +53,10 @@ function locationOf(
   const names = ['tls', ...known];
   const unknown = [...settings.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) {
-    throw urlError(text, `has the unknown setting '${unknown}'. The settings are ${names.join(', ')}.`);
+    throw urlError(
+      text,
+      `has the unknown setting '${unknown}'. The settings are ${names.join(', ')}.`,
+    );
   }
   const given = hosts === '' ? ['127.0.0.1'] : hosts.split(',');
   const withPorts = given.map((host) => (/:\d+$/.test(host) ? host : `${host}:${port}`));
