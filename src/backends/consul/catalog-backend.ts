@@ -20,6 +20,8 @@ import type { ConsulRegistration } from './consul-layout.ts';
 export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
+  /** Services with an earlier epoch are from a process that has ended. 0 if other processes share the member. */
+  readonly ownedSince: number;
   /** Whether the member is still in the pool. A write after its leave would put the member back into the catalog. */
   isAlive(this: void): boolean;
 }
@@ -93,7 +95,7 @@ export class CatalogBackend implements Backend {
       checks,
     } as Found;
     // A snapshot can bring back the services of earlier processes, and no TTL would ever remove them.
-    const sweep = straysOf(found, wanted, 1).map((ServiceID) =>
+    const sweep = straysOf(found, wanted, this.#owner.ownedSince).map((ServiceID) =>
       this.#write('deregister', { ServiceID }, signal),
     );
     this.#sweep = Promise.allSettled(sweep);

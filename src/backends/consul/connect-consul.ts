@@ -9,6 +9,7 @@ import { parseOptionalText, parseUrls } from '../access-options.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { optionError, refuseUnknown } from '../../node/option-values.ts';
 import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Registry } from '../../registry/api.ts';
 import { CatalogBackend } from './catalog-backend.ts';
@@ -87,7 +88,9 @@ function ownerOf(node: FolkmootNode): CatalogOwner {
   if (tags?.get('role') !== 'node' || !tags.has('dc')) {
     throw optionError('node', node, 'Give a node that was created with the option consul.');
   }
-  return { name: node.name, ip: node.address.ip, isAlive: () => isInPool(node.state) };
+  const isShared = internalsOf(node).idSuffix !== undefined;
+  const ownedSince = isShared ? 0 : performance.timeOrigin;
+  return { name: node.name, ip: node.address.ip, ownedSince, isAlive: () => isInPool(node.state) };
 }
 
 function isInPool(state: FolkmootNode['state']): boolean {
