@@ -5,6 +5,7 @@ import { catalogueDefaults } from '../catalogue/settings.ts';
 import type { CatalogueLimits, NarrowLimits } from '../catalogue/settings.ts';
 import { catalogueBounds } from '../model/catalogue-message.ts';
 import type { FreezeOptions } from '../machines/freeze-machine.ts';
+import { isObject } from '../model/is-object.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from '../node/option-values.ts';
 import type { NumberRule } from '../model/parse-option.ts';
@@ -12,7 +13,6 @@ import { nameKey } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 import {
   instancesMax,
-  isObject,
   parseServiceName,
   parseText,
   zoneBytesMax,

@@ -1,6 +1,7 @@
 /** Validates the names, strings and numbers in the options of services. */
 
 import { FolkmootError } from '../model/error.ts';
+import { isObject } from '../model/is-object.ts';
 import { isServiceName, serviceNameLengthMax } from '../model/service.ts';
 import { optionError } from '../node/option-values.ts';
 
@@ -37,11 +38,6 @@ export function parseServiceName(name: unknown): string {
 /** Whether a value is a well-formed string. A string with an unpaired surrogate would not survive UTF-8 encoding. */
 export function isText(value: unknown): value is string {
   return typeof value === 'string' && !/\p{Surrogate}/u.test(value);
-}
-
-/** Whether a value has fields by name: an object that is not a list. */
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** @throws FolkmootError `ERR_OPTION`. */
