@@ -316,20 +316,28 @@ const sections: Sections = {
       },
     },
     {
-seen: 'The input is refused',
-bounds: {
-'system/parse-json.ts': ['{jsonDepthMax} levels of nesting in a JSON file, or in the body of an HTTP request'],
-'system/read-text.ts': ['{pipeWriterMsMax} for a named pipe to get a writer, if you give a pipe instead of a file', '{pipeMsMax} for a pipe to end'],
-'backends/mirror/servers.ts': ['{caFileBytesMax} in the CA file of `folkmoot mirror`'],
-'seeds/kubernetes-api.ts': ['{accountFileBytesMax} in the token or CA file of a Kubernetes service account'],
-}},
-{
-seen: 'The agent does not start',
+      seen: 'The input is refused',
+      bounds: {
+        'system/parse-json.ts': [
+          '{jsonDepthMax} levels of nesting in a JSON file, or in the body of an HTTP request',
+        ],
+        'system/read-text.ts': [
+          '{pipeWriterMsMax} for a named pipe to get a writer, if you give a pipe instead of a file',
+          '{pipeMsMax} for a pipe to end',
+        ],
+        'backends/mirror/servers.ts': ['{caFileBytesMax} in the CA file of `folkmoot mirror`'],
+        'seeds/kubernetes-api.ts': [
+          '{accountFileBytesMax} in the token or CA file of a Kubernetes service account',
+        ],
+      },
+    },
+    {
+      seen: 'The agent does not start',
       bounds: {
         'agent/config/config-files.ts': [
           '{configFileBytesMax} in a configuration file',
           '{configFilesMax} configuration files',
-'{configBytesMax} in all configuration files together',
+          '{configBytesMax} in all configuration files together',
         ],
         'agent/daemon/tags-file.ts': ['{tagsFileBytesMax} in a tags file'],
         'seeds/mdns/mdns-names.ts': [

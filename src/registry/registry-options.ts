@@ -11,12 +11,7 @@ import { optionError, refuseUnknown } from '../node/option-values.ts';
 import type { NumberRule } from '../model/parse-option.ts';
 import { nameKey } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
-import {
-  instancesMax,
-  parseServiceName,
-  parseText,
-  zoneBytesMax,
-} from './service-values.ts';
+import { instancesMax, parseServiceName, parseText, zoneBytesMax } from './service-values.ts';
 
 /** The limits of the catalogue, and of the parts of one service record. */
 export interface RegistryLimits extends CatalogueLimits {

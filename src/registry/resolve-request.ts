@@ -49,7 +49,8 @@ export function parseSelection(
 ): Selection {
   const { tag, zone, hasPort, healthy } = options;
   if (hasPort !== undefined) parseBoolean('hasPort', hasPort);
-  if (tag !== undefined && !isTexts(tag)) throw optionError('tag', tag, 'Give a string, or an array of strings.');
+  if (tag !== undefined && !isTexts(tag))
+    throw optionError('tag', tag, 'Give a string, or an array of strings.');
   if (zone !== undefined && typeof zone !== 'string') {
     throw optionError('zone', zone, 'Give a string.');
   }

@@ -206,7 +206,8 @@ function parseAddress(address: unknown): string {
   }
   // A server can listen on a wildcard, but clients that connect to it reach their own machine.
   if (!isWildcard(address)) return address;
-  const remedy = 'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
+  const remedy =
+    'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
   throw optionError('address', address, remedy);
 }
 

@@ -77,7 +77,10 @@ export class TypedInstances {
     } catch (error) {
       const { service, node, id } = instance;
       this.#refused += 1;
-      this.#log.debug({ service, node, id, err: error }, 'the metadata of an instance does not match its definition');
+      this.#log.debug(
+        { service, node, id, err: error },
+        'the metadata of an instance does not match its definition',
+      );
       return undefined;
     }
   }

@@ -64,7 +64,11 @@ function demandForms(options: ServeOptions): void {
     throw optionError('healthPath', healthPath, "Give a path such as '/health', or false.");
   }
   if (health !== undefined && typeof health !== 'function') {
-    throw optionError('health', health, 'Give a function that reports whether the server is healthy.');
+    throw optionError(
+      'health',
+      health,
+      'Give a function that reports whether the server is healthy.',
+    );
   }
   if (handOver !== undefined && typeof handOver !== 'function') {
     throw optionError('handOver', handOver, 'Give a function.');
