@@ -20,19 +20,20 @@ export interface Found {
 }
 
 /**
- * Returns the Consul ids of services that have this registry's name but that it does not offer. Services of processes
- * older than `epochMin` are ignored.
+ * Returns Consul's ids of the services that this registry has registered but no longer offers. Services that Folkmoot
+ * registered under the same name before `ownedSince` are included.
  */
 export function straysOf(
   { services }: Found,
   { node, epoch, has }: Wanted,
-  epochMin: number,
+  ownedSince: number,
 ): readonly string[] {
   return services
     .filter((service) => {
       const id = idIn(service.ID, node);
       const writtenIn = epochOf(service, node);
-      return id !== undefined && writtenIn >= epochMin && writtenIn <= epoch && !has(id);
+      const isOwned = writtenIn === epoch || (writtenIn > 0 && writtenIn < ownedSince);
+      return id !== undefined && isOwned && !has(id);
     })
     .map(({ ID }) => ID);
 }
