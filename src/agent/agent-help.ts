@@ -5,7 +5,7 @@ import { agentFlagsHelp } from './config/agent-flags.ts';
 export const agentSummary =
   "Run an agent: a member of a cluster, with Serf's RPC port and event handlers.";
 
-/** The whole help text, with a final newline. */
+/** Returns the whole help text, with a final newline. */
 export function agentHelp(): string {
   return `Usage: folkmoot agent [flags]
 

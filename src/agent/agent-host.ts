@@ -10,7 +10,7 @@ import type { AgentParts, Environment } from './agent-parts.ts';
 import type { HostNetwork } from './config/resolve-addresses.ts';
 import { systemNetwork } from './config/resolve-addresses.ts';
 
-/** `SIGUSR1` and `SIGUSR2` both ask for the metrics. */
+/** The signals that an agent handles. Both `SIGUSR1` and `SIGUSR2` make it print its metrics. */
 export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
 
 export interface AgentHost {
@@ -32,7 +32,6 @@ export interface AgentHost {
   readonly pool?: ThreadPool;
 }
 
-/** An agent host backed by the current process. */
 export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'pool'>): AgentHost {
   return {
     ...given,
@@ -49,8 +48,8 @@ export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'po
 const signals: readonly AgentSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'];
 
 /**
- * Listens for signals while there are subscribers. The listener for SIGUSR1 also keeps Node.js from opening its
- * debugger, which is that signal's default action.
+ * Listens for signals while it has subscribers. By default, SIGUSR1 opens the debugger of Node.js. Listening for that
+ * signal prevents this.
  */
 const processSignals = new Observable<AgentSignal>((subscriber) => {
   const listeners = signals.map((signal) => {

@@ -1,4 +1,4 @@
-/** The parts of a running agent, as small interfaces so that each can be tested alone. */
+/** Interfaces for the parts of a running agent. They are small, so that each part can be tested alone. */
 
 import type { Observable } from 'rxjs';
 
@@ -19,7 +19,7 @@ export type LogFormat = (typeof logFormats)[number];
 /** The log of an agent. The `component` field of an entry names its source, such as `agent.ipc` or `serf`. */
 export interface AgentLog {
   readonly logger: NodeLogger;
-  /** Emits recent and future lines of at least this level, in Serf's format. */
+  /** Emits the recent and all future log lines that have at least this level, in Serf's format. */
   monitor(level: LogLevel): Observable<string>;
   setLevel(level: LogLevel): void;
   /** Prints the log lines that were buffered while the banner was shown. Idempotent. */
@@ -34,7 +34,7 @@ export interface AgentLogOptions {
   /** Writes whole lines, including their newlines, to the console. */
   readonly out: (text: string) => void;
   readonly isTerminal: boolean;
-  /** The syslog facility, such as `LOCAL0`; `undefined`: no syslog. */
+  /** The syslog facility, such as `LOCAL0`; `undefined` if syslog is not used. */
   readonly syslogFacility: string | undefined;
   /** Milliseconds since the Unix epoch. */
   readonly now: () => number;
@@ -44,15 +44,13 @@ export interface AgentLogOptions {
 export interface EventHandlers {
   /** Never throws and never blocks. If the script cannot run yet, the event waits in a bounded queue. */
   handle(event: AgentEvent): void;
-  /**
-   * @throws FolkmootError `ERR_OPTION` for an invalid specification; the previous handlers stay.
-   */
+  /** Replaces the handlers. If a specification is invalid, throws `ERR_OPTION` and keeps the old handlers. */
   reload(specs: readonly string[]): void;
-  /** For `stats`: the script of each event filter (`*:`, `user:deploy`, `query:`). */
+  /** Maps each event filter (`*:`, `user:deploy`, `query:`) to its script. The `stats` command shows this. */
   byEvent(): ReadonlyMap<string, string>;
   /**
-   * Stops accepting events, and waits briefly for running scripts. Scripts that still run are killed only if a timeout
-   * is configured. Never rejects.
+   * Stops accepting events, and waits briefly for running scripts. After that wait, it kills the remaining scripts only
+   * if a script timeout is configured. Never rejects.
    */
   close(): Promise<void>;
 }
@@ -64,29 +62,29 @@ export interface EventHandlersOptions {
   readonly self: () => { readonly name: string; readonly tags: Tags };
   /** The environment variables that scripts inherit. */
   readonly environment: Environment;
-  /** The timeout of a script, or 0 for none. */
+  /** Maximum run time of a script, or 0 for no limit. */
   readonly timeoutMs: number;
-  /** How many scripts run at once. */
+  /** Maximum number of scripts that run at the same time. */
   readonly concurrency: number;
   readonly logger: NodeLogger;
   readonly metrics: Metrics;
 }
 
-/** Records metrics for statsd or statsite. Names are Serf's, without the prefix: `agent.ipc.accept`. */
+/** Records metrics for statsd or statsite. Callers use Serf's names without the prefix: `agent.ipc.accept`. */
 export interface Metrics {
   /** Whether metrics are sent to a server. If not, they are only kept for {@link Metrics.dump}. */
   readonly isSent: boolean;
   count(name: string, value?: number): void;
   sample(name: string, value: number): void;
   gauge(name: string, value: number): void;
-  /** The metrics of completed intervals, as human-readable text. */
+  /** Returns the metrics of all completed time intervals, as human-readable text. */
   dump(): string;
   /** Never rejects. */
   close(): Promise<void>;
 }
 
 export interface MetricsOptions {
-  /** `host:port` of the server; `undefined`: none. */
+  /** `host:port` of the metrics server; `undefined` if no server is configured. */
   readonly statsiteAddr: string | undefined;
   readonly statsdAddr: string | undefined;
   readonly hostName: string;
@@ -96,8 +94,8 @@ export interface MetricsOptions {
 }
 
 /**
- * Creates the parts. On failure, each function throws a FolkmootError that names the configuration
- * key and a remedy.
+ * Creates the parts of an agent. If a function fails, it throws a FolkmootError that names the configuration key and
+ * says how to fix the problem.
  */
 export interface AgentParts {
   openLog(options: AgentLogOptions): Promise<AgentLog>;

@@ -10,7 +10,7 @@ export function argumentBytes(argument: string): Uint8Array {
   return argument.includes(replacement) ? (asGiven(argument) ?? asRead) : asRead;
 }
 
-/** Finds the original bytes, on Linux only. If several arguments match, takes the last: the payload comes last. */
+/** Looks up the original bytes (Linux only). If several arguments match, takes the last one, as the payload is last. */
 function asGiven(argument: string): Uint8Array | undefined {
   let all: string;
   try {

@@ -17,7 +17,7 @@ import { startSubcommand } from './start-flags.ts';
 /** Serf's exit code for a missing or unknown subcommand. */
 const noCommand = 127;
 
-/** Simplifies commander's help. */
+/** Simplifies the help text that the `commander` library prints. */
 const helpForm: HelpConfiguration = {
   subcommandTerm: (command) => command.name(),
   styleTitle: (title) => (title === 'Options:' ? 'Flags:' : title),
@@ -83,8 +83,8 @@ export class CommandLine {
   async run(name: string, args: readonly string[]): Promise<number> {
     try {
       const known = this.#root.commands.find((command) => command.name() === name);
-      // Flags are left out for an unknown subcommand, because commander would respond to `--help`
-      // instead of reporting the error.
+      // Pass no flags for an unknown subcommand. With `--help`, the commander library would print the help instead of
+      // reporting the error.
       const flags = known === undefined ? [] : goFlags(args, known.options);
       await this.#root.parseAsync([name, ...flags], { from: 'user' });
       return this.#exitCode;
@@ -128,7 +128,7 @@ export class CommandLine {
 
   #context({ rpcAddr, rpcAuth }: RemoteFlags, { isRemote }: Subcommand): CommandContext {
     const { environment, connect, out, err, terminal, isErrTerminal } = this.#host;
-    // A subcommand that uses no agent either ends quickly or handles signals itself.
+    // Only subcommands that connect to an agent need Ctrl-C handling. Others end quickly or handle it themselves.
     const signal = isRemote ? this.#host.interrupts() : new AbortController().signal;
     const address = rpcAddr ?? firstSet(environment, ['FOLKMOOT_RPC_ADDR', 'SERF_RPC_ADDR']);
     const authKey = rpcAuth ?? firstSet(environment, ['FOLKMOOT_RPC_AUTH', 'SERF_RPC_AUTH']);
@@ -154,7 +154,7 @@ export class CommandLine {
   }
 }
 
-/** Timeout for an RPC response. A join through many unresponsive addresses can take this long. */
+/** Timeout for an RPC response. It is long, because joining through many unresponsive addresses is slow. */
 const responseTimeoutMs = 600_000;
 
 interface RemoteFlags {
@@ -175,7 +175,7 @@ function remoteOptions(): Option[] {
   ];
 }
 
-/** An empty variable counts as not set, as in Serf. */
+/** Returns the first value that is set. An empty environment variable counts as not set, as in Serf. */
 function firstSet(
   environment: ProgramHost['environment'],
   names: readonly string[],
@@ -183,7 +183,7 @@ function firstSet(
   return names.map((name) => valueOf(environment, name)).find((value) => value !== undefined);
 }
 
-/** Warns about misspelt variables, because the subcommand would then connect to the wrong agent. */
+/** Warns about misspelt `FOLKMOOT_RPC_…` variables, because a typo could select the wrong agent. */
 function unknownRpcVariables(environment: ProgramHost['environment']): readonly string[] {
   const prefix = 'FOLKMOOT_RPC_';
   const known = [`${prefix}ADDR`, `${prefix}AUTH`];

@@ -21,7 +21,7 @@ export interface LineFormat {
   readonly colour: boolean;
 }
 
-/** The line without its newline. Control characters in texts from the network are replaced. */
+/** Formats the line, without a newline. Replaces control characters in text that came from the network. */
 export function formatLine({ kind, member, at }: EventLine, { json, colour }: LineFormat): string {
   const { name, tags } = member;
   const address = formatAddress(member);

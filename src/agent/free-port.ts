@@ -1,10 +1,10 @@
-/** Finds a port that is free for UDP and TCP, for a node that is named after its port. */
+/** Finds a port that is free for both UDP and TCP. It is needed in advance if the node's name contains its port. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Maximum number of ports tried. */
+/** Maximum number of ports to try. */
 const attemptsMax = 10;
 
 /**

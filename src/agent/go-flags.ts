@@ -1,12 +1,12 @@
-/** Translates flags from Go's syntax (`-x=v`, `-x v`, `-flag=false`) into the syntax of commander. */
+/** Translates flags from Go's syntax (`-x=v`, `-x v`, `-flag=false`) into that of the `commander` library. */
 
 import type { Option } from 'commander';
 
 import { FolkmootError } from '../model/error.ts';
 
 /**
- * Returns the flags, then `--`, then the positional arguments. After the first positional argument, an unknown flag
- * counts as positional too.
+ * Reorders the arguments: the flags, then `--`, then the positional arguments. An unknown flag that follows a
+ * positional argument is treated as positional too.
  *
  * @throws FolkmootError `ERR_OPTION` for a boolean flag whose value is neither true nor false.
  */
@@ -33,7 +33,7 @@ export function goFlags(args: readonly string[], options: readonly Option[]): st
   return positionals.length === 0 ? flags : [...flags, '--', ...positionals];
 }
 
-/** Without a value, commander reports that the flag needs one. */
+/** Formats a flag that takes a value. If the value is missing, returns the bare flag, so that commander reports it. */
 function valued(name: string, value: string | undefined): string[] {
   return value === undefined ? [`--${name}`] : [`--${name}=${value}`];
 }
@@ -48,7 +48,7 @@ function switched(option: Option, name: string, value = 'true'): string {
   throw new FolkmootError('ERR_OPTION', text, { option: name, value });
 }
 
-/** Whether an option takes no value. Commander's own `isBoolean` excludes options that begin with `no-`. */
+/** Whether an option takes no value. Commander's `isBoolean` is not used, because it excludes `no-…` options. */
 export function isSwitch({ required, optional }: Option): boolean {
   return !required && !optional;
 }

@@ -10,8 +10,7 @@ export function howToJoin(node: { readonly address: Address }, flags: StartFlags
   const address = formatAddress(node.address);
   const ours = ['npm start --', `--join ${address}`];
   const serfs = ['serf agent', `-join ${address}`];
-  // Without `-bind`, Serf would use a private address of the machine, which a node on loopback
-  // cannot reach.
+  // Add `-bind`. Otherwise Serf would use the machine's private address, which a node on loopback cannot reach.
   if (isLoopback(node.address.ip))
     serfs.push(`-bind ${formatAddress({ ip: unmapIp(node.address.ip), port: gossipPort })}`);
   else ours.push(`--bind 0.0.0.0:${gossipPort}`);
@@ -22,7 +21,7 @@ export function howToJoin(node: { readonly address: Address }, flags: StartFlags
   }
   if (flags.label !== undefined) ours.push(`--label ${shellQuoted(flags.label)}`);
   const lines = [`  ${ours.join(' ')}`];
-  // Serf's agent has no flag for a label.
+  // Show the Serf command only if there is no label, because Serf's agent has no flag to set one.
   if (flags.label === undefined) lines.push(`  ${serfs.join(' ')}`);
   const withKey = flags.encrypt === undefined ? '' : ' (KEY is the key of this one)';
   return [`Another node joins it by${withKey}:`, ...lines];

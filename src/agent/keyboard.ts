@@ -1,4 +1,4 @@
-/** The keys that are pressed on the terminal of this process. */
+/** Reads key presses from the terminal of this process. */
 
 import { Observable } from 'rxjs';
 
@@ -22,7 +22,7 @@ export const key$ = new Observable<string>((subscriber) => {
     for (const signal of endSignals) process.off(signal, ended);
     stdin.off('data', typed);
     stdin.setRawMode(false);
-    // A flowing stdin would keep the process alive.
+    // Pause stdin, because reading from it would keep the process alive.
     stdin.pause();
   };
 });

@@ -1,4 +1,4 @@
-/** What the command line needs from its process. Tests replace it. */
+/** What the command-line program needs from its host process. Tests replace it. */
 
 import type { RpcClient } from '../ports/rpc/client/rpc-client.ts';
 import type { RpcClientOptions } from '../ports/rpc/client/rpc-options.ts';

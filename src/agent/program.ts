@@ -1,13 +1,10 @@
-/** Finds the subcommand of `folkmoot`, and loads only its code. Loading takes longer than most subcommands run. */
+/** Finds the subcommand of `folkmoot`. Loads only that subcommand, because loading code dominates the run time. */
 
 import { FolkmootError } from '../model/error.ts';
 import { versionText } from './commands/version.ts';
 import type { ProgramHost } from './program-host.ts';
 
-/**
- * Runs the subcommand in `args` (without node and script) and resolves to the exit code. Never
- * rejects for an invalid flag.
- */
+/** Runs the subcommand in `args` (`process.argv.slice(2)`). Resolves to the exit code, even for an invalid flag. */
 export async function runProgram(args: readonly string[], host: ProgramHost): Promise<number> {
   try {
     return await dispatch(args, host);

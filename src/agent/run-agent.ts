@@ -71,10 +71,7 @@ interface Starting {
   readonly stop: AbortController;
 }
 
-/**
- * Resolves to the agent. If a signal arrives during the start, everything is closed, and the result
- * is `undefined`.
- */
+/** Waits for the agent to start. If a stop signal arrives first, closes the agent and resolves to `undefined`. */
 async function unlessStopped(
   started: Promise<Agent>,
   { signals, console, stop }: Starting,
@@ -103,7 +100,7 @@ interface RunningParts extends Starting {
   readonly resolved: ResolvedAgent;
 }
 
-/** Why the agent ends. */
+/** The reason why the agent stops. */
 type End =
   | { readonly kind: 'signal'; readonly signal: Stop }
   | { readonly kind: 'closed'; readonly reason: CloseReason }
@@ -162,7 +159,7 @@ class RunningAgent {
       const { signal } = stop;
       return await joinUntilItWorks({ seeder: internalsOf(node).seeder, log, plan, pause, signal });
     } catch (error) {
-      // The agent is ending, so a failed join no longer matters.
+      // Ignore a failed join if the agent is already stopping.
       if (stop.signal.aborted || node.state !== 'alive') return true;
       throw error;
     }
@@ -184,8 +181,8 @@ class RunningAgent {
         const { reason } = end;
         if (reason.kind === 'shutdown') return 0;
         console.complain(reason.error.message);
-        // As in Serf, a node that lost its name to another one exits with 0, so that no supervisor
-        // restarts it to compete for the name again.
+        // As in Serf, exit with 0 after losing a name conflict. Otherwise a supervisor would restart the node, and it
+        // would compete for the name again.
         return reason.error.code === 'ERR_NAME_CONFLICT' ? 0 : 1;
       }
       default:
@@ -209,7 +206,7 @@ class RunningAgent {
       () => 'late' as const,
       () => 'again' as const,
     );
-    // Announce the leave only after the timer has started, because a script may send the next signal at once.
+    // Print this message last, because a script that sees it may immediately send a second signal.
     console.announce('Gracefully shutting down agent...');
     stop.abort();
     componentLogger(agent.log.logger, 'agent').info({}, 'requesting graceful leave from Serf');
@@ -249,7 +246,7 @@ class RunningAgent {
   /**
    * Reads the configuration again and applies it. Reloads run one after another.
    *
-   * @throws FolkmootError if the configuration is not valid, after telling the operator.
+   * @throws FolkmootError if the configuration is invalid. The error is also shown to the operator.
    */
   reload(): Promise<void> {
     const reloaded = this.#reloaded.then(() => this.#reload());

@@ -9,7 +9,7 @@ export class StandardStream {
   readonly #stream: Stream;
   #isAllThatCounts = true;
   #isTerminalGone = false;
-  /** Whether the last line is incomplete, because a nearly full disk took only a part of it. */
+  /** Whether the last line was written only in part, because the disk was nearly full. */
   #endsInLine = false;
 
   constructor(stream: Stream) {
@@ -24,7 +24,8 @@ export class StandardStream {
 
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
-    // Write to files directly. Node's stream stays broken after an error, even when the disk has space again.
+    // Bypass the Node.js stream for files, because after a write error it stays broken even if the disk has space
+    // again.
     if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));
   };
@@ -51,7 +52,7 @@ export class StandardStream {
   }
 }
 
-/** Closes a lost terminal. Otherwise Node.js would try to restore its settings at exit, and abort. */
+/** Closes a disconnected terminal. Otherwise Node.js would crash at exit, when it resets the terminal. */
 function letGoOfTerminal(): void {
   for (const fd of [0, 1, 2]) {
     try {

@@ -21,7 +21,7 @@ export interface StartFlags {
 
 export type StartLogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
-/** The definition of the subcommand; `start` does the work. */
+/** Defines the subcommand. The `start` callback runs it. */
 export function startSubcommand(
   start: (flags: StartFlags) => Promise<number>,
 ): SubcommandSpec<StartFlags> {

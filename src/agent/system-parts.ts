@@ -1,4 +1,4 @@
-/** The parts of an agent in production. */
+/** The real implementations of an agent's parts. Tests use fakes instead. */
 
 import { nodeExtensions } from '../ports/rpc/extensions/node-extensions.ts';
 import type { AgentParts } from './agent-parts.ts';

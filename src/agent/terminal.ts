@@ -5,7 +5,7 @@ import { fromEvent } from 'rxjs';
 import type { Terminal } from './commands/command-context.ts';
 import { key$ } from './keyboard.ts';
 
-/** The size assumed for a terminal that does not report it. */
+/** The default size for a terminal that does not report its size. */
 const unknownSize = { rows: 24, columns: 80 };
 
 export function processTerminal(colour: boolean): Terminal {

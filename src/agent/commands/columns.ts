@@ -2,7 +2,7 @@
 
 const gap = '  ';
 
-/** Styles a cell without changing its visible width. */
+/** A function that styles a table cell. It must not change the cell's visible width. */
 export type Paint = (cell: string, column: number, row: number) => string;
 
 /** Joins the rows into lines, without a final newline. Widths are counted in characters. */

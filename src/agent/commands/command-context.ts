@@ -5,9 +5,8 @@ import type { Observable } from 'rxjs';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { RpcClientOptions } from '../../ports/rpc/client/rpc-options.ts';
 
-/** A terminal that shows the output to a person. */
 export interface Terminal {
-  /** A function, because windows can be resized. */
+  /** Returns the current height. It is a function, because the window can be resized. */
   readonly rows: () => number;
   readonly columns: () => number;
   readonly colour: boolean;
@@ -18,11 +17,11 @@ export interface Terminal {
 }
 
 export interface CommandContext {
-  /** Writes results for people or programs. Callers add the newlines. */
+  /** Writes results to standard output. Does not add a newline. */
   readonly out: (text: string | Uint8Array) => void;
   /** Writes errors, warnings and progress. */
   readonly err: (text: string) => void;
-  /** `undefined` if the output is a file or a pipe. Such output is identical to Serf's. */
+  /** `undefined` if the output goes to a file or a pipe. In that case, the output is identical to Serf's. */
   readonly terminal: Terminal | undefined;
   /** Whether standard error is a terminal. */
   readonly isErrTerminal: boolean;

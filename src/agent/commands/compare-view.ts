@@ -1,4 +1,4 @@
-/** The differences between two registries as a table. */
+/** Formats the differences between two registries as a table. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 import type { Both, Report } from '../../backends/mirror/follow-differences.ts';
@@ -7,10 +7,10 @@ import { endpointOf } from '../../model/endpoint.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 
-/** `names` holds the two registries as the user wrote them. */
+/** Formats the report. `names` identifies the two registries as the user typed them. */
 export function compareText(report: Report, names: Both<string>, now: number): string {
   const { differences, instances } = report;
-  // If neither registry has the service, its name may be mistyped. Do not report that they agree.
+  // If neither registry has the service, its name may be mistyped. So do not report that the registries agree.
   if (instances.from + instances.to === 0) {
     return `Neither ${names.from} nor ${names.to} has any of these services.`;
   }

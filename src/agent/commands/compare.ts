@@ -85,7 +85,7 @@ interface Shown {
   readonly settleMs: number;
 }
 
-/** If the registries keep changing, the command waits at most this many times `-settle`. */
+/** Maximum time to wait for the registries to stop changing, as a multiple of the `-settle` duration. */
 const settleTimesMax = 10;
 
 async function once(
@@ -102,7 +102,7 @@ async function once(
   return report.differences.length === 0 ? 0 : 1;
 }
 
-/** Runs until Ctrl-C. Redraws in place on a terminal, and otherwise prints the report after each change. */
+/** Shows the report after each change, until Ctrl-C. On a terminal, the report is redrawn in place. */
 async function follow(
   { terminal, out, err, signal }: CommandContext,
   report$: Observable<Report>,

@@ -1,4 +1,4 @@
-/** Formats a cluster event for `monitor`, either readably for a terminal or exactly as Serf does. */
+/** Formats a cluster event for `monitor`: in a readable form for a terminal, or else exactly as Serf does. */
 
 import { formatAddress, ipToBytes } from '../../model/address.ts';
 import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
@@ -9,8 +9,8 @@ import type { GoValue } from './go-value.ts';
 import { printable } from './printable.ts';
 
 /**
- * The event as Go's client prints it, byte for byte, except that the fields have a fixed order.
- * Go's order is random.
+ * Formats the event exactly as Serf's Go client prints it. The only difference is that the order of the fields is fixed
+ * here, and random in Go.
  */
 export function goEventText(event: StreamEvent): string {
   const fields = Object.entries(goFields(event)).map(
@@ -57,7 +57,7 @@ function goMember(member: AgentMember): GoValue {
   ]);
 }
 
-/** The event as human-readable lines. */
+/** Formats the event as human-readable lines. */
 export function eventText(event: StreamEvent): string {
   const fields = ['Event Info:', `Event: ${JSON.stringify(event.kind)}`, ...fieldsOf(event)];
   return `${fields.join('\n\t')}\n`;
@@ -94,7 +94,7 @@ function memberText(member: AgentMember): string {
   return printable(parts.join('  ')).trimEnd();
 }
 
-/** Quoted text, or hexadecimal if the payload is not UTF-8. */
+/** Formats a payload as quoted text, or as hexadecimal if it is not valid UTF-8. */
 function payloadText(payload: Uint8Array): string {
   try {
     return JSON.stringify(new TextDecoder('utf-8', { fatal: true }).decode(payload));

@@ -40,11 +40,11 @@ export const eventSubcommand: SubcommandSpec<{ readonly coalesce: boolean }> = {
   },
 };
 
-/** Serf's error message, for events and queries. */
+/** Serf's error message when `event` or `query` gets too many arguments. */
 export const tooMany =
   'Too many command line arguments. Only a name and payload must be specified.';
 
-/** Without an argument there is no payload, which agents distinguish from an empty one. */
+/** Returns no payload if the argument is missing. To an agent, that is different from an empty payload. */
 export function payloadOf(
   { argumentBytes }: CommandContext,
   argument: string | undefined,

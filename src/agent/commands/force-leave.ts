@@ -1,4 +1,4 @@
-/** `folkmoot force-leave`: marks a failed member as left. */
+/** `folkmoot force-leave`: changes the status of a failed member to `left`. */
 
 import { booleanOption } from './flags.ts';
 import { showProgress } from './progress.ts';

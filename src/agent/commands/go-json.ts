@@ -1,6 +1,6 @@
 /**
- * Writes JSON exactly as Go's encoder does with an indent of two. It keeps the order of keys, escapes `<`, `>` and `&`,
- * and replaces invalid UTF-8.
+ * Writes JSON exactly as Go's encoder does with an indent of two spaces. Like Go, it keeps the order of keys, escapes
+ * `<`, `>` and `&`, and replaces invalid UTF-8.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -10,7 +10,7 @@ import { unicodeEscape } from './printable.ts';
 export type GoJson =
   string | number | boolean | null | Uint8Array | readonly GoJson[] | ReadonlyMap<string, GoJson>;
 
-/** Encodes without a final newline. Go sorts the keys of maps but not of structs, so callers sort where needed. */
+/** Returns JSON without a final newline. Keys are not sorted, so callers must sort them wherever Go has a map. */
 export function goJson(value: GoJson, indent = ''): string {
   const inner = `${indent}  `;
   if (typeof value === 'string') return quoted(value);
@@ -30,12 +30,12 @@ export function goJson(value: GoJson, indent = ''): string {
   return items.length === 0 ? '[]' : `[\n${items.join(',\n')}\n${indent}]`;
 }
 
-/** A map with its keys sorted by their bytes. */
+/** Returns a map whose keys are sorted in byte order. */
 export function sorted<T>(entries: Iterable<readonly [string, T]>): Map<string, T> {
   return new Map(Array.from(entries).sort(([a], [b]) => byBytes(a, b)));
 }
 
-/** Compares strings byte by byte, as Go does. JavaScript compares UTF-16 code units. */
+/** Compares strings byte by byte, as Go does. JavaScript's own comparison uses UTF-16 code units instead. */
 export function byBytes(a: string, b: string): number {
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }

@@ -1,6 +1,6 @@
 /** Formats values like Go's `%#v`, because existing programs parse the output of `serf monitor`. */
 
-/** A value as Go's RPC client decodes it if it does not know the type. */
+/** The values that Serf's Go client produces when it decodes data of an unknown type. */
 export type GoValue =
   | string
   | boolean
@@ -10,7 +10,7 @@ export type GoValue =
   | readonly GoValue[]
   | ReadonlyMap<string, GoValue>;
 
-/** `isInner` marks a value inside an array or map, where Go prints `[]uint8` instead of `[]byte`. */
+/** `isInner` is true for a value inside an array or map. There, Go prints `[]uint8` instead of `[]byte`. */
 export function goValue(value: GoValue, isInner = false): string {
   if (typeof value === 'string') return goQuoted(value);
   if (typeof value === 'boolean') return String(value);

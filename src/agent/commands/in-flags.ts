@@ -2,7 +2,7 @@
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 
-/** Replaces the option in an error by its flag, and milliseconds by durations such as `5s`. */
+/** Rewrites an error message: option names become flags, and milliseconds become durations such as `5s`. */
 export function inFlags(reason: string): string {
   const { name = '', rest = '' } =
     /^Option (?:checks\[\d+\]\.)?(?<name>\w+)(?:\[\d+\]|\.[^ ]+)? is not valid: (?<rest>.*)$/s.exec(
@@ -18,7 +18,7 @@ export function inFlags(reason: string): string {
   return `-${flag} is not valid: ${said}`;
 }
 
-/** Options of the API whose flags have the same name. */
+/** The API options that have a flag of the same name. */
 const sameNames =
   'advertise bind label name id port address meta zone weight service http tcp grpc strategy near key status check';
 

@@ -55,7 +55,7 @@ export const keysSubcommand: SubcommandSpec<KeysFlags> = {
   },
 };
 
-/** An operation on the keys of all members, with Serf's messages for it. */
+/** A keyring operation that runs on all members, and the texts that Serf prints for it. */
 interface Operation {
   readonly begun: string;
   readonly done: string;
@@ -120,8 +120,7 @@ async function run(
   }
   context.out(`==> ${done}\n`);
   if (report.keys.size > 0) context.out(`\n${keyTable(report)}\n`);
-  // Serf counts a truncated list of keys as a success; the members' messages mention the
-  // truncation.
+  // Print the members' messages even after a success, because only they reveal that a list of keys was truncated.
   for (const [name, message] of sorted(report.messages)) {
     context.err(`${printable(name)}: ${printable(message)}\n`);
   }
@@ -145,7 +144,7 @@ function keyTable({ keys, nodes }: RpcKeyReport): string {
   );
 }
 
-/** The message of each member, from the body of an error response. */
+/** Extracts each member's message from the body of an error response. */
 function failures(error: unknown): string[][] {
   if (!FolkmootError.is(error)) return [];
   const body = error.details['body'];

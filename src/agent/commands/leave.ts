@@ -1,4 +1,4 @@
-/** `folkmoot leave`: makes a running agent leave its cluster and end. */
+/** `folkmoot leave`: makes a running agent leave its cluster and exit. */
 
 import { showProgress } from './progress.ts';
 import type { SubcommandSpec } from './subcommand.ts';

@@ -1,4 +1,4 @@
-/** Members as text, as JSON, and as a table for a terminal. */
+/** Formats members as text, as JSON, or as a table for a terminal. */
 
 import { styleText } from 'node:util';
 
@@ -15,7 +15,7 @@ export function byMemberName(members: readonly AgentMember[]): readonly AgentMem
   return Array.from(members).sort((a, b) => byBytes(a.name, b.name));
 }
 
-/** Members as Serf's text output. */
+/** Formats members as in Serf's text output. */
 export function membersText(members: readonly AgentMember[], isDetailed: boolean): string {
   return columns(members.map((member) => cells(member, isDetailed)));
 }
@@ -31,7 +31,7 @@ function cells(member: AgentMember, isDetailed: boolean): string[] {
   return row;
 }
 
-/** Members as Serf's JSON output. */
+/** Formats members as in Serf's JSON output. */
 export function membersJson(members: readonly AgentMember[]): string {
   const list = members.map((member): GoJson => {
     const { current, min, max } = member.delegate;
@@ -51,7 +51,7 @@ const header = ['NAME', 'ADDRESS', 'STATUS', 'TAGS'];
 const statusColumn = 2;
 const statusStyles = { alive: 'green', leaving: 'yellow', left: 'gray', failed: 'red' } as const;
 
-/** Members as a table for a terminal: with a header and a coloured status, without control characters. */
+/** Formats members as a table for a terminal, with a header and coloured statuses. Removes control characters. */
 export function membersTable(
   members: readonly AgentMember[],
   isDetailed: boolean,

@@ -25,10 +25,10 @@ export interface MembersShown {
 const memberEvents = 'member-join,member-leave,member-failed,member-update,member-reap';
 /** How often the list is polled. Polling is needed because no event reports that a member starts to leave. */
 const pollMs = 2_000;
-/** Minimum time between two requests, for a large cluster with many changes. */
+/** Minimum time between two requests for the list. It limits the load in a large cluster with many changes. */
 const askEveryMs = 200;
 
-/** Follows the list until Ctrl-C, then resolves to exit code 0. Rejects when the agent disconnects. */
+/** Prints the list after each change. Resolves to exit code 0 on Ctrl-C. Rejects if the agent disconnects. */
 export async function followMembers(
   context: CommandContext,
   client: RpcClient,

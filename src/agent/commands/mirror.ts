@@ -1,4 +1,4 @@
-/** `folkmoot mirror`: keeps the services of one registry in another. */
+/** `folkmoot mirror`: continuously copies the services of one registry to another registry. */
 
 import { randomBytes } from 'node:crypto';
 
@@ -14,7 +14,7 @@ import type { SideFlags } from './sides.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
 
-/** A standby mirror notices a dead mirror within a third of the TTL, and backends need at least a second. */
+/** Minimum `-ttl`. Mirrors use a third of it to detect each other's failure, and backends need at least 1 s. */
 const ttlMsMin = 3_000;
 
 interface MirrorFlags extends SideFlags {

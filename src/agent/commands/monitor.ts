@@ -1,4 +1,4 @@
-/** `folkmoot monitor`: shows the agent's log and the cluster's events as they come. */
+/** `folkmoot monitor`: shows the agent's log and the cluster's events as they happen. */
 
 import { styleText } from 'node:util';
 
@@ -62,7 +62,7 @@ async function monitor(
 
 const levelStyles = { ERR: 'red', WARN: 'yellow', DEBUG: 'gray', TRACE: 'gray' } as const;
 
-/** On a terminal, removes control characters and colours the line by its level. Otherwise changes nothing. */
+/** On a terminal, removes control characters and colours the line by its level. Other output is not changed. */
 function logLine({ terminal }: CommandContext, line: string): string {
   if (terminal === undefined) return line;
   const harmless = line.split('\n').map(printable).join('\n');

@@ -42,8 +42,8 @@ export async function ownFailure(context: CommandContext, error: unknown): Promi
 }
 
 /**
- * Recognises a Go agent by the runtime version in its stats. This needs a new connection: a Go
- * agent closes the old one after an unknown command.
+ * Detects Serf's Go agent by the runtime version in its stats. Opens a new connection, because the Go agent closes the
+ * connection when it gets an unknown command.
  */
 async function isGoAgent(context: CommandContext): Promise<boolean> {
   try {

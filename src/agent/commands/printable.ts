@@ -1,4 +1,4 @@
-/** Makes text from the network safe for a terminal: a name may contain control sequences or line breaks. */
+/** Makes text from the network safe for a terminal, because names may contain control sequences or line breaks. */
 
 import { stripVTControlCharacters } from 'node:util';
 
@@ -21,7 +21,7 @@ export function printableLines(text: string): string {
 /** The unsafe characters that `JSON.stringify` does not escape. */
 const leftInJson = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
-/** Replaces these characters with JSON escapes. Folkmoot's own output never contains them. */
+/** Escapes the characters in `leftInJson`. They occur only in foreign text, never in Folkmoot's own output. */
 export function escapedAsJson(text: string): string {
   return text.replaceAll(leftInJson, unicodeEscape);
 }

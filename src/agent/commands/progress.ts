@@ -1,4 +1,4 @@
-/** Shows a spinner on a terminal while something takes time. */
+/** Shows a spinner on a terminal during a slow operation. */
 
 import { styleText } from 'node:util';
 
@@ -11,7 +11,7 @@ const eraseLine = '\r\u001b[2K';
 export interface Progress extends Disposable {
   /** Changes the text beside the spinner. */
   say(text: string): void;
-  /** Writes a result, after erasing the spinner. */
+  /** Erases the spinner, then writes a result. */
   print(text: string | Uint8Array): void;
 }
 

@@ -1,4 +1,4 @@
-/** How answers to a query are shown: as text when they arrive, or as JSON at the end. */
+/** Shows the answers to a query: as text when they arrive, or as JSON at the end. */
 
 import type { RpcAnswer } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
@@ -66,7 +66,7 @@ export class QueryText implements QueryView {
     this.#progress[Symbol.dispose]();
   }
 
-  /** The payload with exactly one newline at its end, and without control characters on a terminal. */
+  /** Returns the payload with exactly one final newline. On a terminal, also removes control characters. */
   #payload(payload: Uint8Array): Uint8Array {
     const bytes = Buffer.from(payload);
     const body = bytes.at(-1) === newline ? bytes.subarray(0, -1) : bytes;

@@ -53,7 +53,7 @@ interface Verdict {
 async function ask(context: CommandContext): Promise<Verdict> {
   try {
     await using client = await context.connect();
-    // Folkmoot agents send this type.
+    // The cast is safe, because a Folkmoot agent always answers with this type.
     const { isReady, reason } = (await client.ask('folkmoot-ready', null)) as ReadyAnswer;
     return isReady ? { text: 'Ready.', isReady } : { text: `Not ready: ${reason}.` };
   } catch (error) {

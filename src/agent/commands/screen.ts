@@ -2,15 +2,14 @@
 
 import type { Terminal } from './command-context.ts';
 
-// Switches to the alternate screen, hides the cursor and truncates long lines; `leaveScreen` undoes
-// all three.
+// Switches to the alternate screen, hides the cursor and disables line wrapping. `leaveScreen` undoes this.
 export const enterScreen = '\u001b[?1049h\u001b[?25l\u001b[?7l';
 export const leaveScreen = '\u001b[?7h\u001b[?25h\u001b[?1049l';
 const home = '\u001b[H';
 const eraseRight = '\u001b[K';
 const eraseBelow = '\u001b[J';
 
-/** Returns the output that draws the text over the previous screen. Lines that do not fit are left out. */
+/** Returns the terminal output that replaces the screen's contents with `text`. Omits lines that do not fit. */
 export function screen(text: string, { rows }: Terminal): string {
   const lines = text.split('\n');
   const fitting = Math.max(1, rows() - 1);

@@ -1,4 +1,4 @@
-/** The two registries of `compare` and `mirror`: their flags, and how they are opened. */
+/** Defines and opens the two registries ("sides") that `compare` and `mirror` work on. */
 
 import { Option } from 'commander';
 

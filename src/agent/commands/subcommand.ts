@@ -1,4 +1,4 @@
-/** A subcommand as data: help, completion and parsing are derived from the same table. */
+/** Describes a subcommand as data. Its help, shell completion and flag parsing are all derived from this data. */
 
 import type { Option } from 'commander';
 
@@ -13,24 +13,24 @@ export interface Given<Flags> {
 
 export interface SubcommandSpec<Flags> {
   readonly name: string;
-  /** One line, for the list of subcommands. */
+  /** A one-line description for the list of subcommands. */
   readonly summary: string;
-  /** What follows the name, such as `[flags] <name> [payload]`. */
+  /** The usage text after the subcommand's name, such as `[flags] <name> [payload]`. */
   readonly usage: string;
-  /** Completes the help sentence `Exit code 1 if …`. Leave out wrong usage and an unreachable agent. */
+  /** The end of the help sentence `Exit code 1 if …`. Do not mention usage errors or an unreachable agent. */
   readonly failure?: string;
-  /** Further lines of its help. */
+  /** Additional lines for the subcommand's help. */
   readonly details?: string;
-  /** Command lines, each with a description of its effect. */
+  /** Example command lines, each with a description of its effect. */
   readonly examples: readonly (readonly [line: string, effect: string])[];
   readonly options: readonly Option[];
   /** Whether the subcommand connects to an agent. If so, it also gets `-rpc-addr` and `-rpc-auth`. */
   readonly isRemote: boolean;
-  /** Resolves to the exit code. Rejects with `ERR_OPTION` for an invalid flag, which the caller reports. */
+  /** Runs the subcommand, and resolves to the exit code. Rejects with `ERR_OPTION` if a flag is invalid. */
   readonly run: (context: CommandContext, given: Given<Flags>) => Promise<number>;
 }
 
-/** A subcommand with flags of any type. The compiler has checked them where the subcommand is defined. */
+/** Any subcommand, whatever the type of its flags. That type is checked where the subcommand is defined. */
 export type Subcommand = SubcommandSpec<never>;
 
 /** Reports wrong usage, and returns the exit code. */

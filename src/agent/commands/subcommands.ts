@@ -1,4 +1,4 @@
-/** The subcommands in the order of the help, except `agent`, `start` and `completion`. */
+/** All subcommands except `agent`, `start` and `completion`, in the order in which the help lists them. */
 
 import type { Subcommand } from './subcommand.ts';
 import { versionSubcommand } from './version.ts';

@@ -9,17 +9,17 @@ import { clipped, wrapped } from './wrapped.ts';
 
 interface TopViewOptions {
   readonly colour: boolean;
-  /** The size of the terminal window. Without it, nothing is cut to fit. */
+  /** The size of the terminal window. If it is absent, the output is not truncated to fit. */
   readonly window?: { readonly rows: number; readonly columns: number };
 }
 
-/** Maximum number of history entries if the output is not a window. */
+/** Maximum number of history entries shown if the output does not go to a terminal window. */
 const stepsMax = 12;
 /** Maximum number of lines for one history entry in a window. */
 const stepLinesMax = 4;
-/** Maximum length of a name in a window, which leaves room for the rest of the line. */
+/** Maximum length of a name in a terminal window. Longer names would leave no room for the rest of the line. */
 const nameMax = 30;
-/** The fractions of the window for unhealthy members and for the history. The services get the rest. */
+/** The fractions of the window's height for unhealthy members and for the history. Services get the rest. */
 const illShare = 0.2;
 const historyShare = 0.4;
 
@@ -36,7 +36,7 @@ export function topText(record: TopRecord, { colour, window }: TopViewOptions): 
   const services = serviceLines(record, paint, width);
   const history = stepsLines(record, paint, width);
   const sections = [ill, services, history].filter((lines) => lines.length > 0);
-  // Each section has a title and a blank line above it; the last line of a window stays empty.
+  // Each section needs two extra lines: a title and a blank line. The last line of the window stays empty.
   const room = Math.max(0, rows - 1 - head.length - 2 * sections.length);
   const illRoom = Math.min(ill.length, Math.ceil(room * illShare));
   const historyMin = Math.min(history.length, Math.floor(room * historyShare));
@@ -148,7 +148,7 @@ function nameText(name: string, width: number): string {
   return clipped(printable(name), width === Infinity ? width : nameMax);
 }
 
-/** Shows a text in the style of a status, or of a title. */
+/** A function that styles a text. `kind` is a status, or marks a title. */
 type Paint = (text: string, kind: string) => string;
 
 const styles: Readonly<Record<string, 'bold' | 'green' | 'yellow' | 'red' | 'gray' | undefined>> = {

@@ -28,7 +28,7 @@ export const topSubcommand: SubcommandSpec<{ readonly once: boolean }> = {
   isRemote: true,
   run: (context, { flags }) =>
     withAgent(context, { handlesInterrupt: true }, async (client) => {
-      // Folkmoot agents send this type.
+      // The cast is safe, because a Folkmoot agent always sends records of this type.
       const record$ = client.follow('folkmoot-top', null) as Observable<TopRecord>;
       const { terminal, out } = context;
       try {

@@ -1,4 +1,4 @@
-/** `folkmoot version`: prints the version and the protocol versions that it supports. */
+/** `folkmoot version`: prints the version of Folkmoot and the protocol versions that it supports. */
 
 import { ownVersions } from '../../model/versions.ts';
 import type { SubcommandSpec } from './subcommand.ts';

@@ -91,7 +91,7 @@ async function follow(
 }
 
 /**
- * Compares two lists of instances. The client must do this itself, because the agent skips updates for a slow reader.
+ * Compares two lists of instances. The agent cannot send the differences, because it skips updates for slow clients.
  */
 function changesBetween(
   before: readonly ServiceInstance[],

@@ -12,8 +12,8 @@ import { fail } from './subcommand.ts';
 export const interrupted = 130;
 
 /**
- * Connects, runs `work`, and closes the connection. If `work` rejects, prints `failure` and the reason. Ctrl-C abandons
- * the work, unless `handlesInterrupt` says that the work ends by itself.
+ * Connects to the agent, runs `work`, and closes the connection. If `work` rejects, prints `failure` and the reason.
+ * Ctrl-C stops waiting for `work`. Set `handlesInterrupt` if `work` reacts to Ctrl-C itself.
  */
 export async function withAgent(
   context: CommandContext,

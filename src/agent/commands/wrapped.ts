@@ -1,4 +1,4 @@
-/** Fits text into a width, counted in characters. */
+/** Wraps or truncates text to a given width, counted in characters. */
 
 const ellipsis = '…';
 
@@ -10,7 +10,7 @@ export function clipped(text: string, width: number): string {
   return `${characters.slice(0, Math.max(0, width - 1)).join('')}${ellipsis}`;
 }
 
-/** Breaks a text into lines at spaces. Text beyond `linesMax` lines is cut. */
+/** Breaks a text into lines at spaces. Text that does not fit into `linesMax` lines is dropped. */
 export function wrapped(text: string, width: number, linesMax: number): readonly string[] {
   const lines: string[] = [];
   let rest = text;

@@ -2,7 +2,7 @@
 
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
-/** Returns a script that bash can source, or load through bash-completion. */
+/** Returns the completion script. Bash can `source` it, or load it through the bash-completion package. */
 export function bashCompletion(subcommands: readonly CompletedSubcommand[]): string {
   return `# bash completion for folkmoot
 _folkmoot() {

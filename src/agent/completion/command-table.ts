@@ -1,7 +1,4 @@
-/**
- * The data from which completion scripts are generated. It is derived from the same table as help
- * and parsing.
- */
+/** The input for generating completion scripts. It comes from the same definitions as the help and the parser. */
 
 import type { Command } from 'commander';
 

@@ -2,7 +2,7 @@
 
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
-/** Returns a script that fish can source, or load from its completions folder. */
+/** Returns the completion script. Fish can `source` it, or load it from the completions folder. */
 export function fishCompletion(subcommands: readonly CompletedSubcommand[]): string {
   const names = subcommands.map(({ name }) => name).join(' ');
   const lines = [

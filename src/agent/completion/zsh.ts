@@ -2,7 +2,7 @@
 
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
-/** Returns a script that zsh can source after compinit, or load from fpath as `_folkmoot`. */
+/** Returns the completion script. Zsh can `source` it after `compinit`, or load it from `fpath` as `_folkmoot`. */
 export function zshCompletion(subcommands: readonly CompletedSubcommand[]): string {
   const list = subcommands.map(({ name, summary }) => `    ${quoted(`${name}:${summary}`)}`);
   return `#compdef folkmoot

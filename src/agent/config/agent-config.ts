@@ -12,7 +12,7 @@ export interface MdnsConfig {
 
 /** A check that is declared at the top level of a file, outside any service. */
 export interface DeclaredCheck {
-  /** Empty for a check of the node. */
+  /** The id of the service that the check belongs to. It is empty if the check belongs to the node. */
   readonly serviceId: string;
   readonly check: NamedCheck;
 }

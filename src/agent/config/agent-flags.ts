@@ -10,15 +10,15 @@ import { meantKey } from './meant-key.ts';
 import { parseScalar } from './parse-scalar.ts';
 import { parseTag } from './parse-tag.ts';
 
-/** The parsed command line. A reload uses it again. */
+/** The parsed command line. It is kept, because each reload of the configuration applies it again. */
 export interface AgentFlags {
   /** Configuration files and directories, in the order given. */
   readonly files: readonly string[];
-  /** One source for each flag, in the order given. */
+  /** The settings from flags: one configuration source per flag, in the order given. */
   readonly flags: readonly ConfigSource[];
   /** Whether to show the help instead of starting an agent. */
   readonly help: boolean;
-  /** Arguments that were not parsed: the first one that is not a flag, and all after it. */
+  /** The arguments that were ignored. Parsing stops at the first argument that is not a flag. */
   readonly ignored: readonly string[];
 }
 
@@ -52,13 +52,13 @@ function next(rest: string[], where: string): string {
   throw configError(where, `it needs a value: ${where}=…`);
 }
 
-/** Refuses an empty path, which is what an unset shell variable leaves after the `=`. */
+/** Rejects an empty path. That typically comes from `-flag=$VAR` when the shell variable is not set. */
 function pathOf(text: string, where: string): string {
   if (text !== '') return text;
   throw configError(where, `it has no path. Write ${where}=/etc/folkmoot, or leave it out.`);
 }
 
-/** Each flag adds one item to a list. Values are not split, because many of them contain commas. */
+/** Parses a flag's value. A list flag adds one item, and is not split at commas, because items may contain commas. */
 function parseFlag(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   if (kind === 'texts') return [text];
@@ -87,7 +87,7 @@ function unknownFlag(text: string): string {
     : `there is no such flag. Did you mean -${flag}? For a list, run: folkmoot agent --help.`;
 }
 
-/** The flags as `--help` shows them: sorted, one per line. */
+/** Returns the list of flags for `--help`: sorted, one per line. */
 export function agentFlagsHelp(): string {
   const lines = keys.flatMap(([, key]) =>
     key.flag === undefined

@@ -10,7 +10,7 @@ import { parseTag } from './parse-tag.ts';
 import { valueOf, withoutEffect } from './variables.ts';
 import type { Variables } from './variables.ts';
 
-/** Returns one source for each variable. @throws FolkmootError `ERR_OPTION`, naming the variable. */
+/** Returns one configuration source per variable. Throws `ERR_OPTION` with the name of an invalid variable. */
 export function readEnvironment(environment: Variables): readonly ConfigSource[] {
   const sources: ConfigSource[] = [];
   for (const name of Object.keys(configKeys) as ConfigName[]) {
@@ -25,8 +25,8 @@ export function readEnvironment(environment: Variables): readonly ConfigSource[]
 }
 
 /**
- * Warns about values that have quotes or spaces around them. Unlike a shell, Docker's `--env-file` keeps the quotes, so
- * they would become part of the value.
+ * Warns about values that have quotes or spaces around them. Docker's `--env-file`, unlike a shell, keeps such quotes
+ * as part of the value.
  */
 export function wrappedVariables(environment: Variables): readonly string[] {
   return (Object.keys(configKeys) as ConfigName[]).flatMap((name) => {
@@ -39,10 +39,10 @@ export function wrappedVariables(environment: Variables): readonly string[] {
 
 function wrappingOf(name: ConfigName, text: string): 'quotes' | 'blanks' | undefined {
   const { kind } = configKeys[name];
-  // A script may be in quotes, which are meant for the shell that runs it.
+  // Do not warn about quotes around an event handler, because the shell that runs it removes them.
   if (name === 'eventHandlers' || !['text', 'texts', 'tags'].includes(kind)) return undefined;
   if (/^(?<quote>["']).*\k<quote>$/s.test(text)) return 'quotes';
-  // Spaces around array items are removed anyway.
+  // Do not warn about spaces around array items, because parsing removes them.
   return kind === 'text' && text !== text.trim() ? 'blanks' : undefined;
 }
 
@@ -66,7 +66,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
       // No address starts with `["` or `[]`, so this must be a JSON array.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
       if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
-      // Event handlers contain commas themselves, between their filters.
+      // Split event handlers at line breaks, because a handler uses commas between its filters.
       const separator = name === 'eventHandlers' ? '\n' : ',';
       return partsOf(text, separator);
     }
@@ -87,7 +87,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   }
 }
 
-/** Splits a line of seeds at commas. A source such as `exec=…` may contain commas, so it takes the rest of the line. */
+/** Splits a line of seeds at commas. A provider such as `exec=…` takes the rest of the line, including commas. */
 function seedsOf(line: string): readonly string[] {
   const equals = line.indexOf('=');
   if (equals === -1) return partsOf(line, ',');

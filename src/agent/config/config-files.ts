@@ -1,4 +1,4 @@
-/** Configuration files and directories, read in the order in which they were named. */
+/** Reads configuration files and directories, in the order in which they were given. */
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ export const configFilesMax = 1_024;
 export const configBytesMax = 32 * 1024 * 1024;
 
 /**
- * Reads files, and the `*.json` files of directories in lexical order, without subdirectories.
+ * Reads the given files. For a directory, reads its `*.json` files in lexical order, but no subdirectories.
  *
  * @throws FolkmootError `ERR_OPTION`, naming the path.
  */
@@ -36,7 +36,7 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
       if (bytes > configBytesMax) {
         throw configError(path, `the configuration files have more than ${configBytesMax} bytes.`);
       }
-      // HCL may also be written as JSON.
+      // HCL syntax is not supported, but an HCL file that is written in JSON syntax is accepted.
       if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));
       sources.push({ where: file, config: decodeConfig(text, file) });
     }
@@ -48,8 +48,8 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
 export async function overlookedFiles(paths: readonly string[]): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of paths) {
-    // Windows hides the last extension and may capitalise others; editors use `.jsonc` and `.json5`
-    // for JSON with comments.
+    // Likely mistakes are `.json.txt` (Windows hides the last extension), `.JSON`, and `.jsonc` or `.json5` (JSON with
+    // comments).
     const names = (await isFolder(path)) ? await reading(path, () => readdir(path)) : [];
     const present = new Set(names);
     for (const name of names.sort()) {

@@ -2,21 +2,21 @@
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 
-/** The type of a key's value, and how a later source changes that value. */
+/** The type of a key's value. It also decides how values from several sources are merged. */
 export type KeyKind =
   /** A string. The last value wins, unless it is empty. */
   | 'text'
-  /** A later file can only set it to `true`, as in Serf. Variables and flags can also set it to `false`. */
+  /** A boolean. A later file can only set it to `true`, as in Serf. Variables and flags can also set it to `false`. */
   | 'bool'
   /** An integer. The last value wins, unless it is 0. */
   | 'integer'
   /** A duration in Go's format, stored in milliseconds. The last value wins, unless it is 0. */
   | 'duration'
-  /** An array of strings. Later items are appended. */
+  /** An array of strings. Items from later sources are appended. */
   | 'texts'
-  /** Tags, which are merged by their names. */
+  /** Tags. Tags from several sources are merged by name. */
   | 'tags'
-  /** The settings of mDNS, an object that is merged by its keys. */
+  /** An object with mDNS settings. Objects from several sources are merged key by key. */
   | 'mdns'
   /** An array of services. Later services are appended. */
   | 'services'
@@ -30,15 +30,12 @@ export interface Range {
 }
 
 export interface ConfigKey {
-  /** The name in files, which is case-insensitive. */
+  /** The key's name in configuration files. It is case-insensitive. */
   readonly name: string;
   readonly kind: KeyKind;
   /** The description for `--help`, shell completion and the manual. */
   readonly help: string;
-  /**
-   * The flag of `folkmoot agent`, without its dash. A key without a flag can be set in files and in
-   * the environment only.
-   */
+  /** The flag of `folkmoot agent`, without its dash. If absent, only files and variables can set the key. */
   readonly flag?: string;
   /** The default value. Durations are in milliseconds. */
   readonly initial?: string | number;
@@ -47,11 +44,11 @@ export interface ConfigKey {
   readonly isSecret?: boolean;
   /** Whether 0 is a real value. Otherwise 0 means "not set", as in Serf. */
   readonly isZeroValid?: boolean;
-  /** Marks Folkmoot's own keys. A Go agent refuses a file that contains one. */
+  /** Marks a key that exists only in Folkmoot. Serf's Go agent rejects a file that contains such a key. */
   readonly own?: true;
 }
 
-/** Marks all these keys as Folkmoot's own. */
+/** Marks all the given keys as existing only in Folkmoot. */
 export function asOwn<const Keys extends Readonly<Record<string, ConfigKey>>>(keys: Keys): Keys {
   const marked = Object.entries(keys).map(([name, key]) => [name, { ...key, own: true }]);
   return Object.fromEntries(marked) as Keys;
@@ -72,6 +69,6 @@ export function describeKey(key: ConfigKey): string {
 export function initialText({ kind, initial }: ConfigKey): string | undefined {
   if (initial === undefined || initial === 0) return undefined;
   if (kind !== 'duration' || typeof initial !== 'number') return String(initial);
-  // Go writes `24h0m0s` for a day.
+  // Remove zero minutes and seconds, so that Go's `24h0m0s` becomes `24h`.
   return formatGoDuration(initial).replaceAll(/(?<=[hm])0[ms]/g, '');
 }

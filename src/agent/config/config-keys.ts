@@ -1,4 +1,4 @@
-/** The table of all configuration keys of an agent. Keys without `own` have the same meaning as in Serf. */
+/** The table of all configuration keys of an agent. A key that is not marked `own` means the same as in Serf. */
 
 import { gossipPort, rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';
@@ -9,7 +9,7 @@ import { consulKeys } from './consul-keys.ts';
 import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
 import { ownKeys } from './own-keys.ts';
 
-/** Shorter times are raised to a second, as in Serf. */
+/** The range for durations of at least one second. A shorter value is raised to one second, as in Serf. */
 const secondOrMore: Range = { min: 1_000, max: timerMsMax };
 
 export const configKeys = {
@@ -306,7 +306,7 @@ export const configKeys = {
 
 export type ConfigName = keyof typeof configKeys;
 
-/** Finds a key by its name in files, which is case-insensitive. */
+/** Finds a key by the name that it has in configuration files, ignoring case. */
 export function configNameOf(text: string): ConfigName | undefined {
   return byFileName.get(text.toLowerCase());
 }

@@ -1,4 +1,4 @@
-/** Merges the configuration from files, environment and flags, and records which of them set each key. */
+/** Merges the configuration from files, environment and flags. Records which source set each key. */
 
 import type { AgentConfig } from './agent-config.ts';
 import { environmentName, configKeys } from './config-keys.ts';
@@ -7,21 +7,20 @@ import { mergeConfig, overlayConfig } from './merge-config.ts';
 
 /** The configuration from one file, variable or flag. */
 export interface ConfigSource {
-  /** The path, or the name of the variable or flag, for error messages. */
+  /** The file's path, or the name of the variable or flag. It is used in error messages. */
   readonly where: string;
   readonly config: AgentConfig;
 }
 
-/** The configuration from all sources. */
 export interface MergedConfig {
   readonly config: AgentConfig;
   /** Names the source that last set the key. If the key is not set, lists the ways to set it. */
   readonly origin: (name: ConfigName) => string;
-  /** The source that declared this service or check. */
+  /** Returns the name of the source that declared this service or check. */
   readonly originOf: (definition: object) => string;
 }
 
-/** Later sources win: files in their order, then the environment, then flags. */
+/** Merges files, then the environment, then flags. A later source overrides an earlier one. */
 export function mergeSources(
   files: readonly ConfigSource[],
   environment: readonly ConfigSource[],

@@ -1,4 +1,4 @@
-/** Reads services and checks as Consul's configuration files define them. */
+/** Reads services and checks that are written in the format of Consul's configuration files. */
 
 import { isObject } from '../../model/is-object.ts';
 import { checkOfDefinition } from '../../ports/consul-http/check-body.ts';
@@ -11,7 +11,7 @@ import { configError } from './config-error.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Script checks are safe to allow: the configuration can already run commands as event handlers. */
+/** Allowing script checks adds no risk, because the configuration can already run commands as event handlers. */
 const rules = { scriptChecks: true };
 
 /** Reads a service in Folkmoot's format if it has a `service` field, and in Consul's format otherwise. */
@@ -22,7 +22,7 @@ export function declaredService(fields: Fields, where: string): ServiceInput {
 }
 
 export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
-  // In Consul's files, unlike in its HTTP API, a check with an id needs no name.
+  // In Consul's configuration files, a check that has an id needs no name. Consul's HTTP API does require a name.
   const hasName = Object.keys(fields).some((key) => key.toLowerCase() === 'name');
   const named = hasName ? fields : { ...fields, name: fields['id'] ?? '' };
   return converted(named, where, (value) => checkOfDefinition(value, rules));
@@ -32,7 +32,7 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
   try {
     return convert(withoutBlockLists(fields));
   } catch (cause) {
-    // The parsers produce the errors of Consul's HTTP API. Reword them for a file.
+    // The parsers word their errors for Consul's HTTP API, so reword them for a configuration file.
     const reason = errorMessage(cause)
       .replace(/^Request decode failed: (?:json: )?/, '')
       .replace(
@@ -45,7 +45,7 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
   }
 }
 
-/** Unwraps arrays of one object. HCL converters write each block that way, and Consul accepts it. */
+/** Replaces `[{…}]` by `{…}`. HCL-to-JSON converters wrap each block in an array, and Consul accepts that. */
 function withoutBlockLists(fields: Fields): Fields {
   const entries = Object.entries(fields).map(([name, value]) => {
     if (isObject(value)) return [name, withoutBlockLists(value)];

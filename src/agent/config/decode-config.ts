@@ -1,4 +1,4 @@
-/** Decodes a configuration file: a JSON object with Serf's keys and Folkmoot's own. */
+/** Decodes a configuration file, which is a JSON object with Serf's keys and Folkmoot's additional keys. */
 
 import { errorMessage } from '../../model/error-message.ts';
 import { isObject } from '../../model/is-object.ts';
@@ -47,13 +47,13 @@ export function decodeConfig(text: string, file: string): AgentConfig {
 
 function parseObject(text: string, file: string): Readonly<Record<string, unknown>> {
   const value = parseText(text, file);
-  // `null` is an empty configuration, as in Go.
+  // A file that contains only `null` counts as an empty configuration, as in Go.
   if (value === null) return {};
   if (isObject(value)) return value;
   throw configError(file, 'a configuration is one JSON object: { "node_name": … }');
 }
 
-/** Parses the JSON of a variable or file. In a file, text may follow the first value. Throws `ERR_OPTION`. */
+/** Parses JSON. With `mayHaveMore` (for files), text after the first value is allowed. Throws `ERR_OPTION`. */
 export function parseText(text: string, where: string, mayHaveMore = true): unknown {
   try {
     return parseJson(text, { mayHaveMore });
@@ -80,7 +80,7 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      // A source of seeds or an event handler may contain a secret, which the error must not show.
+      // Hide values that contain `=` in the error, because a seed provider or an event handler may contain a secret.
       if (isTexts(value) || !JSON.stringify(value).includes('=')) {
         return demand(where, 'an array of strings', value, isTexts);
       }
@@ -106,7 +106,7 @@ export function decodeDuration(text: string, where: string): number | undefined 
   throw configError(where, `"${text}" is not a duration. Write it as 30s, 1m30s or 250ms.`);
 }
 
-/** Accepts one definition or an array of them. The error hides the value, because checks may contain credentials. */
+/** Accepts one definition or an array of them. Errors omit the value, because checks may contain credentials. */
 function definitions(
   value: unknown,
   where: string,

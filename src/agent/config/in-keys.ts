@@ -30,13 +30,13 @@ const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>
   ).map((name) => [name, name] as const),
 ]);
 
-/** Matches an option name that stands alone. A name next to a quote or a slash is part of a user's input. */
+/** Matches an option name as a whole word. Names next to a quote or a slash are skipped: they are user input. */
 const optionWord = new RegExp(
   String.raw`(?<=^|[ (])(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$))`,
   'g',
 );
 
-/** Replaces the names of the library's options by the keys that set them in an agent. */
+/** Replaces each library option that the text names by the agent's configuration key for that option. */
 export function inKeys(text: string): string {
   return text.replaceAll(optionWord, (_, option: string) => keyName(option));
 }

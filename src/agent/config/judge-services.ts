@@ -34,7 +34,7 @@ export function judgeDeclarations(
   const checksById = new Map<string, NamedCheck[]>(checks.map(({ serviceId }) => [serviceId, []]));
   for (const { serviceId, check } of checks) checksById.get(serviceId)?.push(check);
   const checksOf = (id: string): readonly NamedCheck[] => checksById.get(id) ?? [];
-  // A placeholder: the address makes no difference to the validation.
+  // Any address will do here, because it does not affect the validation.
   const setting = { zone, limits, nodeAddress: '127.0.0.1' };
   const services = given.map((own, index) =>
     judged(`${originOf(own)}: services: ${labelOf(own, index)}`, () => {
@@ -65,12 +65,12 @@ function judged<T>(where: string, judge: () => T): T {
   }
 }
 
-/** Names a service in an error message: by its id, its name, or its position if it has neither. */
+/** Returns a service's label for error messages: its id, or else its name, or else its position in the list. */
 function labelOf({ id, service }: Partial<ServiceInput>, index: number): string {
   return [id, service].find((text) => typeof text === 'string') ?? `number ${index + 1}`;
 }
 
-/** The services by their ids. @throws FolkmootError `ERR_OPTION` if two have the same id. */
+/** Indexes the services by id. Throws `ERR_OPTION` if two services have the same id. */
 export function byId(
   services: readonly ServiceInput[],
   originOf: (service: ServiceInput) => string = () => 'services',

@@ -12,7 +12,7 @@ export interface LimitKey extends ConfigKey {
   readonly range: Range;
 }
 
-/** The limits of the node for which Serf's agent has no key. */
+/** Help texts for those limits of the node that have no configuration key in Serf's agent. */
 const nodeHelp = {
   membersMax: 'maximum number of known members',
   packetBytesMax: 'maximum size of a UDP packet, in bytes',
@@ -48,7 +48,7 @@ export type NodeLimit = keyof typeof nodeHelp;
 export type RegistryLimit = keyof RegistryLimits;
 type RegistryLimitName = `registry${Capitalize<RegistryLimit>}`;
 
-// `Object.keys` and `Object.fromEntries` lose the types of the keys.
+// The cast is needed, because `Object.keys` and `Object.fromEntries` lose the types of the keys.
 export const nodeLimits = Object.keys(nodeHelp) as readonly NodeLimit[];
 export const registryLimits = Object.keys(registryLimitRules) as readonly RegistryLimit[];
 
@@ -67,7 +67,7 @@ export const registryLimitKeys = Object.fromEntries(
   }),
 ) as Readonly<Record<RegistryLimitName, LimitKey>>;
 
-/** The registry's keys have a prefix, because a node has tags and tombstones too. */
+/** Adds the prefix `registry`, because the node has limits with similar names, for tags and tombstones. */
 export function registryLimitName(limit: RegistryLimit): RegistryLimitName {
   return `registry${limit.replace(/^./, (first) => first.toUpperCase())}` as RegistryLimitName;
 }

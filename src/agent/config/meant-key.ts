@@ -1,4 +1,4 @@
-/** Guesses which key was meant by an unknown name in a file, a flag or a variable. */
+/** Guesses which configuration key the user meant when a file, flag or variable has an unknown name. */
 
 import { nearestText } from '../../model/known-options.ts';
 import type { ConfigKey } from './config-key.ts';
@@ -12,7 +12,7 @@ export function meantKey(text: string): ConfigName | undefined {
   return nearest === undefined ? undefined : names.get(nearest);
 }
 
-/** The keys by their names in files and as flags. */
+/** Maps each name in configuration files, and each flag name, to its key. */
 const names: ReadonlyMap<string, ConfigName> = new Map(
   Object.entries<ConfigKey>(configKeys).flatMap(([key, { name, flag = name }]) => {
     const meant = key as ConfigName; // `Object.entries` loses the type of the keys.

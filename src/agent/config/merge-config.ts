@@ -1,4 +1,4 @@
-/** Merges configurations: the later one wins, by the rule of each key's kind. */
+/** Merges configurations. Later values override or extend earlier ones, depending on the kind of each key. */
 
 import type { AgentConfig } from './agent-config.ts';
 import type { ConfigKey, KeyKind } from './config-key.ts';
@@ -17,7 +17,7 @@ export function overlayConfig(base: AgentConfig, over: AgentConfig): AgentConfig
 
 type MergeBoolean = (before: unknown, value: unknown) => unknown;
 
-/** `true` wins. A `false` is kept, to distinguish the key from one that is not set. */
+/** The result is `true` if either value is. Otherwise it is `false`, which is different from a key that is not set. */
 const mergeBoolean: MergeBoolean = (before, value) => before === true || value === true;
 
 function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): AgentConfig {

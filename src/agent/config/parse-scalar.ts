@@ -1,4 +1,4 @@
-/** Parses single values that are written as text, in the environment or after a flag. */
+/** Parses a single value from the text of an environment variable or a flag. */
 
 import { configError } from './config-error.ts';
 import type { KeyKind } from './config-key.ts';
@@ -28,7 +28,7 @@ export function parseScalar(
   }
 }
 
-/** Accepts what Go's flags accept. */
+/** Parses a boolean. Accepts the same spellings as Go's `flag` package. */
 function parseBoolean(text: string, where: string): boolean {
   if (/^(?:1|t|true)$/i.test(text)) return true;
   if (/^(?:0|f|false)$/i.test(text)) return false;

@@ -1,7 +1,4 @@
-/**
- * Resolves the addresses at which an agent listens and is reached, from IPs, host names and network
- * interfaces.
- */
+/** Resolves an agent's bind and advertise addresses from IP addresses, host names and network interfaces. */
 
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
@@ -23,7 +20,7 @@ import type { MergedConfig } from './config-source.ts';
 
 /** The system functions that address resolution needs. Tests replace them. */
 export interface HostNetwork {
-  /** All addresses of a host name. Rejects if there is none. */
+  /** Resolves to all IP addresses of a host name. Rejects if the host has none. */
   readonly lookUp: (host: string) => Promise<readonly string[]>;
   readonly interfaces: () => Interfaces;
 }
@@ -37,7 +34,7 @@ export interface AgentAddresses {
   readonly bind: Address;
   readonly advertise: Address | undefined;
   readonly rpc: Address;
-  /** `undefined`: not configured. */
+  /** The address of the DNS port; `undefined` if it is not configured. */
   readonly dns: Address | undefined;
   readonly http: Address | undefined;
   readonly notices: readonly string[];
@@ -104,12 +101,12 @@ async function addressOf({
   }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
-  // The advertised address need not be one of this machine's own, for instance behind NAT.
+  // Skip this for the advertised address: it need not belong to this machine, for instance behind NAT.
   const own = name === 'advertise' ? undefined : ownAddress(ips, interfacesOf(network, where));
   return { ip: own ?? (ips[0] as string), port };
 }
 
-/** The addresses of a host, IPv4 first as in Go's agent. The system's own order depends on its settings. */
+/** Looks up a host's addresses. Puts IPv4 first, as Serf does, because the system's order depends on its settings. */
 async function lookedUp(
   host: string,
   where: string,
@@ -127,10 +124,7 @@ async function lookedUp(
   throw configError(where, `the host '${host}' has no IP address. Give an IP.`);
 }
 
-/**
- * The first address that this machine can listen on. A host name may have addresses of a family
- * that the machine lacks.
- */
+/** Returns the first of `ips` that this machine can listen on. The machine may lack IPv4 or IPv6, for example. */
 function ownAddress(ips: readonly string[], interfaces: Interfaces): string | undefined {
   const own = Object.values(interfaces).flatMap((list) => list ?? []);
   const loopbacks = new Set(own.filter(({ internal }) => internal).map(({ family }) => family));
@@ -141,7 +135,7 @@ function ownAddress(ips: readonly string[], interfaces: Interfaces): string | un
   });
 }
 
-/** Applies `-iface` as Serf does: picks an address of the interface, or checks that it has the `-bind` address. */
+/** Applies `-iface` as Serf does: picks an address of that interface, or checks that `-bind` names one of them. */
 function bindToInterface(
   bound: Address,
   { config, origin }: MergedConfig,
@@ -167,8 +161,8 @@ function bindToInterface(
 }
 
 /**
- * Finds the network interface that has the bound address, or the advertised address if the node binds to all. Returns
- * `undefined` for loopback, and if no interface matches.
+ * Finds the network interface that has the bind address. If the node binds to all addresses, uses the advertised
+ * address instead. Returns `undefined` for loopback, or if no interface matches.
  */
 export function interfaceOf(
   { bind, advertise }: AgentAddresses,
@@ -182,7 +176,7 @@ export function interfaceOf(
   return named?.[0];
 }
 
-/** Lists the interfaces. That fails when no file descriptor is left, which must not crash the agent during a reload. */
+/** Lists the network interfaces. This fails if no file descriptor is free, and a reload must survive that. */
 function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
   try {
     return interfaces();

@@ -34,7 +34,7 @@ export interface ResolveSetting {
   readonly network?: HostNetwork;
 }
 
-/** The complete, validated settings of an agent. The type is inferred, so a new setting is added in one place. */
+/** The complete, validated settings of an agent. The type is inferred, so that settings are listed only once. */
 export type ResolvedAgent = Awaited<ReturnType<typeof resolveConfig>>;
 
 /** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value and a remedy. */
@@ -55,7 +55,7 @@ export async function resolveConfig(
   const addresses = await resolveAddresses(merged, network);
   const name = named(merged, 'nodeName', () => parseName(config.nodeName ?? hostName));
   return {
-    /** The options of the node, except the logger and the tags from a tags file. */
+    /** The options of the node. They do not include the logger, or tags that come from a tags file. */
     node: {
       name,
       ...nodeAddresses(addresses),
@@ -91,7 +91,7 @@ export async function resolveConfig(
     tags,
     leaveOnTerminate: config.leaveOnTerminate === true,
     skipLeaveOnInterrupt: config.skipLeaveOnInterrupt === true,
-    /** Shown in the banner. */
+    /** The name of the timing profile, which the start-up banner shows. */
     profile,
     /** Warnings for the operator, one line each. */
     warnings,
@@ -122,7 +122,7 @@ function resolveProfile({ config, origin }: MergedConfig): Profile {
   throw configError(origin('profile'), `Unknown profile: ${profile}. Give lan, wan or local.`);
 }
 
-/** Only validates the protocol version. The agent always uses the newest version, and understands the older ones. */
+/** Only validates the protocol version. The agent always uses the newest version, and understands older ones. */
 function resolveProtocol({ config, origin }: MergedConfig, warnings: string[]): void {
   const { protocol = newestProtocol } = config;
   if (protocol < oldestProtocol || protocol > newestProtocol) {
@@ -142,7 +142,7 @@ function resolveProtocol({ config, origin }: MergedConfig, warnings: string[]): 
 const oldestProtocol = 2;
 const newestProtocol = configKeys.protocol.initial;
 
-/** Applies the name rule of Serf's library. Serf's agent accepts `validate_node_names`, but ignores it. */
+/** Enforces `validate_node_names` with the rule of Serf's library. Serf's own agent ignores that key. */
 function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   if (/^[A-Za-z0-9.-]+$/.test(name)) return;
   const text = `Node name contains invalid characters: '${name}'. Use letters, digits, dots and dashes only, or drop ${origin('validateNodeNames')}.`;
@@ -217,7 +217,7 @@ function resolveRpc(merged: MergedConfig, { rpc: listen, bind }: AgentAddresses)
 interface LogPlan {
   readonly level: LogLevel;
   readonly format: LogFormat;
-  /** `undefined`: no syslog. */
+  /** The syslog facility; `undefined` if syslog is not used. */
   readonly syslogFacility: string | undefined;
 }
 

@@ -6,7 +6,7 @@ import type { NodeOptions } from '../../node/options.ts';
 import { configError, named } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
 
-/** @throws FolkmootError `ERR_OPTION`, also if the tags or the label are not allowed in a Consul pool. */
+/** @throws FolkmootError `ERR_OPTION` for an invalid setting, or for tags or a label that Consul does not allow. */
 export function resolveConsul(
   merged: MergedConfig,
   node: { readonly name: string; readonly tags: Tags },

@@ -1,4 +1,4 @@
-/** Validates where, and for which domains, an agent answers DNS. */
+/** Validates the settings of an agent's DNS server: its address and its domains. */
 
 import { dnsDefaults } from '../../ports/dns/dns-limits.ts';
 import { resolveZone } from '../../ports/dns/dns-options.ts';

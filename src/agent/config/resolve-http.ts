@@ -1,4 +1,4 @@
-/** Validates where an agent serves Consul's HTTP API, and who may use it. */
+/** Validates the settings of an agent's Consul HTTP API: its address and its access control. */
 
 import { isOpenToOthers, resolveAccess } from '../../ports/consul-http/access.ts';
 import type { ConsulApiOptions } from '../../ports/consul-http/open-consul-http.ts';
@@ -13,7 +13,7 @@ import { datacenterOf } from './resolve-dns.ts';
 
 export interface HttpPlan {
   readonly listen: Address;
-  /** `undefined`: HTTP without TLS. */
+  /** The TLS settings; `undefined` for plain HTTP. */
   readonly tls: ServerTls | undefined;
   readonly consul: ConsulApiOptions;
 }

@@ -1,4 +1,4 @@
-/** Validates the settings for joining a cluster: seeds, mDNS, and the rollout stage of the key and the label. */
+/** Validates the settings for joining a cluster: seeds, mDNS, and the staged rollout of encryption or a label. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { isJoinable } from '../../node/address-resolver.ts';
@@ -12,7 +12,7 @@ export interface JoinPlan {
   readonly start: readonly string[];
   /** The seeds of `retry_join` that can be used. */
   readonly retry: readonly string[];
-  /** One error message for each unusable provider in `retry_join`. The agent logs them and continues. */
+  /** One error message for each unusable seed provider in `retry_join`. The agent logs them and continues. */
   readonly refused: readonly string[];
   /** Whether `retry_join` has any entry, usable or not. */
   readonly hasRetry: boolean;
@@ -21,7 +21,7 @@ export interface JoinPlan {
   readonly retryIntervalMs: number;
   readonly seedIntervalMs: number;
   readonly minMembers: number | undefined;
-  /** Whether to receive user events from before the join. */
+  /** Whether to receive user events that were sent before this node joined. */
   readonly replay: boolean;
 }
 
@@ -53,7 +53,7 @@ export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan 
       fault === undefined ? [] : [`${merged.origin('retryJoin')}: ${fault}`],
     ),
     hasRetry: retryJoin.length > 0,
-    // A negative number means no limit either, as in Serf.
+    // As in Serf, a negative number also means no limit.
     retriesMax: Math.max(0, retryMaxAttempts),
     retryIntervalMs,
     seedIntervalMs: whole(merged, 'seedIntervalMs') ?? Math.min(2 * retryIntervalMs, 2 ** 30),
@@ -72,7 +72,7 @@ function providerFault(seed: string): string | undefined {
   }
 }
 
-/** Validates the `…_verify_…` keys, which roll out a key or a label in stages. Throws `ERR_OPTION`. */
+/** Validates the `…_verify_…` keys, which introduce encryption or a label in stages. Throws `ERR_OPTION`. */
 export function resolveVerify(
   { config, origin }: MergedConfig,
   what: 'encrypt' | 'label',
@@ -109,7 +109,7 @@ export function resolveDiscovery(
     const text = 'mDNS over IPv4 and IPv6 is both disabled. Leave one, or drop -discover.';
     throw configError(origin('discover'), text);
   }
-  // Discovery searches the network on which members can reach this node.
+  // By default, mDNS uses the network interface on which other members can reach this node.
   const name = mdnsInterface ?? config.interface ?? boundInterface();
   return { cluster: discover, interface: name, ipv4, ipv6 };
 }

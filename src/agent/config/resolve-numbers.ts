@@ -1,4 +1,4 @@
-/** Checks numbers and durations against their bounds. Errors show them as the user writes them. */
+/** Checks that numbers and durations are in range. Error messages show values in the format that users write. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 import { configError } from './config-error.ts';
@@ -29,7 +29,7 @@ export function whole(
   );
 }
 
-/** Returns the values of those keys that are set, under the names of the library's options. */
+/** Like {@link whole}, for several keys. The result maps library option names to values, and omits unset keys. */
 export function wholes(
   merged: MergedConfig,
   keys: readonly (readonly [option: string, name: RangedName])[],
@@ -41,7 +41,7 @@ export function wholes(
   return Object.fromEntries(values);
 }
 
-/** Raises a value that is too short to the minimum, with a warning, as Serf does. */
+/** If a duration is below its minimum, warns and returns the minimum instead, as Serf does. */
 export function atLeast(
   merged: MergedConfig,
   name: 'retryIntervalMs' | 'broadcastTimeoutMs',

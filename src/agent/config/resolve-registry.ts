@@ -12,10 +12,10 @@ import type { Declarations } from './judge-services.ts';
 import { registryLimitName, registryLimits } from './limit-keys.ts';
 import { wholes } from './resolve-numbers.ts';
 
-/** Where an agent keeps what clients have registered. */
+/** The location of the file in which an agent stores the services that clients have registered. */
 export interface StatePlace {
   readonly path: string;
-  /** The file, variable or flag that set `data_dir`; `undefined` if the file lies beside the snapshot. */
+  /** The file, variable or flag that set `data_dir`; `undefined` if `path` is derived from the snapshot's path. */
   readonly dataDirOrigin: string | undefined;
 }
 
@@ -50,8 +50,8 @@ export function resolveRegistry(
 }
 
 /**
- * Chooses the registrations file. Its name must not end in `.json`, because the folder may also be a `-config-dir`.
- * Beside a snapshot it takes the snapshot's name, because several agents may share that folder.
+ * Chooses the registrations file. Its name must not end in `.json`, because its folder may also be a `-config-dir`.
+ * Without `data_dir`, the file is named after the snapshot, because several agents may share the snapshot's folder.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
   const { dataDir, snapshotPath } = config;

@@ -18,7 +18,7 @@ export interface KnownVariables {
   readonly meant: (rest: string) => string | undefined;
 }
 
-/** Warns about each unknown variable that has the prefix. Such a variable is probably misspelt. */
+/** Warns about each unknown variable that has the prefix, because such a variable is probably misspelt. */
 export function withoutEffect(
   environment: Variables,
   { prefix, known, meant }: KnownVariables,
@@ -32,8 +32,8 @@ export function withoutEffect(
 }
 
 /**
- * Whether Kubernetes generated this variable. A Kubernetes service named `folkmoot` causes `FOLKMOOT_…` variables in
- * every container of its namespace.
+ * Whether Kubernetes generated this variable. If a Kubernetes service is named `folkmoot`, every container in the same
+ * namespace gets `FOLKMOOT_…` variables.
  */
 function isOfKubernetes(name: string, value: string): boolean {
   if (/_SERVICE_(?:HOST|PORT(?:_\w+)?)$/.test(name)) return true;

@@ -1,4 +1,4 @@
-/** Gives RPC clients access to the agent's node, and logs what they request, in Serf's words. */
+/** Gives RPC clients access to the agent's node. Logs their requests with the same messages as Serf. */
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { FolkmootNode } from '../../node/api.ts';

@@ -1,4 +1,4 @@
-/** Prints an agent's status messages in Serf's format. With the `json` or `journald` log format, it omits them. */
+/** Prints an agent's status messages in Serf's format. Prints none if the log format is `json` or `journald`. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
@@ -6,14 +6,14 @@ import type { NodeLogger } from '../../node/logger.ts';
 import type { LogFormat } from '../agent-parts.ts';
 import { printable, printableLines } from '../commands/printable.ts';
 
-/** The contents of the banner. */
+/** The contents of the banner that the agent prints when it starts. */
 export interface Banner {
   readonly name: string;
   readonly bound: Address;
-  /** `undefined`: not configured. */
+  /** The advertised address; `undefined` if none is configured. */
   readonly advertise: string | undefined;
   readonly rpc: Address;
-  /** `undefined`: the agent does not answer DNS. */
+  /** The address of the DNS port; `undefined` if the agent does not answer DNS queries. */
   readonly dns?: Address | undefined;
   readonly http?: Address | undefined;
   readonly isEncrypted: boolean;
@@ -21,7 +21,7 @@ export interface Banner {
   readonly profile: string;
   readonly compresses: boolean;
   readonly cluster: string | undefined;
-  /** The number of services in the configuration; `undefined`: no registry. */
+  /** The number of services in the configuration; `undefined` if the registry is disabled. */
   readonly services: number | undefined;
 }
 
@@ -88,7 +88,7 @@ function bannerLines(banner: Banner): readonly string[] {
   return [
     line('Node name:', `'${printable(name)}'`),
     line('Bind addr:', `'${formatAddress(bound)}'`),
-    // Serf does not align this line either.
+    // This line is deliberately not aligned with the others, to match Serf's output.
     ...(advertise === undefined ? [] : [`Advertise addr: '${advertise}'`]),
     line('RPC addr:', `'${formatAddress(rpc)}'`),
     ...(dns === undefined ? [] : [line('DNS addr:', `'${formatAddress(dns)}'`)]),

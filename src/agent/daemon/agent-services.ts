@@ -1,4 +1,4 @@
-/** Manages the services of an agent, from its configuration and from clients, and restores them after a restart. */
+/** Manages an agent's services, both configured and registered by clients. Restores them after a restart. */
 
 import { uptime } from 'node:os';
 
@@ -23,7 +23,7 @@ import { Saver } from './saver.ts';
 
 export { RegistrationsFile };
 
-/** How long other members keep this agent's services if it stops without leaving. A restart restores them. */
+/** How long other members keep this agent's services if it stops without leaving. This gives it time to restart. */
 const restartGraceMs = 5_000;
 
 export interface ServicesSetting {
@@ -39,13 +39,13 @@ export class AgentServices {
   readonly registry: ServiceRegistry;
   readonly declared: DeclaredServices;
   readonly #setting: ServicesSetting;
-  /** The restored services that no client has registered again since the restart. */
+  /** The services that were restored after a restart, and that no client has registered again yet. */
   readonly #restored = new WeakSet<Registration>();
 
   /**
-   * Opens the registry, which closes together with its node, and registers all services.
+   * Opens the registry and registers all services. The registry closes when the node closes.
    *
-   * @throws FolkmootError `ERR_OPTION` if a service of the configuration is refused.
+   * @throws FolkmootError `ERR_OPTION` if the registry refuses a configured service.
    */
   static async open(setting: ServicesSetting): Promise<AgentServices> {
     const { node, plan, file } = setting;
@@ -68,8 +68,8 @@ export class AgentServices {
   }
 
   /**
-   * Registers a service for an RPC client. It may replace a restored service, because existing scripts register their
-   * services again after each restart.
+   * Registers a service for an RPC client. The new service may replace a restored one, because existing client scripts
+   * register their services again after each restart of the agent.
    */
   async register(input: ServiceInput): Promise<Registration> {
     const { registry } = this;
@@ -124,8 +124,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // While the node leaves, its checks lose their status. Keep the stored state then, and apply only
-      // deregistrations.
+      // While the node is leaving, its checks lose their status. So during a leave, keep the previously stored state
+      // and only remove deregistered services.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
@@ -136,7 +136,7 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // Never rejects.
-    // Rewrite the file, so that services which were dropped now do not return at the next start.
+    // Rewrite the file, so that services that were not restored this time do not return at the next start.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();

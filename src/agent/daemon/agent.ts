@@ -1,6 +1,4 @@
-/**
- * Starts the parts of an agent in Serf's order: log, metrics, handlers, node, services, ports. They close in reverse.
- */
+/** Starts an agent's parts in Serf's order: log, metrics, handlers, node, services, ports. Closes them in reverse. */
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { AgentActions } from '../../ports/consul-http/agent-actions.ts';
@@ -38,7 +36,7 @@ export interface AgentSetting {
   readonly resolved: ResolvedAgent;
   readonly host: AgentHost;
   readonly console: AgentConsole;
-  /** Aborts the start and joins in progress. */
+  /** Aborts the agent's start-up, and any join that is in progress. */
   readonly signal: AbortSignal;
   /** Reads the configuration again at the request of a client. Rejects with the reason if that fails. */
   readonly reload: () => Promise<void>;
@@ -49,7 +47,7 @@ export interface Agent {
   readonly log: AgentLog;
   readonly handlers: EventHandlers;
   readonly metrics: Metrics;
-  /** `undefined`: the registry is off. */
+  /** `undefined` if the registry is disabled. */
   readonly services: AgentServices | undefined;
   readonly http: ConsulHttpServer | undefined;
   /** Resolves when the agent has left the cluster at the request of a client. */
@@ -58,7 +56,7 @@ export interface Agent {
   close(): Promise<void>;
 }
 
-/** @throws FolkmootError with a remedy, after closing what was already open. */
+/** Starts an agent. On failure, closes all open parts and throws a FolkmootError that says how to fix the problem. */
 export async function startAgent(setting: AgentSetting): Promise<Agent> {
   const closers = new Closers();
   try {
@@ -79,7 +77,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const own = componentLogger(log.logger, 'agent');
   const metrics = await openMetrics(setting, log, closers);
   const tags = startTags(resolved, own);
-  // The handlers open before the node, so that an agent with an invalid handler never joins the cluster.
+  // Create the handlers before the node, so that an agent with an invalid handler never joins the cluster.
   let node: FolkmootNode | undefined;
   const { handlers: plan } = resolved;
   const handlers = setting.host.parts.openHandlers({
@@ -106,7 +104,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   logMembers(node, logger);
   const fed = feedMetrics(node, metrics);
   closers.add(() => fed.unsubscribe());
-  // Register the services before opening ports and joining, so that nobody sees the agent without them.
+  // Register the services before opening ports and joining, so that the agent is never visible without its services.
   const services = await openServices(node);
   const base = { node, services, log, handlers, metrics };
   const dns = await openDns(setting, node, closers);
@@ -155,7 +153,7 @@ async function openMetrics(
   return metrics;
 }
 
-/** The tags from the tags file if it exists, else those from the configuration. */
+/** Returns the tags from the tags file if that file exists, and otherwise the tags from the configuration. */
 function startTags(
   { tagsFile, tags }: ResolvedAgent,
   log: NodeLogger,
@@ -221,8 +219,8 @@ async function openRpc(
     signal,
     ...(tagsFile !== undefined && {
       beforeTags: (tags) => {
-        // Validates the tags before writing them. Serf writes first and then refuses tags that are
-        // too long, with the result that it cannot start again.
+        // Validate the tags before writing them. Serf writes them first, so tags that are too long prevent its next
+        // start.
         saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),
@@ -231,7 +229,7 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // This stream delivers its buffered events before it completes, so scripts can react to this node's own leave.
+  // This stream delivers its buffered events before it completes. So scripts also run when this node itself leaves.
   backend.event$.subscribe((event) => {
     own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);

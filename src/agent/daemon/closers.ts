@@ -1,4 +1,4 @@
-/** Closes resources once, in reverse order of opening. A failure of one does not stop the others. */
+/** Closes resources once, in reverse order of opening. If one fails to close, the others are still closed. */
 
 export class Closers {
   readonly #closers: (() => Promise<void> | void)[] = [];
@@ -8,7 +8,7 @@ export class Closers {
     this.#closers.push(close);
   }
 
-  /** Idempotent. Never rejects, because at the end nobody could act on the error. */
+  /** Idempotent. Never rejects, because the caller could do nothing about an error during shutdown. */
   close(): Promise<void> {
     this.#closed ??= this.#closeAll();
     return this.#closed;

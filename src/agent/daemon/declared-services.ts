@@ -1,4 +1,4 @@
-/** Registers the services and checks in the configuration at the start, and applies changes to them at a reload. */
+/** Registers the configured services and checks when the agent starts, and updates them at each reload. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -50,7 +50,7 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include the pending services, because the file is saved before `register` returns.
+    // Include services that are still being registered, because the registrations file is saved during `register`.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],
@@ -69,7 +69,7 @@ export class DeclaredServices {
 
   /**
    * Registers, updates and deregisters services and checks until they match the configuration. A client's service is
-   * replaced only if the configuration uses its id. One refusal does not stop the other changes.
+   * replaced only if a configured service has the same id. If one change is refused, the others are still applied.
    *
    * @throws FolkmootError `ERR_OPTION`, naming the first service or check that was refused, and why.
    */
@@ -114,7 +114,7 @@ export class DeclaredServices {
   ): Promise<string[]> {
     const removed: string[] = [];
     for (const [id, { registration, input }] of this.#services) {
-      // The same id with another service name is a different service.
+      // Keep the service only if both its id and its name are unchanged.
       if (services.get(id)?.service === input.service) continue;
       this.#services.delete(id);
       await registration.deregister();
@@ -131,7 +131,7 @@ export class DeclaredServices {
 
   async #followCheck(check: NamedCheck): Promise<Change> {
     const { own } = this.#registry;
-    // A client may have deregistered it.
+    // Ask the registry too, because a client may have deregistered the check.
     const known = own.check(check.name) && this.#nodeChecks.get(check.name);
     if (isDeepStrictEqual(known, check)) return undefined;
     await own.putCheck('', check);
@@ -143,7 +143,7 @@ export class DeclaredServices {
     const registry = this.#registry;
     const registration = registry.registrations.get(id);
     const known = this.#services.get(id);
-    // A check or a client may have deregistered the service, and a client may have taken its id.
+    // The service may have been deregistered by a client or a failing check. A client may also have reused its id.
     if (known === undefined || known.registration !== registration) {
       this.#services.set(id, { registration: await replace(registry, input, this.#zone), input });
       return 'added';
@@ -152,7 +152,7 @@ export class DeclaredServices {
     const saved = registry.own.saved().find((one) => one.input.id === id);
     await known.registration.update({
       ...changeTo(saved === undefined ? input : withAddedChecks(input, saved), this.#zone),
-      // Change the mode only if the configuration changed it, so that a reload does not end a manual maintenance.
+      // Set the mode only if the configured mode changed. Otherwise a reload would end manually enabled maintenance.
       ...(input.mode !== known.input.mode && { mode: input.mode ?? 'serving' }),
     });
     this.#services.set(id, { ...known, input });
@@ -162,7 +162,7 @@ export class DeclaredServices {
 
 type Change = 'added' | 'changed' | undefined;
 
-/** Registers a service, replacing any with the same id. If the name is the same too, it updates without a gap. */
+/** Registers a service, replacing any with the same id. If the name matches too, updates the service in place. */
 export async function replace(
   registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,
   input: ServiceInput,
@@ -180,7 +180,7 @@ export async function replace(
 
 /** Builds an update that sets every field except the mode. Fields that `input` lacks return to their defaults. */
 function changeTo(input: ServiceInput, zone: string): ServiceChange {
-  // `warningWeight` has no default of its own. `null` resets it.
+  // `warningWeight` has no default value, so it is reset with `null`.
   const all = { ...serviceDefaults, warningWeight: null, zone, ...input };
   const { service: _service, id: _id, mode: _mode, ...change } = all;
   return change as ServiceChange;

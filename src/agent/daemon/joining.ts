@@ -40,7 +40,7 @@ export async function joinOnce(
   return joined.length;
 }
 
-/** Adds the agent's seeds to the node's options. The node does not use them until {@link startSeeding} is called. */
+/** Adds the agent's seeds to the node's options. The node does not use the seeds until {@link startSeeding} runs. */
 export function withSeeds(options: ResolvedOptions, plan: JoinPlan): ResolvedOptions {
   const { retry: seeds, seedIntervalMs, minMembers, replay } = plan;
   const seeding = parseSeeds({ seeds, seedIntervalMs, minMembers });
@@ -54,7 +54,7 @@ export interface SeedingSetting {
   readonly mdns: Mdns | undefined;
 }
 
-/** Starts looking for members through `retry_join`, mDNS and the snapshot. Readiness waits for `startJoin`. */
+/** Starts the search for members (`retry_join`, mDNS, snapshot). The node is not ready until `startJoin` ends. */
 export async function startSeeding(
   { node, log, plan, mdns }: SeedingSetting,
   startJoin: () => Promise<void>,
@@ -83,9 +83,9 @@ export interface RetrySetting {
 }
 
 /**
- * Logs a failed attempt after each `retry_interval` until another member is known. Resolves to `false` if the attempts
- * are used up and the agent must exit. An agent that is one of its own seeds never has to exit, because it may be the
- * first member. Rejects only when aborted.
+ * Waits until another member is known, and logs a failed attempt after each `retry_interval`. Resolves to `false` if
+ * the attempts are used up, which means that the agent must exit. An agent that is listed among its own seeds never has
+ * to exit, because it may be the cluster's first member. Rejects only when aborted.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
   const { seeder, log, plan, pause, signal } = setting;
@@ -106,7 +106,7 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // The count can still be 0: the join may not be counted yet, or the other member may have joined this agent.
+    // The sum can still be 0, if the join is not counted yet or if the other member started the join.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

@@ -1,4 +1,4 @@
-/** Decides which registrations are stored for a restart, and what is restored from them. Does no I/O. */
+/** Decides which registrations to store, and which of them to restore after a restart. Does no I/O. */
 
 import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
 import type { ServiceMode } from '../../model/service.ts';
@@ -10,13 +10,13 @@ import type { Declarations } from '../config/judge-services.ts';
 
 export interface KeptService extends SavedService {
   /**
-   * The mode in the configuration. It is set only for configured services and for the node's own record. For these,
-   * `input` holds only the checks that clients added.
+   * The mode that the configuration sets. This field exists only for configured services and for the node's own record.
+   * If it exists, `input` holds only the checks that clients added.
    */
   readonly declaredMode?: ServiceMode;
 }
 
-/** Returns the state to store. Configured fields are left out, because the next start reads them again. */
+/** Returns the state to store. Omits fields from the configuration, because the next start reads them from there. */
 export function keptServices(
   saved: readonly SavedService[],
   declarations: Declarations,
@@ -40,7 +40,7 @@ export function isOfClient({ declaredMode, added, maintenance }: KeptService): b
 
 export interface RestoreRules {
   readonly declarations: Declarations;
-  /** Whether checks that clients have registered may run scripts. */
+  /** Whether clients may register script checks. */
   readonly scriptChecks: boolean;
   /** Whether the machine has rebooted. If so, the stored statuses of checks are outdated. */
   readonly hasRebooted: boolean;
@@ -49,9 +49,9 @@ export interface RestoreRules {
 export interface Restoration {
   /** The configured services and the node's own record, with their stored state. */
   readonly declared: readonly SavedService[];
-  /** The services of clients. */
+  /** The services that clients had registered. */
   readonly registered: readonly SavedService[];
-  /** The names of the script checks that are left out. */
+  /** The names of the script checks that were not restored. */
   readonly scripts: readonly string[];
 }
 
@@ -69,7 +69,7 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
       ? []
       : checks.filter((check) => 'script' in check);
     scripts.push(...refused.map(({ name = 'script' }) => name));
-    // As in a reload, changing the mode in the configuration ends maintenance mode.
+    // If the configured mode has changed, maintenance mode ends, as it does at a reload.
     const hasOtherMode = (input?.mode ?? 'serving') !== (declaredMode ?? 'serving');
     const saved = {
       ...one,
@@ -83,12 +83,12 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
   return { declared: declared.filter((one) => !isEmptyNodeRecord(one)), registered, scripts };
 }
 
-/** A declared service, with the checks that clients have added to it. */
+/** Returns a configured service together with the checks that clients have added to it. */
 export function withAddedChecks(declared: ServiceInput, saved: SavedService): ServiceInput {
   return { ...declared, checks: [...(declared.checks ?? []), ...addedChecks(declared, saved)] };
 }
 
-/** Returns the checks that clients added. A configured check wins over an added check of the same name. */
+/** Returns the checks that clients added, except those that have the same name as a configured check. */
 function addedChecks(
   { checks: declared }: ServiceInput,
   { input, added }: SavedService,

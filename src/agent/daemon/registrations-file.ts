@@ -23,10 +23,10 @@ import { configError } from '../config/config-error.ts';
 import type { StatePlace } from '../config/resolve-registry.ts';
 import type { KeptService } from './kept-services.ts';
 
-/** Distinguishes this file from other JSON files. */
+/** A marker that distinguishes the registrations file from other JSON files. */
 const format = 'folkmoot-registrations';
 
-/** Version 1 came with release 0.3.0. */
+/** The version of the file format. Version 1 was introduced in release 0.3.0. */
 const version = 1;
 
 /** Maximum size of the registrations file. */
@@ -42,7 +42,7 @@ const nothing: Kept = { savedAt: 0, services: [] };
 
 export class RegistrationsFile {
   readonly path: string;
-  /** Whether there was a usable file at the start. */
+  /** Whether a usable file existed when the agent started. */
   readonly exists: boolean;
   readonly #log: NodeLogger;
   /** Caches the JSON of each service. Encoding takes longer than writing, and most services do not change. */
@@ -50,8 +50,8 @@ export class RegistrationsFile {
   #kept: Kept;
 
   /**
-   * Opens the file. Returns `undefined` if registrations cannot be stored. A file that is damaged or comes from a later
-   * version is renamed, and an error is logged.
+   * Opens the file. Returns `undefined` if registrations cannot be stored. If the file is damaged or has a newer format
+   * version, renames it and logs an error.
    *
    * @throws FolkmootError `ERR_OPTION` if the data folder cannot be written, or the file cannot be read.
    */
@@ -68,7 +68,7 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // Only warn: before 0.3.0, agents could start with a snapshot in a read-only folder.
+      // Only warn, so that an agent with its snapshot in a read-only folder still starts, as it did before 0.3.0.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }
@@ -81,14 +81,14 @@ export class RegistrationsFile {
     this.#log = log;
   }
 
-  /** Returns what the file held at the start, and frees that memory. Later calls return no services. */
+  /** Returns the contents that were read at start-up, and frees them. Later calls return no services. */
   take(): Kept {
     const kept = this.#kept;
     this.#kept = nothing;
     return kept;
   }
 
-  /** Replaces the file, and returns when it is on the disk. Throws the errors of the file system. */
+  /** Replaces the file, and returns once the data is on disk. Throws if the file system reports an error. */
   save(services: readonly KeptService[]): void {
     const lines = services.map((service) => {
       const line = this.#lines.get(service) ?? JSON.stringify(service);
@@ -121,7 +121,7 @@ function read(path: string, log: NodeLogger): Kept {
   if (!stats.isFile()) throw new Error('it is not a regular file');
   try {
     const kept = parseKept(readTextFile(path, registrationsFileBytesMax));
-    // Checks may contain credentials, and Kubernetes or a backup tool may have made the file group-readable.
+    // Restrict access, because checks may contain credentials. Kubernetes or a backup tool may have widened it.
     if ((stats.mode & 0o077) !== 0) closeToOthers(path, log);
     return kept;
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * Applies the configuration again after SIGHUP: log level, handlers, tags, leaving on signals,
- * certificates of the HTTP port, and declared services. As in Serf, other settings need a restart.
+ * Reloads these settings after SIGHUP: log level, handlers, tags, whether signals make the agent leave, the HTTP port's
+ * certificates, and configured services. As in Serf, other settings need a restart.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -15,10 +15,7 @@ import { withoutRegistry } from './tags-file.ts';
 /** The settings that the rest of the agent reads again after a reload. */
 export type Reloaded = Pick<ResolvedAgent, 'leaveOnTerminate' | 'skipLeaveOnInterrupt'>;
 
-/**
- * Changes each part independently. A part whose change is refused stays as it was, and `complain`
- * is called with the reason.
- */
+/** Applies each setting independently. If one is refused, it keeps its old value and `complain` gets the reason. */
 export async function reload(
   agent: Agent,
   resolved: ResolvedAgent,
@@ -44,7 +41,7 @@ export async function reload(
   return resolved;
 }
 
-/** Updates the tags, unless there is a tags file. Serf would empty that file here. */
+/** Updates the tags. Does nothing if a tags file is used, whereas Serf would empty that file at a reload. */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,

@@ -1,4 +1,4 @@
-/** Schedules the writes of a file. Changes are written at once; renewals and retries at most once a second. */
+/** Schedules the writes of a file. Changes are written at once. TTL renewals and retries wait up to a second. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
@@ -12,7 +12,7 @@ export class Saver {
   readonly #write: () => void;
   readonly #log: NodeLogger;
   #next: Promise<void> | undefined;
-  /** A timer that runs for a second after each write, and delays the writes of {@link soon}. */
+  /** A timer that runs for one second after each write. While it runs, {@link soon} postpones its write. */
   #rest: NodeJS.Timeout | undefined;
   #isDirty = false;
   #isClosed = false;
@@ -26,8 +26,8 @@ export class Saver {
   }
 
   /**
-   * Resolves when the present state is written. Changes in one turn of the event loop share a write.
-   * Never rejects: a full disk is no reason to refuse a service.
+   * Resolves when the current state is written. All changes in one turn of the event loop share one write. Never
+   * rejects, because a full disk should not make a registration fail.
    */
   now(): Promise<void> {
     this.#isDirty = true;

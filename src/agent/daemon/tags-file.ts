@@ -12,11 +12,11 @@ import type { Tags } from '../../model/member.ts';
 import { registryTag } from '../../registry/index.ts';
 import { configError } from '../config/config-error.ts';
 
-/** Maximum size of a tags file. The tags in a larger one could not be gossiped. */
+/** Maximum size of a tags file. A larger file would hold more tags than can be gossiped. */
 export const tagsFileBytesMax = 64 * 1024;
 
 /**
- * The tags in a file; `undefined` if the file does not exist yet.
+ * Reads the tags from a file. Returns `undefined` if the file does not exist yet.
  *
  * @throws FolkmootError `ERR_OPTION`, naming the file.
  */
@@ -26,7 +26,7 @@ export function loadTagsFile(path: string): Tags | undefined {
 }
 
 /**
- * Parses the contents of a tags file. Errors name `path`.
+ * Parses the contents of a tags file. `path` is used in error messages.
  *
  * @throws FolkmootError `ERR_OPTION`
  */
@@ -70,7 +70,7 @@ export function tagsFileWarning(path: string): string | undefined {
   }
 }
 
-/** Removes the registry's own tag. It is valid for one run of the node, and must not survive a restart. */
+/** Removes the tag that the registry sets. That tag is valid only until the node stops, so it must not be stored. */
 export function withoutRegistry(tags: Tags): Tags {
   const kept = new Map(tags);
   kept.delete(registryTag);

@@ -33,9 +33,9 @@ class ScriptHandlers implements EventHandlers {
   readonly #options: EventHandlersOptions;
   readonly #limits: HandlerLimits;
   #scripts: readonly HandlerScript[];
-  /** Events that wait for their scripts, at most `handlersWaitingMax`. */
+  /** The queue of events whose scripts have not run yet. It holds at most `handlersWaitingMax` events. */
   readonly #events: AgentEvent[] = [];
-  /** The scripts that have yet to run for the current event, each at most once. */
+  /** The scripts that still have to run for the current event. Each runs at most once. */
   #jobs: Job[] = [];
   readonly #running = new Map<RunningScript, Job>();
   /** The number of events dropped since the queue was last empty. */
@@ -80,7 +80,7 @@ class ScriptHandlers implements EventHandlers {
       if (this.#options.timeoutMs > 0) {
         running.kill();
       } else {
-        // As in Serf, restarting the agent must not interrupt a script such as a deployment.
+        // As in Serf, let the script continue. A restart of the agent must not interrupt a deployment, for example.
         this.#log('warn', `Script '${script}' is still running, and goes on without the agent`);
         running.abandon();
       }
@@ -91,8 +91,7 @@ class ScriptHandlers implements EventHandlers {
   #drop(event: AgentEvent): void {
     this.#dropped += 1;
     this.#options.metrics.count('agent.invoke.dropped');
-    // Only the first of several dropped events is logged. Their number is logged once the queue is
-    // empty.
+    // Log only the first dropped event. The total number of dropped events is logged once the queue is empty.
     if (this.#dropped > 1) return;
     const waiting = this.#events.length;
     const text = eventText(event);
@@ -118,7 +117,7 @@ class ScriptHandlers implements EventHandlers {
         this.#dropped = 0;
         return undefined;
       }
-      // Look up the scripts only now, so that a reload also applies to queued events.
+      // Select the scripts when the event leaves the queue, so that a reload also applies to queued events.
       this.#jobs = this.#scripts
         .filter(({ filter }) => matchesEvent([filter], event))
         .map(({ script }) => ({ event, script }));
@@ -184,7 +183,7 @@ class ScriptHandlers implements EventHandlers {
   }
 }
 
-/** Explains why a script cannot be run. The shell only says that it was not found. */
+/** Explains why a script cannot be run, because the shell itself only reports "not found". */
 function hint(script: string, failure: string): string {
   const [path = ''] = /^[\w./-]+/.exec(script) ?? [];
   const fault = failure === 'exit status 127' ? scriptFault(path) : undefined;

@@ -5,13 +5,13 @@ export interface HandlerLimits {
   readonly handlersWaitingMax: number;
   /** The number of bytes kept from the end of a script's output. */
   readonly handlerOutputBytesMax: number;
-  /** A script that runs longer than this is logged as slow, as in Serf. */
+  /** A script that runs longer than this time is logged as slow, as in Serf. */
   readonly handlerSlowMs: number;
-  /** How long a script has between SIGTERM and SIGKILL. */
+  /** The time that a script gets to exit after SIGTERM, before it is sent SIGKILL. */
   readonly handlerKillMs: number;
   /** How long to wait after SIGKILL for output that is still in the pipe. */
   readonly handlerDrainMs: number;
-  /** How long the agent waits for running scripts when it ends. */
+  /** Maximum time that a stopping agent waits for running scripts. */
   readonly handlerCloseMs: number;
 }
 

@@ -11,9 +11,8 @@ export interface HandlerScript {
 }
 
 /**
- * Each filter becomes a separate handler, as in Serf: if two filters of a script match the same
- * event, the script runs twice. The first `=` ends the filters, so a script that contains `=` needs
- * a filter before it.
+ * Parses handler specifications. As in Serf, each filter becomes a separate handler. So a script runs twice if two of
+ * its filters match the same event. The first `=` ends the filters, so a script that contains `=` needs a filter.
  *
  * @throws FolkmootError `ERR_OPTION` for an unknown filter.
  */
@@ -41,7 +40,7 @@ function parseFilter(text: string, script: string): EventFilter {
   );
 }
 
-/** The filter as `stats` shows it: `user:deploy`, or `*:` without a name. */
+/** Formats a filter as `stats` shows it: `user:deploy`, or `*:` for a filter that has no name. */
 export function filterText({ kind, name }: EventFilter): string {
   return `${kind}:${name ?? ''}`;
 }

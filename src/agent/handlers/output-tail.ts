@@ -11,7 +11,7 @@ export class OutputTail {
     this.#bytesMax = bytesMax;
   }
 
-  /** The last bytes, at most `bytesMax`. */
+  /** The last `bytesMax` bytes of the output, or all of it if it is shorter. */
   get kept(): Buffer {
     return this.#kept;
   }

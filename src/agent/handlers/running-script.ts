@@ -13,7 +13,7 @@ export interface ScriptRun {
   readonly script: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly input: Uint8Array;
-  /** The timeout, or 0 for none. */
+  /** Maximum run time of the script, or 0 for no limit. */
   readonly timeoutMs: number;
   readonly limits: HandlerLimits;
   /** Called once if the script runs longer than `handlerSlowMs`. */
@@ -30,8 +30,8 @@ export interface ScriptResult {
 }
 
 /**
- * The inner shell runs the script as Serf's agent does. The outer shell only redirects standard
- * error to the pipe of standard output, which preserves the order of the output.
+ * Two nested shells run a script. The inner one runs it as Serf's agent does. The outer one only redirects standard
+ * error to standard output, so that both share one pipe and keep their order.
  */
 const outerScript = 'exec /bin/sh -c "$0" 2>&1';
 
@@ -67,12 +67,12 @@ export class RunningScript {
     this.#signalGroup('SIGTERM');
     this.#after(handlerKillMs, () => {
       this.#signalGroup('SIGKILL');
-      // A process that has left the group may hold the pipe open for ever.
+      // Stop waiting after a while, because a process that left the process group may keep the pipe open for ever.
       this.#after(handlerDrainMs, () => this.#end('signal: killed'));
     });
   }
 
-  /** Lets the script continue without the agent, as Serf's agent does when it ends. */
+  /** Lets the script keep running after the agent exits, as Serf's agent does. */
   abandon(): void {
     this.#process?.unref();
     this.#isAbandoned = true;
@@ -111,7 +111,7 @@ export class RunningScript {
     this.#timers.clear();
     for (const stream of this.#process?.stdio ?? []) {
       stream?.destroy();
-      // A pipe is a socket, though its type does not say so.
+      // At run time a pipe is a `Socket`, although its TypeScript type does not say so.
       if (stream instanceof Socket) stream.unref();
     }
     const late = `ended after ${this.#run.timeoutMs} ms (handler_timeout)`;

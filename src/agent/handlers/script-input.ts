@@ -7,7 +7,7 @@ import type { Member, Tags } from '../../model/member.ts';
 import type { AgentEvent } from '../../ports/rpc/backend.ts';
 import type { Environment } from '../agent-parts.ts';
 
-/** This node, as described to scripts. */
+/** The information about this node that scripts receive. */
 export interface ScriptSelf {
   readonly name: string;
   readonly tags: Tags;
@@ -36,14 +36,11 @@ export function scriptEnvironment(
   return environment;
 }
 
-/**
- * The name in upper case. Each character other than an ASCII letter, a digit or `_` is replaced by
- * one `_`, as in Go.
- */
+/** Converts a tag name to upper case. As in Go, any character except ASCII letters and digits becomes one `_`. */
 function variableName(tag: string): string {
   return Array.from(tag, (character) => {
     const upper = character.toUpperCase();
-    // Go converts each character to exactly one character, so `ß` must not become `SS`.
+    // Go maps each character to exactly one upper-case character, so `ß` must not become `SS`.
     return /^[A-Z0-9_]$/.test(upper) ? upper : '_';
   }).join('');
 }
@@ -59,7 +56,7 @@ export function scriptInput(event: AgentEvent): Uint8Array {
   return Buffer.concat([payload, Buffer.of(newline)]);
 }
 
-/** Name, IP, role and tags, separated by tabs. Tags are sorted by name; in Serf their order is random. */
+/** Formats a member's name, IP, role and tags, separated by tabs. Unlike Serf, sorts the tags by name. */
 function memberLine({ name, ip, tags }: Member): string {
   const pairs = [...tags].map(([key, value]) => `${key}=${value}`).toSorted();
   const fields = [clean(name), unmapIp(ip), clean(tags.get('role') ?? ''), clean(pairs.join(','))];
@@ -70,7 +67,7 @@ function clean(text: string): string {
   return text.replaceAll('\t', String.raw`\t`).replaceAll('\n', String.raw`\n`);
 }
 
-/** The event as Serf's log names it: `member-join`, `user-event: deploy`, `query: uptime`. */
+/** Returns the event's name as in Serf's log: `member-join`, `user-event: deploy`, `query: uptime`. */
 export function eventText(event: AgentEvent): string {
   if (event.kind === 'user') return `user-event: ${event.name}`;
   return event.kind === 'query' ? `query: ${event.name}` : event.kind;

@@ -35,7 +35,7 @@ const levels = {
   error: 'ERR',
 } as const satisfies Record<NodeLevel, LogLevel>;
 
-/** Precedes log lines on the console, as in Serf, to set them apart from the agent's own messages. */
+/** The indent of log lines on the console. As in Serf, it sets them apart from the agent's status messages. */
 const indent = '    ';
 
 class RunningLog implements AgentLog {
@@ -58,7 +58,7 @@ class RunningLog implements AgentLog {
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
         this.#write(level, fields, text);
-    // Warnings and errors name API options. Replace these with the keys that an operator can set.
+    // The library's warnings and errors mention API options. Replace them with the agent's configuration keys.
     const withKeys =
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
@@ -96,7 +96,7 @@ class RunningLog implements AgentLog {
   #write(nodeLevel: NodeLevel, fields: object, text: string): void {
     const level = levels[nodeLevel];
     const record = logRecord(level, this.#options.now(), { ...fields }, text);
-    // The ring takes lines of every level, because each monitor chooses its own level.
+    // The ring buffer stores lines of every level, because each `monitor` client chooses its own level.
     this.#ring.push(level, serfLine(record, { colour: false }));
     if (!isShown(level, this.#level)) return;
     if (this.#options.format === 'json') this.#json[nodeLevel](fields, text);

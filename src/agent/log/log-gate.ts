@@ -1,6 +1,6 @@
-/** Buffers log lines during the start, so that they do not mix with the banner. */
+/** Buffers log lines while the agent starts, so that they do not mix with the start-up banner. */
 
-/** Maximum number of lines held back. The oldest are dropped first. */
+/** Maximum number of buffered lines. The oldest lines are dropped first. */
 export const gatedLinesMax = 4096;
 
 export class LogGate {

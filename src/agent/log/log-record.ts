@@ -1,4 +1,4 @@
-/** A record of the log, and its formats for the console, the journal and syslog. */
+/** Defines a log record, and formats it for the console, systemd's journal and syslog. */
 
 import { styleText } from 'node:util';
 
@@ -8,13 +8,13 @@ export interface LogRecord {
   readonly level: LogLevel;
   /** Milliseconds since the Unix epoch. */
   readonly at: number;
-  /** The component that a line is about, named as in Go's lines: `agent`, `agent.ipc`, `serf`. */
+  /** The component that wrote the line, named as in Serf's log: `agent`, `agent.ipc`, `serf`. */
   readonly component: string;
   /** A single line, with control characters escaped. */
   readonly text: string;
 }
 
-/** The component of entries that name none. Such entries come from the node. */
+/** The default component. Log entries that have no component come from the node. */
 const componentDefault = 'serf';
 
 /**
@@ -39,19 +39,19 @@ export function logRecord(
   };
 }
 
-/** Serf's format, with local time: `2024/05/01 10:00:00 [INFO] component: text`. */
+/** Formats a record as Serf does, with local time: `2024/05/01 10:00:00 [INFO] component: text`. */
 export function serfLine(record: LogRecord, { colour }: { readonly colour: boolean }): string {
   const level = `[${record.level}]`;
   const shown = colour ? styleText(colours[record.level], level, { validateStream: false }) : level;
   return `${localTime(record.at)} ${shown} ${messageOf(record)}`;
 }
 
-/** The format for systemd's journal, which adds the time itself, and reads the level from `<N>`. */
+/** Formats a record for systemd's journal. The journal adds the time, and reads the level from the prefix `<N>`. */
 export function journaldLine(record: LogRecord): string {
   return `<${journalPriorities[record.level]}>${messageOf(record)}`;
 }
 
-/** The line without time and level, which is what Serf's agent sends to syslog. */
+/** Formats a record without time and level. Serf's agent sends the same text to syslog. */
 export function messageOf({ component, text }: LogRecord): string {
   return `${component}: ${text}`;
 }
@@ -73,7 +73,7 @@ const journalPriorities: Readonly<Record<LogLevel, number>> = {
   ERR: 3,
 };
 
-/** The syslog severities that Serf's agent uses: `DEBUG` and `INFO` are one step more severe than usual. */
+/** The syslog severities that Serf's agent uses. For `DEBUG` and `INFO` they are one step higher than usual. */
 export const syslogPriorities: Readonly<Record<LogLevel, number>> = {
   TRACE: 7,
   DEBUG: 6,
@@ -97,7 +97,7 @@ function fieldText(value: unknown): string {
   return String(value);
 }
 
-/** Catches errors, such as those for cyclic objects, because logging must never throw. */
+/** Converts a value to JSON. Catches errors, for example from cyclic objects, because logging must never throw. */
 function jsonOf(value: object): string {
   try {
     return JSON.stringify(value);
@@ -106,7 +106,7 @@ function jsonOf(value: object): string {
   }
 }
 
-/** Escapes control characters: a name or an output may contain line breaks or move the cursor. */
+/** Escapes control characters, because a name or a script's output could break the line or move the cursor. */
 function oneLine(text: string): string {
   return text.replaceAll(controls, (character) => {
     const named = escapes.get(character);

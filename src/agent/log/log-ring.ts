@@ -1,11 +1,11 @@
-/** Keeps the latest lines of the log, and emits them and all later lines to each subscriber. */
+/** A ring buffer of the latest log lines. Each subscriber gets the stored lines, and then all new lines. */
 
 import { Observable, Subject } from 'rxjs';
 
 import type { LogLevel } from '../../ports/rpc/log-level.ts';
 import { isShown } from '../../ports/rpc/log-level.ts';
 
-/** Maximum number of lines kept, of all levels. Serf's agent keeps as many. */
+/** Maximum number of stored lines, counting all log levels. Serf's agent has the same limit. */
 export const ringLinesMax = 512;
 
 interface Line {
@@ -16,7 +16,7 @@ interface Line {
 export class LogRing {
   readonly #linesMax: number;
   readonly #lines: Line[] = [];
-  /** The index for the next line. Once the ring is full, it holds the oldest line. */
+  /** The index at which the next line is stored. Once the ring is full, the oldest line is at this index. */
   #next = 0;
   readonly #live = new Subject<Line>();
   #depth = 0;
@@ -29,14 +29,14 @@ export class LogRing {
     const line = { level, text };
     this.#lines[this.#next] = line;
     this.#next = (this.#next + 1) % this.#linesMax;
-    // A subscriber may log while it handles a line. Emit only one such nested level, to avoid endless recursion.
+    // A subscriber may itself log while it handles a line. Limit the nesting depth, to avoid endless recursion.
     if (this.#depth > 1) return;
     this.#depth += 1;
     this.#live.next(line);
     this.#depth -= 1;
   }
 
-  /** Emits the stored lines of at least this level, oldest first, and then all new lines of that level. */
+  /** Emits the stored lines, oldest first, and then all new lines. Skips lines whose level is below `least`. */
   watch(least: LogLevel): Observable<string> {
     return new Observable((subscriber) => {
       const emit = ({ level, text }: Line): void => {
@@ -48,7 +48,6 @@ export class LogRing {
     });
   }
 
-  /** Completes all subscriptions. */
   close(): void {
     this.#live.complete();
   }

@@ -1,4 +1,4 @@
-/** Logs joins, leaves and failures of members in the same words as Serf. */
+/** Logs when members join, leave or fail, with the same messages as Serf. */
 
 import type { Subscription } from 'rxjs';
 
@@ -8,10 +8,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { MemberEvent } from '../../streams/member-events.ts';
 
-/**
- * Logs the current live members, then each change, until the node is shut down or the subscription
- * ends.
- */
+/** Logs the members that are alive, and then each change. Stops at shutdown, or when the caller unsubscribes. */
 export function logMembers(
   node: Pick<FolkmootNode, 'members' | 'member$' | 'suspicion$'>,
   logger: NodeLogger,
@@ -27,7 +24,7 @@ export function logMembers(
   });
   shown.add(
     node.suspicion$.subscribe(({ kind, members, cause }) => {
-      // As in memberlist, only the node whose own probe failed logs this.
+      // As in memberlist, log a suspicion only if this node's own probe failed.
       if (kind !== 'member-suspect' || cause.kind !== 'probe') return;
       for (const { name } of members) {
         const text = `Suspect ${name} has failed, no acks received`;
@@ -44,7 +41,7 @@ function memberLine({ kind, cause }: MemberEvent, member: Member): string {
     case 'member-join':
       return `EventMemberJoin: ${who}`;
     case 'member-leave':
-      // The event is a forced leave if an intent or the `force-leave` command caused it.
+      // The leave counts as forced if its cause is a leave intent (a gossip message) or the `force-leave` command.
       return `EventMemberLeave${isForced(cause) ? ' (forced)' : ''}: ${who}`;
     case 'member-failed':
       return `EventMemberFailed: ${who}`;

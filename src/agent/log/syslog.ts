@@ -1,6 +1,6 @@
 /**
- * Writes to syslog through the system's `logger` command, which is kept running: `/dev/log` is a
- * Unix datagram socket, which Node.js does not support.
+ * Writes to syslog through a long-running `logger` process. Node.js cannot write to `/dev/log` directly, because it
+ * does not support Unix datagram sockets.
  */
 
 import { spawn } from 'node:child_process';
@@ -13,7 +13,7 @@ import { backOffMs } from '../../model/back-off.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 export interface SyslogOptions {
-  /** Case-insensitive: `LOCAL0`, `DAEMON`. */
+  /** The syslog facility, such as `LOCAL0` or `DAEMON`. It is case-insensitive. */
   readonly facility: string;
   /** Called with a warning whenever a problem with syslog begins. */
   readonly complain: (text: string) => void;
@@ -23,10 +23,7 @@ export interface SyslogOptions {
 export interface SyslogSystem {
   /** Possible paths of the socket. The first one that exists is used, as in Go. */
   readonly sockets: readonly string[];
-  /**
-   * A command that reads lines `<priority>text` from standard input. The socket is added as
-   * `--socket=path`.
-   */
+  /** A command that reads `<priority>text` lines from standard input. The argument `--socket=path` is appended. */
   readonly command: readonly [file: string, ...args: string[]];
 }
 
@@ -44,11 +41,11 @@ export const syslogSystem: SyslogSystem = {
 };
 
 export const syslogLimits = {
-  /** Maximum number of characters that `logger` has not read yet. Beyond this, new lines are dropped. */
+  /** Maximum number of characters that wait for `logger` to read them. Beyond this limit, new lines are dropped. */
   syslogUnreadMax: 256 * 1024,
   /** Maximum number of lines that are queued while `logger` restarts. The oldest are dropped first. */
   syslogWaitingMax: 512,
-  /** Delay before `logger` is restarted, doubled each time. */
+  /** Initial delay before `logger` is restarted. The delay doubles with each failure. */
   syslogRestartMsMin: 1000,
   syslogRestartMsMax: 30_000,
   /** How long a stopping agent waits for `logger` to send the last lines. */
@@ -135,7 +132,7 @@ export class Syslog {
       detached: true, // Otherwise Ctrl-C would kill `logger` before the agent's last lines.
     });
     const started = once(child, 'spawn');
-    // Ignore write errors: the `exit` event handles a dead `logger`. If the spawn failed, the pipe may not exist.
+    // Ignore write errors, because the `exit` event reports a dead `logger`. Without a pid, there may be no pipe.
     if (child.pid !== undefined) child.stdin.on('error', () => undefined);
     await started;
     child.unref();
@@ -181,12 +178,12 @@ export class Syslog {
     this.#process = undefined;
     if (this.#isClosed) return;
     const { syslogRestartMsMin: firstMs, syslogRestartMsMax: maxMs } = syslogLimits;
-    // If `logger` had run for a while, this is a new problem, and the back-off starts again.
+    // If `logger` ran for a while before it failed, count this as a new problem and reset the back-off.
     this.#failures = performance.now() - this.#startedAt > maxMs ? 1 : this.#failures + 1;
     if (this.#failures === 1) {
       this.#complain(`'${this.#command[0]}' has ended: syslog gets lines when it runs again`);
     }
-    // A failed start is handled like an exit, and followed by another restart.
+    // Treat a failed start like an exit, which schedules another restart.
     const restart = (): void => void this.start().catch(() => this.#ended());
     this.#restart = setTimeout(restart, backOffMs(this.#failures, { firstMs, maxMs })).unref();
   }

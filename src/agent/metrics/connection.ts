@@ -14,15 +14,14 @@ export interface MetricAddress {
   readonly port: number;
 }
 
-/** An open connection to a server. */
 export interface MetricConnection {
-  /** Never blocks: lines beyond the limit are dropped. */
+  /** Sends lines without blocking. Drops them if too much data is still unsent. */
   send(lines: readonly string[]): void;
   /** Waits at most `closeMs` for unsent lines, and closes the connection. Never rejects. */
   close(): Promise<void>;
 }
 
-/** Opens a connection, or rejects. `failed` is called if the connection breaks later. */
+/** Opens a connection, and rejects if that fails. `failed` is called if the connection breaks later. */
 export type OpenConnection = (
   address: MetricAddress,
   failed: (error: Error) => void,
@@ -68,7 +67,7 @@ export const openStatsite: OpenConnection = async ({ host, port }, failed) => {
     reason = error;
   });
   socket.once('close', () => failed(reason));
-  // Input is discarded. Without reading it, the end of the connection would not be noticed.
+  // Read and discard incoming data. A socket that is not read would not notice that the server closed it.
   socket.resume();
   return {
     send: (lines) => {
@@ -83,7 +82,7 @@ export const openStatsite: OpenConnection = async ({ host, port }, failed) => {
   };
 };
 
-/** Puts as many lines into each packet as fit. A longer line gets a packet of its own. */
+/** Packs as many lines as possible into each packet. A line that exceeds the packet size is sent alone. */
 function packetsOf(lines: readonly string[]): readonly string[] {
   const packets: string[] = [];
   let packet = '';

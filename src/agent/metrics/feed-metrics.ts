@@ -12,10 +12,7 @@ import { pollStats } from './poll-stats.ts';
 export const feedTimes = {
   /** Interval for reading the node's counters if metrics are sent to a server. */
   pollMs: 2_000,
-  /**
-   * Interval for reading the counters if there is no metrics server. It is longer, because each reading wakes both
-   * threads.
-   */
+  /** Interval for reading the counters without a metrics server. It is longer, because each read wakes both threads. */
   restfulPollMs: metricTimes.intervalMs,
   /** A failed member that comes back within this time counts as flapping, as in Serf. */
   flapMs: 60_000,
@@ -23,7 +20,7 @@ export const feedTimes = {
 
 type Fed = Pick<FolkmootNode, 'members' | 'member$' | 'event$' | 'query$' | 'stats' | 'closed'>;
 
-/** Runs until the node is shut down, or the subscription ends. */
+/** Reports the node's metrics until the node shuts down or the caller unsubscribes. */
 export function feedMetrics(node: Fed, metrics: Metrics): Subscription {
   const feeding = new Subscription();
   feeding.add(feedMembers(node, metrics));
@@ -43,7 +40,7 @@ function countNamed(metrics: Metrics, what: string, name: string): void {
 }
 
 function feedMembers(node: Fed, metrics: Metrics): Subscription {
-  /** The time at which each currently failed member failed. */
+  /** For each member whose status is `failed`, the time at which it failed. */
   const failedAt = new Map<string, number>();
   for (const { status } of node.members.values()) {
     if (status === 'alive') metrics.count('serf.member.join');
@@ -86,7 +83,7 @@ function countMember(
   }
 }
 
-/** Reports the pauses of the garbage collector in this thread, under the names of Go's metrics. */
+/** Reports the garbage collector's pauses in this thread, under the metric names that the Go runtime has in Serf. */
 function feedPauses(metrics: Metrics): () => void {
   const nanoseconds = 1e6;
   const totals = { runs: 0, pauseNs: 0 };

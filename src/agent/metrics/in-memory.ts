@@ -1,4 +1,4 @@
-/** Keeps the metrics of the last minute for a dump, aggregated in intervals of ten seconds. */
+/** Keeps the last minute of metrics in memory, so that they can be printed. Aggregates them per ten seconds. */
 
 import type { MetricKind } from './metric-line.ts';
 import { metricLimits, metricTimes } from './metric-limits.ts';
@@ -24,10 +24,10 @@ export type FullName = (kind: MetricKind, name: string) => string;
 export class InMemory {
   readonly #now: () => number;
   readonly #fullName: FullName;
-  /** Oldest first. */
+  /** The stored intervals, oldest first. */
   readonly #intervals: Interval[] = [];
 
-  /** `fullName` is called only for a dump, because building strings costs more than counting. */
+  /** `fullName` is called only by {@link dump}, because building a name for every recorded value would be slow. */
   constructor(now: () => number, fullName: FullName = (_, name) => name) {
     this.#now = now;
     this.#fullName = fullName;
@@ -62,7 +62,7 @@ export class InMemory {
 
   #current(now: number): Interval {
     const latest = this.#intervals.at(-1);
-    // If the clock was set back, the latest interval continues.
+    // If the system clock was set back, keep using the latest interval.
     if (latest !== undefined && now < latest.startedAt + metricTimes.intervalMs) return latest;
     const startedAt = now - (now % metricTimes.intervalMs);
     const values = { count: new Map(), sample: new Map(), gauge: new Map() };
@@ -110,7 +110,7 @@ function aggregateText(one: Aggregate): string {
 
 function deviationOf({ count, sum, sumOfSquares }: Aggregate): number {
   if (count < 2) return 0;
-  // For equal values, rounding may make this slightly negative.
+  // If all samples are equal, rounding errors may make the difference slightly negative.
   const spread = Math.max(0, count * sumOfSquares - sum * sum);
   return Math.sqrt(spread / (count * (count - 1)));
 }

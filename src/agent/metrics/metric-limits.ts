@@ -5,11 +5,11 @@ export const metricLimits = {
   linesWaitingMax: 4096,
   /** Maximum size of a packet to statsd. */
   packetBytesMax: 1400,
-  /** Maximum number of bytes that statsite has not read yet. Beyond this, new lines are dropped. */
+  /** Maximum number of bytes that wait for statsite to read them. Beyond this limit, new lines are dropped. */
   statsiteUnsentBytesMax: 1024 * 1024,
-  /** Maximum number of metric names in one interval. Names include event names, which any member can choose. */
+  /** Maximum number of metric names per interval. It is needed because names include arbitrary user event names. */
   metricNamesMax: 4096,
-  /** Maximum number of intervals that are kept for a dump. */
+  /** Maximum number of intervals that are kept in memory for printing. */
   intervalsMax: 6,
 } as const;
 
@@ -17,9 +17,9 @@ export const metricTimes = {
   intervalMs: 10_000,
   /** How long lines are gathered before they are sent together. */
   flushMs: 100,
-  /** Delay before reconnecting to a sink. */
+  /** Delay before reconnecting to a metrics server. */
   retryMs: 5_000,
-  /** If a connection has worked for this long, its next failure is logged again. */
+  /** A repeated connection failure is logged only if the connection had worked for at least this long. */
   complainAgainMs: 60_000,
   /** Timeouts for connecting, and for sending the last lines at shutdown. */
   connectMs: 5_000,

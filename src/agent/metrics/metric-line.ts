@@ -10,8 +10,8 @@ export function metricLine(kind: MetricKind, name: string, value: number): strin
 }
 
 /**
- * Replaces spaces and colons with `_`, as Serf does. Also replaces `|` and control characters, which can come from a
- * script's text in `agent.invoke.…` and would break the line.
+ * Replaces spaces and colons with `_`, as Serf does. Also replaces `|` and control characters, because they would
+ * corrupt the line. They can occur in `agent.invoke.…`, which contains the text of a script.
  */
 function cleanName(name: string): string {
   // oxlint-disable-next-line no-control-regex -- Control characters are what is looked for.

@@ -27,9 +27,9 @@ export class MetricSink {
     this.#opened = this.#open();
   }
 
-  /** Never blocks; lines beyond the limit are dropped. */
+  /** Queues a line without blocking. Drops the line if the queue is full. */
   push(line: string): void {
-    // Lines are dropped while there is no server, because they would be outdated once there is one.
+    // Drop lines while the server is unreachable, because they would be outdated by the time it is back.
     if (this.#retry !== undefined || this.#lines.length >= metricLimits.linesWaitingMax) return;
     this.#lines.push(line);
   }
@@ -75,7 +75,7 @@ export class MetricSink {
     // `close` never rejects.
     if (connection !== undefined && !this.#isClosed) void connection.close();
     if (this.#isClosed) return;
-    // With UDP, every reconnect seems to work until a packet is sent. Do not log each of these failures.
+    // With UDP, every reconnect seems to succeed, and then fails at the first packet. So do not log every failure.
     const isNew = performance.now() - this.#openedAt > metricTimes.complainAgainMs;
     if (isNew || !this.#hasComplained) this.#options.complain(error);
     this.#hasComplained = true;

@@ -1,4 +1,4 @@
-/** The metrics of an agent. They have Serf's names, and go to the servers that Serf's agent supports. */
+/** Creates an agent's metrics. They have the same names as in Serf, and go to statsd or statsite. */
 
 import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -11,11 +11,11 @@ import type { MetricKind } from './metric-line.ts';
 import { metricLine } from './metric-line.ts';
 import { MetricSink } from './metric-sink.ts';
 
-/** The prefix of every metric name. It is Serf's, so that existing dashboards keep working. */
+/** The prefix of every metric name. It is the same as in Serf, so that existing dashboards keep working. */
 const prefix = 'serf-agent';
 
 /**
- * Does not wait for the servers. Metrics are lost until there is a connection.
+ * Returns without waiting for the servers. Metrics recorded before a connection is open are lost.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid address.
  */

@@ -19,7 +19,7 @@ export function pollStats(node: Polled, metrics: Metrics, everyMs: number): () =
   return () => clearInterval(timer);
 }
 
-/** Counters that only rise. The increase is reported. */
+/** The counters whose values only rise. The metric is the increase since the last reading. */
 const counters: Readonly<Record<string, (stats: NodeStats) => number>> = {
   'memberlist.udp.sent': ({ bytesSent, measures }) => bytesSent - measures.streamBytesSent,
   'memberlist.udp.received': ({ bytesReceived, measures }) =>
@@ -40,7 +40,7 @@ const counters: Readonly<Record<string, (stats: NodeStats) => number>> = {
   'serf.coordinate.zero-rtt': ({ measures }) => measures.zeroRoundTrips,
 };
 
-/** Series of samples. Each sample is reported once. */
+/** The metrics that are series of samples. Each sample is reported once. */
 const samplers: Readonly<Record<string, (stats: NodeStats) => Samples | undefined>> = {
   'memberlist.probeNode': ({ measures }) => measures.probeMs,
   'memberlist.gossip': ({ measures }) => measures.gossipMs,
@@ -79,13 +79,13 @@ class Poll {
   run(): void {
     this.#process();
     this.#members();
-    // If the previous answer has not arrived yet, this reading is skipped.
+    // Skip this reading if the previous `stats()` call has not finished yet.
     if (this.#isRunning) return;
     this.#isRunning = true;
     this.#node
       .stats()
       .then((stats) => this.#report(stats))
-      // The node is shutting down.
+      // `stats()` rejects while the node is shutting down.
       .catch(() => undefined)
       .finally(() => {
         this.#isRunning = false;
@@ -97,7 +97,7 @@ class Poll {
     try {
       this.#metrics.gauge('runtime.sys_bytes', process.memoryUsage.rss());
     } catch {
-      // The value is read from a file, which fails while clients use up all file descriptors.
+      // `rss()` reads a file, so it fails when the process has no free file descriptors.
     }
   }
 
