@@ -1,4 +1,4 @@
-/** Creates checks, and holds what they share: concurrency limits, calls to the main thread, and its delay monitor. */
+/** Creates checks, and holds what they share: concurrency limits, main-thread calls and the event-loop monitor. */
 
 import { checkRetryMs } from '../machines/check-machine.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -16,10 +16,10 @@ import { RunningCheck } from './running-check.ts';
 import type { TimerFunctions } from './running-check.ts';
 import { checksRunningMax, Semaphore } from './semaphore.ts';
 
-/** Maximum number of quick retries of a check that has never passed. They last about two minutes. */
+/** Maximum number of quick retries for a check that has never passed. Together they take about two minutes. */
 export const checkStartRunsMax = 480;
 
-/** Maximum number of quick retries per second for all checks together, because they run in the engine's thread. */
+/** Maximum number of quick retries per second, over all checks. It limits the load on the engine's thread. */
 export const checkRetriesPerSecondMax = 100;
 
 export interface CheckHostOptions {
@@ -42,7 +42,7 @@ export interface CheckContext {
   readonly expired: (check: string, criticalForMs: number) => void;
 }
 
-/** How to run a check, and what to clean up when it is stopped. */
+/** The functions that run a check, and that clean up when the check is stopped. */
 interface Runner {
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
   readonly slots?: Semaphore;
@@ -53,7 +53,7 @@ export class CheckHost {
   readonly #options: CheckHostOptions;
   readonly #slots = new Semaphore(checksRunningMax);
   readonly #scriptSlots = new Semaphore(checksRunningMax);
-  /** Function checks have separate slots, so that a blocked main thread does not delay other checks. */
+  /** Function checks have their own concurrency limit, so that a blocked main thread does not delay other checks. */
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
@@ -98,7 +98,7 @@ export class CheckHost {
     });
   }
 
-  /** Returns the delay until the next quick retry. Reserves that time, unless the regular interval ends sooner. */
+  /** Returns the delay until the next quick retry. Reserves that time slot if it comes before the next regular run. */
   #retryMs({ intervalMs }: CheckSpec): number {
     const now = this.#options.now();
     const delayMs = Math.max(checkRetryMs, this.#retryAt - now);

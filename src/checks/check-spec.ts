@@ -7,21 +7,21 @@ export const checkTimeMsMax = 100 * 365 * 24 * 3_600_000;
 
 /** Settings common to all kinds of checks. */
 export interface CheckTiming {
-  /** The time from the start of one run to the start of the next. */
+  /** The time between the starts of two consecutive runs. */
   readonly intervalMs: number;
-  /** A run that takes longer is aborted and counts as critical. */
+  /** Maximum duration of a run. A run that takes longer is aborted and counts as critical. */
   readonly timeoutMs: number;
-  /** The fraction of the interval, 0 … 1, by which each run is shifted at random. */
+  /** How far each run is shifted at random, as a fraction of the interval from 0 to 1. */
   readonly jitter: number;
-  /** Successful runs in a row after which a critical check recovers. */
+  /** The number of consecutive successful runs after which a critical check recovers. */
   readonly rise: number;
-  /** Failed runs in a row after which a check becomes critical. */
+  /** The number of consecutive failed runs after which a check becomes critical. */
   readonly fall: number;
-  /** Failed runs in a row after which a passing check warns, until `fall` is reached; absent: never. */
+  /** The number of consecutive failed runs after which a passing check becomes `warning`. Default: never. */
   readonly fallToWarning?: number;
-  /** The status until the first run has ended. The result of that run counts immediately. */
+  /** The status until the first run has ended. The first result applies at once, regardless of `rise` and `fall`. */
   readonly initialStatus: CheckStatus;
-  /** The service is deregistered once this check has been critical for so long; `undefined`: never. */
+  /** Deregister the service once this check has been critical for this long. If `undefined`, never deregister. */
   readonly deregisterCriticalAfterMs: number | undefined;
 }
 
@@ -35,12 +35,9 @@ export interface CheckTls {
   readonly skipVerify?: boolean;
 }
 
-/** What a check does, by kind. */
+/** What a check does when it runs. There is one variant for each kind of check. */
 export type CheckProbe =
-  /**
-   * Passes for 2xx, warns for 429, and is critical otherwise (Consul's rule), unless `statuses` lists the
-   * passing codes.
-   */
+  /** Sends an HTTP request. By default, as in Consul, 2xx is passing, 429 is a warning, and the rest is critical. */
   | {
       readonly kind: 'http';
       readonly url: string;
@@ -48,18 +45,18 @@ export type CheckProbe =
       readonly headers: Readonly<Record<string, string>>;
       /** The body of the request. */
       readonly body?: string;
-      /** The status codes that pass. If empty, 2xx passes and 429 warns. */
+      /** The status codes that count as passing. If the list is empty, 2xx is passing and 429 is a warning. */
       readonly statuses: readonly number[];
-      /** A regular expression (RE2) that must match within the first `checkBodyBytesMax` of the body. */
+      /** A regular expression (RE2) that must match within the first `checkBodyBytesMax` bytes of the body. */
       readonly match?: string;
-      /** HTTP/2 without TLS. */
+      /** Whether to use HTTP/2 without TLS. */
       readonly http2?: boolean;
-      /** Whether redirects are followed. Otherwise they are judged like any other response. */
+      /** Whether to follow redirects. If not, a redirect is judged by its status code, like any other response. */
       readonly redirects?: boolean;
       readonly tls?: CheckTls;
     }
   | { readonly kind: 'tcp'; readonly host: string; readonly port: number; readonly tls?: CheckTls }
-  /** Calls `grpc.health.v1.Health/Check`; SERVING passes. */
+  /** Calls `grpc.health.v1.Health/Check`. The check passes if the answer is `SERVING`. */
   | {
       readonly kind: 'grpc';
       readonly host: string;
@@ -68,7 +65,7 @@ export type CheckProbe =
       readonly service: string;
       readonly tls?: CheckTls;
     }
-  /** Runs a command without a shell. Exit code 0 passes, 1 warns, others are critical (as in Nagios and Consul). */
+  /** Runs a command without a shell. As in Consul, exit code 0 is passing, 1 is a warning, and the rest is critical. */
   | {
       readonly kind: 'script';
       readonly command: readonly string[];
@@ -77,47 +74,47 @@ export type CheckProbe =
     }
   /** Becomes critical if the service does not report within `ttlMs`. */
   | { readonly kind: 'ttl'; readonly ttlMs: number }
-  /** Copies the status of another service or node. Empty `service` means the node; empty `node` means this node. */
+  /** Copies the status of a service or node. An empty `service` selects the node. An empty `node` selects this node. */
   | { readonly kind: 'alias'; readonly service: string; readonly node: string }
-  /** Calls a function on the main thread, requested through `runCheck`. */
+  /** Calls a function on the main thread. The call is requested through `runCheck`. */
   | { readonly kind: 'function' }
   /** Checks the delay of the main thread's event loop. */
   | { readonly kind: 'event-loop'; readonly warningMs: number; readonly criticalMs: number };
 
 export interface CheckSpec extends CheckTiming {
-  /** Unique among the checks of one service instance. */
+  /** The check's name, which is unique among the checks of one service instance. */
   readonly name: string;
-  /** Unique among the checks of the node. Defaults to the name. */
+  /** The check's id, which is unique among all checks on the node. Defaults to the name. */
   readonly id?: string;
   readonly title?: string;
   readonly notes?: string;
-  /** How many bytes of the output are kept. Defaults to the maximum. */
+  /** Maximum number of bytes of output to keep. Defaults to `checkOutputBytesMax`. */
   readonly outputBytesMax?: number;
   readonly probe: CheckProbe;
 }
 
-/** What a check shows until its first result, in place of its initial status. */
+/** The status and output that a check has until its first result. They override its `initialStatus`. */
 export interface CheckStart {
   readonly name: string;
-  /** If absent, the check keeps the current status and output of the check with this name. */
+  /** If absent, the new check takes over the status and output of the existing check with the same name. */
   readonly status?: CheckStatus;
   readonly output?: string;
   /** The time that a TTL check has for its first report. Defaults to the whole TTL. */
   readonly ttlLeftMs?: number;
 }
 
-/** The mode of an instance, and the reasons for a maintenance. */
+/** The mode of an instance, and the reasons why the instance or its node is in maintenance. */
 export type ModeState = Pick<ServiceRecord, 'mode' | 'maintenanceReason' | 'nodeMaintenanceReason'>;
 
 /** A service instance to register. */
 export interface RegistrationSpec {
   readonly record: Omit<ServiceRecord, 'checks'>;
   readonly checks: readonly CheckSpec[];
-  /** Maximum size of the encoded record, whatever the statuses of its checks are. */
+  /** Maximum size of the encoded record. It applies to every combination of check statuses. */
   readonly recordBytesMax?: number;
-  /** The last statuses of its checks, to continue from after a restart of the engine's thread. */
+  /** The last known statuses of the checks. After the engine's thread restarts, the checks continue from these. */
   readonly resumed?: readonly CheckSummary[];
-  /** Checks that restart even if they have not changed, for example to restart a TTL. */
+  /** The checks to restart even if their definition is unchanged, for example to reset a TTL timer. */
   readonly starts?: readonly CheckStart[];
 }
 

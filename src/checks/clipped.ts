@@ -1,4 +1,4 @@
-/** Truncates the outputs of checks to the size that is stored. */
+/** Truncates the output of a check to the maximum stored size. */
 
 import { Buffer } from 'node:buffer';
 
@@ -14,7 +14,7 @@ const { checkOutputBytesMax } = limits;
  */
 export function clipped(output: string, bytesMax: number = checkOutputBytesMax): string {
   const text = withoutCredentials(output);
-  // A UTF-16 unit takes at most three bytes, so a short text fits without counting.
+  // A UTF-16 unit needs at most three bytes in UTF-8, so a short text fits without counting its bytes.
   if (text.length * 3 <= bytesMax) return text;
   const bytes = Buffer.from(text);
   if (bytes.length <= bytesMax) return text;
@@ -41,7 +41,7 @@ export class Tail {
   }
 }
 
-/** Whether a byte of UTF-8 continues the previous character. */
+/** Whether this is a UTF-8 continuation byte, rather than the first byte of a character. */
 function isContinuation(byte: number | undefined): boolean {
   return byte !== undefined && (byte & 0xc0) === 0x80;
 }

@@ -10,7 +10,7 @@ const frameBytes = 5;
 
 const wireTypes = { varint: 0, fixed64: 1, delimited: 2, fixed32: 5 } as const;
 
-/** The statuses by their encoded number. */
+/** The status names, indexed by their number in the protobuf message. */
 const servingStatuses = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'] as const;
 
 export type ServingStatus = (typeof servingStatuses)[number];
@@ -18,7 +18,7 @@ export type ServingStatus = (typeof servingStatuses)[number];
 /** Encodes `HealthCheckRequest { string service = 1; }`. */
 export function encodeHealthRequest(service: string): Buffer {
   const name = Buffer.from(service);
-  // A field with its default value is omitted.
+  // Protobuf omits a field that has its default value.
   const message =
     name.length === 0
       ? Buffer.alloc(0)

@@ -16,13 +16,13 @@ import { critical } from './outcome.ts';
 import { tlsOptions } from './tls-options.ts';
 import { unescaped } from './unescaped.ts';
 
-/** The largest response to read; the expected message has a few bytes. */
+/** Maximum size of a response. The expected message has only a few bytes. */
 export const grpcResponseBytesMax = 1024;
 
 type Headers = IncomingHttpHeaders & IncomingHttpStatusHeader;
 type GrpcProbe = Extract<CheckProbe, { kind: 'grpc' }>;
 
-/** A response: its headers merged with its trailers, and the framed message. */
+/** A gRPC response. It holds the headers and trailers in one object, and the message with its frame header. */
 interface Answer {
   readonly headers: Headers;
   readonly body: Buffer;

@@ -1,9 +1,9 @@
-/** Node.js's timers as a `Clock` for checks; they do not keep the process alive. */
+/** Implements `Clock` for checks with Node.js timers. These timers do not keep the process alive. */
 
 import { timerMsMax } from '../model/timer.ts';
 import type { TimerFunctions } from './running-check.ts';
 
-/** A chain of timers. A single timer of Node.js waits at most 24 days, but a TTL can be a year. */
+/** A timer made of several consecutive Node.js timers. One of those waits at most 24 days, but a TTL can be a year. */
 interface LongTimer {
   current?: NodeJS.Timeout;
 }

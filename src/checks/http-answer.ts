@@ -1,6 +1,6 @@
 /**
- * Parses the response to an HTTP check as leniently as `curl` does. Node.js's own parser is strict to prevent
- * response smuggling on reused connections; a check reads one response and closes its connection.
+ * Parses the response to an HTTP check as leniently as `curl` does. The parser of Node.js is strict, to prevent
+ * response smuggling on reused connections. A check has no such risk, because it never reuses a connection.
  */
 
 import { Buffer } from 'node:buffer';
@@ -10,27 +10,27 @@ import type { CheckStatus } from '../model/service.ts';
 /** Maximum number of bytes of a response body to read and search. The check does not wait for more. */
 export const checkBodyBytesMax = 64 * 1024;
 
-/** The largest size of a response's status lines and headers together; curl has the same limit. */
+/** Maximum total size of a response's status lines and headers. curl has the same limit. */
 export const checkHeadBytesMax = 300 * 1024;
 
 export interface HttpAnswer {
   readonly status: number;
-  /** The text after the status code, which many servers omit. */
+  /** The reason phrase after the status code, such as `OK`. Many servers omit it. */
   readonly reason: string;
   /** The raw `Location` header. */
   readonly location?: string | undefined;
-  /** The start of the body. It may exceed {@link checkBodyBytesMax} by the rest of the last chunk. */
+  /** The start of the body. It may be longer than {@link checkBodyBytesMax}, because the last chunk is kept whole. */
   readonly body: Buffer;
 }
 
-/** Converts a status code by Consul's rule, unless the check defines its own passing codes. */
+/** Converts an HTTP status code to a check status. Uses Consul's rule if `passing` is empty. */
 export function statusOf(code: number, passing: readonly number[]): CheckStatus {
   if (passing.length > 0) return passing.includes(code) ? 'passing' : 'critical';
   if (code >= 200 && code < 300) return 'passing';
   return code === 429 ? 'warning' : 'critical';
 }
 
-/** The next part to parse. All parts except `data` consist of lines. */
+/** The part of the response that the parser expects next. Every part except `data` consists of lines. */
 type Part = 'status' | 'headers' | 'chunk-size' | 'data' | 'chunk-end' | 'nothing';
 
 export class AnswerReader {
@@ -39,10 +39,10 @@ export class AnswerReader {
   #status = 0;
   #reason = '';
   #location: string | undefined;
-  /** The value of `content-length`, which is used unless the response is chunked. */
+  /** The value of the `content-length` header. It is ignored if the response is chunked. */
   #length: number | undefined;
   #isChunked = false;
-  /** The remaining bytes of the body, or of the current chunk. */
+  /** The number of bytes still expected in the body, or in the current chunk. */
   #left = Number.POSITIVE_INFINITY;
   readonly #body: Buffer[] = [];
   #bodyBytes = 0;
@@ -55,7 +55,7 @@ export class AnswerReader {
     this.#hasBody = method !== 'HEAD';
   }
 
-  /** Whether the part of the response that the check uses is complete. */
+  /** Whether the check has received as much of the response as it needs. */
   get isComplete(): boolean {
     return this.#part === 'nothing' || this.#bodyBytes >= checkBodyBytesMax;
   }
@@ -65,7 +65,7 @@ export class AnswerReader {
     return this.#part !== 'status' && this.#part !== 'headers';
   }
 
-  /** Parses more of the response. Throws if it is not HTTP. */
+  /** Parses the next piece of the response. Throws if the data is not HTTP. */
   push(piece: Buffer): void {
     let at = 0;
     while (at < piece.length && !this.isComplete) {
@@ -136,7 +136,7 @@ export class AnswerReader {
   }
 
   #beginBody(): void {
-    // A server may send interim responses such as 100 or 103 first. After 101 the protocol is no longer HTTP.
+    // Skip interim responses such as 100 or 103. Status 101 is final, because what follows it is not HTTP.
     if (this.#status < 200 && this.#status !== 101) {
       this.#part = 'status';
       return;

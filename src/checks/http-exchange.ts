@@ -17,7 +17,7 @@ import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-/** How long a check without `match` waits for the rest of the body. */
+/** Maximum time to wait for the rest of the body, if the check has no `match` expression. */
 const checkBodyWaitMs = 100;
 
 /**
@@ -62,7 +62,7 @@ function secured(socket: TLSSocket): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.once('secureConnect', resolve);
     socket.once('error', reject);
-    // Has no effect once the promise is settled.
+    // If the promise is already settled, this rejection has no effect.
     socket.once('close', () => reject(new Error('closed before it was open')));
   });
 }
@@ -95,7 +95,7 @@ function overHttp1(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-/** Uses HTTP/2, for servers that prefer it or support nothing else. */
+/** Sends the request over HTTP/2, for servers that prefer or require it. */
 function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnswer> {
   return new Promise((resolve, reject) => {
     const session = connectByHttp2(url, { createConnection: () => socket });
@@ -138,7 +138,7 @@ function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-/** Stops waiting for a body that does not end, unless `match` may still be found in the rest of it. */
+/** Stops waiting for an endless body as soon as the rest of the body cannot change the check's result. */
 function cutShort(
   socket: Socket,
   { match, statuses }: HttpProbe,

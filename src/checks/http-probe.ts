@@ -1,4 +1,4 @@
-/** Runs HTTP checks: one request on its own connection, judged by the status and the start of the body. */
+/** Runs HTTP checks. Each run sends one request on a new connection, and judges the status and the body's start. */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { compileMatch } from './body-match.ts';

@@ -13,7 +13,7 @@ const redirectsMax = 10;
 const changingMethod = new Set([301, 302, 303]);
 const keepingMethod = new Set([307, 308]);
 
-/** Headers that must not be sent to another host. */
+/** Headers that are removed when a redirect leads to another host. */
 const ofOneHost = new Set(['authorization', 'cookie', 'host']);
 
 /** Sends the request, and follows its redirects. Rejects as {@link exchange} does. */

@@ -1,10 +1,10 @@
-/** Runs steps with the same key one after the other, and those with different keys side by side. */
+/** Runs asynchronous steps one after another if they have the same key, and concurrently otherwise. */
 
 export class InOrder {
-  /** For each key, a promise that resolves when its last step has ended. */
+  /** For each key, a promise that resolves when the last step queued for that key has ended. */
   readonly #tails = new Map<string, Promise<void>>();
 
-  /** Runs the step at once if no other step of this key is under way. */
+  /** Queues the step. It starts at once if no other step with this key is running. */
   run<T>(key: string, step: () => Promise<T>): Promise<T> {
     const before = this.#tails.get(key);
     const result = before === undefined ? step() : before.then(step);

@@ -1,11 +1,11 @@
-/** Resolves the host name of a check. A hanging DNS server delays no other check, and the timeout aborts the wait. */
+/** Resolves a check's host name. The check's timeout aborts the look-up, and slow DNS delays no other check. */
 
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
 
 import { openResolver } from '../seeds/name-resolver.ts';
 
-/** The `lookup` option for the connection of one run. */
+/** Returns the `lookup` option for the connection that one run of a check opens. */
 export function lookUpUntil(signal: AbortSignal): LookupFunction {
   return (host, { all }, callback) => {
     const failed = (error: Error): void => callback(error, []);

@@ -1,14 +1,14 @@
 /**
- * Measures the delay of the main thread's event loop in shared memory, so that other threads can read it even
- * while the main thread is blocked.
+ * Measures the delay of the main thread's event loop. The result is kept in shared memory, so that other threads can
+ * read it even while the main thread is blocked.
  */
 
 /** The interval at which the main thread writes to the shared memory. */
 export const mainBeatIntervalMs = 100;
 
-/** Index of the cell that holds when the main thread last ran, in nanoseconds of `process.hrtime`. */
+/** Index of the cell with the time of the main thread's last heartbeat, in nanoseconds of `process.hrtime`. */
 const beatAt = 0;
-/** Index of the cell that holds the longest delay since a reader last reset it, in nanoseconds. */
+/** Index of the cell with the longest delay since a reader last reset the cell, in nanoseconds. */
 const worstLate = 1;
 
 const nsPerMs = 1_000_000n;
@@ -27,14 +27,14 @@ export class BeatWriter {
   beat(): void {
     const now = process.hrtime.bigint();
     const late = now - Atomics.load(this.#cells, beatAt) - BigInt(this.intervalMs) * nsPerMs;
-    // Only this thread increases the value. If a reader resets it in between, a delay is at worst reported
-    // twice.
+    // This is not atomic, but only this thread increases the value. If a reader resets the value between the load and
+    // the store, the worst case is that a delay is reported twice.
     if (late > Atomics.load(this.#cells, worstLate)) Atomics.store(this.#cells, worstLate, late);
     Atomics.store(this.#cells, beatAt, now);
   }
 }
 
-/** Writes a heartbeat from a timer until it is stopped. Does not keep the process alive. */
+/** Writes heartbeats on a timer until it is stopped. The timer does not keep the process alive. */
 export class MainBeat extends BeatWriter {
   readonly #timer: NodeJS.Timeout;
 
@@ -51,15 +51,12 @@ export class MainBeat extends BeatWriter {
 
 /** Lets one check read the delays of the main thread. */
 export interface BeatReader {
-  /**
-   * The longest delay since the last call, including one still in progress; `undefined` if the main thread is
-   * not monitored.
-   */
+  /** Returns the longest delay since the last call, including an ongoing delay; `undefined` if nothing is measured. */
   delayMs(): number | undefined;
   close(): void;
 }
 
-/** The reading side: distributes the measured delays to all readers. */
+/** Reads the heartbeats from the shared memory, and passes the measured delays to each {@link BeatReader}. */
 export class BeatWatch {
   readonly #now: () => bigint;
   readonly #worst = new Map<BeatReader, number>();
@@ -90,7 +87,7 @@ export class BeatWatch {
   #read(reader: BeatReader): number | undefined {
     const cells = this.#cells;
     if (cells === undefined) return undefined;
-    // Read the current delay first, so that a delay that ends between the two reads is seen at least once.
+    // Read the ongoing delay before the recorded one, so that a delay that ends between the two reads is not missed.
     const present = toMs(this.#now() - Atomics.load(cells, beatAt)) - this.#intervalMs;
     this.#collect();
     const worst = this.#worst.get(reader) ?? 0;

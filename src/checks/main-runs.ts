@@ -7,7 +7,7 @@ import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 export class MainRuns {
   readonly #post: (run: CheckRun) => void;
   readonly #unanswered = new Map<number, (outcome: CheckOutcome) => void>();
-  /** The result of each check's last run, which resolves when the main thread answers. */
+  /** For each check, the result of its last run. The promise resolves when the main thread answers. */
   readonly #last = new Map<string, Promise<CheckOutcome>>();
   #runs = 0;
 
@@ -15,12 +15,12 @@ export class MainRuns {
     this.#post = post;
   }
 
-  /** Resolves with the result, or with a critical one once the signal is aborted. Never rejects. */
+  /** Resolves with the check's result. If the signal is aborted first, the result is critical. Never rejects. */
   async run(what: Omit<CheckRun, 'run'>, signal: AbortSignal): Promise<CheckOutcome> {
     const key = JSON.stringify([what.id, what.check]);
     const earlier = this.#last.get(key);
     if (earlier !== undefined) {
-      // The previous run timed out and is still in progress. Starting a second one would not help.
+      // The previous run timed out but is still in progress. Wait for it, because a second run would not help.
       await untilAborted(earlier, signal);
       if (signal.aborted) return noAnswer;
     }

@@ -8,10 +8,10 @@ import { runHttpProbe } from './http-probe.ts';
 import { runScriptProbe } from './script-probe.ts';
 import { runTcpProbe } from './tcp-probe.ts';
 
-/** The checks that need nothing from the main thread: those that use the network or a child process. */
+/** The kinds of checks that do not need the main thread. They use the network or a child process. */
 export type FreeProbe = Extract<CheckProbe, { kind: KindFrom<'network' | 'process'> }>;
 
-/** Runs a check once, and never rejects. After an abort, the promise still resolves only when the run has ended. */
+/** Runs a check once. Never rejects. Even after an abort, it resolves only when the run has really ended. */
 export type RunProbe = (probe: FreeProbe, signal: AbortSignal) => Promise<CheckOutcome>;
 
 export const runProbe: RunProbe = (probe, signal) => {

@@ -48,12 +48,11 @@ export class Registered {
     return this.#checks.get(name);
   }
 
-  /** Starts the checks that are not running yet. */
   start(): void {
     for (const check of this.#checks.values()) check.start();
   }
 
-  /** Stops its checks, except those that `other` uses as well. Resolves when all their runs have ended. */
+  /** Stops this instance's checks, except those that it shares with `other`. Resolves when their runs have ended. */
   async stop(other?: Registered): Promise<void> {
     const own = [...this.#checks.values()].filter(
       (check) => other?.check(check.spec.name) !== check,

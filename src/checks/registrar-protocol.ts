@@ -1,4 +1,4 @@
-/** The messages between the main thread and the registrar in the engine's thread: plain data. */
+/** The messages between the main thread and the registrar, which manages services and checks in the worker thread. */
 
 import type { ErrorRecord } from '../model/error.ts';
 import type { CheckOutput, CheckStatus } from '../model/service.ts';
@@ -6,14 +6,14 @@ import type { ModeState, RegistrationSpec } from './check-spec.ts';
 
 export type RegistrarRequest =
   /**
-   * Registers an instance, or replaces the registration with the same id. Checks with an unchanged spec
-   * continue, and changed ones keep their status until their first result.
+   * Registers an instance, or replaces the registration with the same id. Unchanged checks keep running. A changed
+   * check keeps its old status until it has its first result.
    */
   | { readonly kind: 'register'; readonly registration: RegistrationSpec }
   /** With `awaitSpread`, the reply waits until the change has been gossiped. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)
-  /** The status that a service reports for its TTL check, or the status of an alias's target. */
+  /** Reports a status: from a service for its TTL check, or from the target of an alias check. */
   | {
       readonly kind: 'report';
       readonly id: string;
@@ -23,7 +23,7 @@ export type RegistrarRequest =
     }
   /** Asks for the latest outputs of the checks of a local instance. */
   | { readonly kind: 'outputs'; readonly id: string }
-  /** Passes the shared memory to which the main thread writes a heartbeat every `beatIntervalMs`. */
+  /** Passes the shared memory to the registrar. The main thread writes a heartbeat there every `beatIntervalMs`. */
   | {
       readonly kind: 'watch-main';
       readonly beat: SharedArrayBuffer;
@@ -36,7 +36,7 @@ export type RegistrarReply =
 
 /** A request to run a function check on the main thread. */
 export interface CheckRun {
-  /** The id of the run, which its result refers to. */
+  /** The id of this run. The result carries the same id. */
   readonly run: number;
   readonly id: string;
   readonly check: string;

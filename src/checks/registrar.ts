@@ -1,9 +1,10 @@
 /**
- * Manages the services of this node and their checks. It runs in the engine's thread, so a blocked main thread neither
- * delays checks nor hides their results. Only status changes are written to the catalogue.
+ * Manages the services of this node and their checks. The registrar runs in the engine's thread, so a blocked main
+ * thread neither delays checks nor hides their results. A result is written to the catalogue only if the status
+ * changes.
  *
- * A separate thread for checks would cost 10 to 17 MB more, for work that mostly waits. Reconsider that if checks
- * measurably delay the replies to probes.
+ * Checks have no thread of their own, because they mostly wait and a thread costs 10 to 17 MB. Reconsider this if
+ * checks measurably delay the replies to probes.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -38,7 +39,7 @@ import { verdictNote } from './verdict-note.ts';
 
 /** What the registrar needs from its host. */
 export interface RegistrarOptions {
-  /** Writes records of this node's services to the catalogue by the command `put-services`. Does not reject. */
+  /** Writes this node's service records to the catalogue with the `put-services` command. Never rejects. */
   put(
     services: readonly { readonly id: string; readonly body: Uint8Array | null }[],
     awaitSpread: boolean,
@@ -65,10 +66,10 @@ export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #host: CheckHost;
   readonly #registered = new Map<string, Registered>();
-  /** Registrations that are being replaced, until the catalogue has accepted the new ones. */
+  /** Old registrations that are being replaced. They stay here until the catalogue has accepted their replacements. */
   readonly #replaced = new Set<Registered>();
   readonly #order = new InOrder();
-  /** The worst status among the node's own checks, as published in the records of its services. */
+  /** The worst status among the node's own checks. It is published in the record of each service on this node. */
   #nodeHealth: CheckStatus = 'passing';
   /** Stopped checks whose last run has not ended yet, such as scripts that are being killed. */
   readonly #ending = new Set<Promise<void>>();
@@ -113,7 +114,7 @@ export class Registrar {
     this.#host.answered(result);
   }
 
-  /** The encoded latest outputs of an instance's checks; `null` if there is no such instance. */
+  /** Returns the latest outputs of an instance's checks, encoded. Returns `null` if there is no such instance. */
   outputs(id: string): Bytes | null {
     const registered = this.#registered.get(id);
     return registered === undefined ? null : encodeCheckOutputs(registered.outputs);
@@ -154,8 +155,8 @@ export class Registrar {
   }
 
   /**
-   * Creates a registration that takes over the unchanged checks of the previous one. A changed check keeps its status
-   * until its first result, so an update never makes a healthy service critical.
+   * Creates a registration that takes over the unchanged checks of the previous registration. A changed check keeps its
+   * status until its first result, so that an update never makes a healthy service critical.
    */
   #prepare(registration: RegistrationSpec, before: Registered | undefined): Registered {
     const { record, checks, resumed, starts } = registration;
@@ -199,11 +200,11 @@ export class Registrar {
       return;
     }
     this.#registered.set(id, before);
-    // The verdicts of its checks may have changed while the new record was being published.
+    // Publish the old record again, because its checks may have changed status during the failed replacement.
     this.#publish(before);
   }
 
-  /** Publishes a change that no request waits for. */
+  /** Publishes the instance's record in the background, without waiting for the result. */
   #publish(registered: Registered): void {
     void this.#announce(registered, false).then((result) => {
       if (result.ok || this.#isClosed) return;
@@ -217,7 +218,7 @@ export class Registrar {
     this.#registered.delete(id);
     if (registered !== undefined) this.#end(registered);
     if (registered?.isOfNode === true) this.#followNodeHealth();
-    // Deregister unknown ids as well: the engine may know them from before the restart of its thread.
+    // Deregister even an unknown id, because the engine may still know it from before the worker thread restarted.
     const result = await this.#options.put([{ id, body: null }], awaitSpread);
     return result.ok ? done : result;
   }
@@ -234,7 +235,7 @@ export class Registrar {
     return result;
   }
 
-  /** Takes the report of a TTL check or an alias. Replies once the resulting change is in the catalogue. */
+  /** Handles a status report for a TTL or alias check. Replies once the resulting change is in the catalogue. */
   async #report({ id, check, status, output }: RequestOf<'report'>): Promise<RegistrarReply> {
     const registered = this.#registered.get(id);
     if (registered === undefined) return unknown(id);
@@ -265,7 +266,7 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // Update the services first. They must show the new node health before a report to a node check is answered.
+    // Update the services first, so that they show the new node health before the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

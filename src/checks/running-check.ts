@@ -29,24 +29,24 @@ export interface RunningCheckOptions {
   readonly retryMs: () => number;
   /** Runs the check once; not used by a TTL check. A rejection counts as critical. */
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
-  /** The slots that it shares with other checks; `undefined` if it needs none. */
+  /** The concurrency limit that this check shares with other checks; `undefined` if it needs no limit. */
   readonly slots: Semaphore | undefined;
   readonly seed: number;
   readonly clock: TimerFunctions;
-  /** Epoch milliseconds. */
+  /** Returns the time in milliseconds since the Unix epoch. */
   readonly now: () => number;
   /** Called when the status has changed. */
   readonly changed: () => void;
   /** Called for the first status and for each change, with the result that caused it. */
   readonly judged: (outcome: CheckOutcome) => void;
-  /** Called when the check has been critical for too long, and has stopped. */
+  /** Called when the check has stopped because it was critical for too long. */
   readonly expired: (criticalForMs: number) => void;
-  /** Called when the check is stopped for good. */
+  /** Called when the check is stopped permanently. */
   readonly stopped: () => void;
 }
 
 export class RunningCheck {
-  /** All checks share one machine, because `provide` is slower than creating an actor. */
+  /** All checks share one XState machine, because `provide` is slower than creating an actor. */
   static readonly #machine = checkMachine.provide({
     actors: {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
@@ -63,7 +63,7 @@ export class RunningCheck {
   #results = 0;
   #ranAt: number | undefined;
   #tookMs = 0;
-  /** Releases the slot that this check holds. */
+  /** Releases the semaphore slot that this check holds. */
   #release: (() => void) | undefined;
   /** Resolves when the last run has completely ended. */
   #ended: Promise<unknown> = Promise.resolve();
@@ -118,7 +118,7 @@ export class RunningCheck {
     this.#actor.send({ type: 'report', ...outcome, output: clipped(outcome.output) });
   }
 
-  /** Stops the check and aborts the run in progress. Resolves when that has completely ended. Idempotent. */
+  /** Stops the check and aborts the run in progress. Resolves when that run has completely ended. Idempotent. */
   async stop(): Promise<void> {
     if (!this.#isStopped) this.#options.stopped();
     this.#isStopped = true;
@@ -137,8 +137,8 @@ export class RunningCheck {
   }
 
   /**
-   * Waits for the previous run to end, and rejects after the timeout. A check whose process cannot be killed therefore
-   * keeps failing.
+   * Waits for the previous run to end, and rejects if that takes longer than the timeout. So a check keeps failing as
+   * long as its previous process cannot be killed.
    */
   #endInTime(signal: AbortSignal): Promise<void> {
     const { clock, spec } = this.#options;
@@ -218,13 +218,13 @@ function inputOf({
   };
 }
 
-/** An alias gets reports like a TTL check, but its reports never expire. */
+/** Returns the TTL of a check that receives reports. An alias check also receives reports, but they never expire. */
 function ttlOf({ probe }: CheckSpec): number | undefined {
   if (probe.kind === 'ttl') return probe.ttlMs;
   return isFrom(probe, 'report') ? Infinity : undefined;
 }
 
 function own({ subject }: CheckRunInput): RunningCheck {
-  // Each actor gets its `RunningCheck` as the subject.
+  // The cast is safe, because each actor is created with its `RunningCheck` as `subject`.
   return subject as RunningCheck;
 }

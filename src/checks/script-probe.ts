@@ -19,7 +19,7 @@ import { critical } from './outcome.ts';
 /** The delay between SIGTERM and SIGKILL. */
 export const scriptKillMs = 1000;
 
-/** How long to wait, after the exit, for output that is still in the pipes. */
+/** Maximum time to wait, after the script has exited, for output that is still in the pipes. */
 export const scriptDrainMs = 100;
 
 type ScriptProbe = Extract<CheckProbe, { kind: 'script' }>;
@@ -58,8 +58,8 @@ export async function runScriptProbe(
 }
 
 /**
- * Waits for the error event, and explains the error. If no file descriptors are left, the child has no pipes
- * either.
+ * Waits for the `error` event of a child process that could not start, and explains the error. Such a child may have no
+ * pipes, for example if no file descriptors were left.
  */
 async function whyNotStarted(
   child: ChildProcess,
@@ -67,7 +67,7 @@ async function whyNotStarted(
 ): Promise<unknown> {
   const [error]: unknown[] = await once(child, 'error');
   if (errorCode(error) !== 'ENOENT') return error;
-  // `ENOENT` names the command, even when what is missing is the folder or the script's interpreter.
+  // `ENOENT` always names the command, even if the working directory or the script's interpreter is missing.
   if (cwd !== '' && !existsSync(cwd)) return new Error(`there is no folder ${cwd} (cwd)`);
   const fault = file.includes('/') ? scriptFault(resolvePath(cwd, file)) : undefined;
   return fault === undefined ? error : new Error(fault);
@@ -88,9 +88,9 @@ async function exitOf(child: ChildProcess, signal: AbortSignal): Promise<Exit> {
   signal.addEventListener('abort', abort, { once: true });
   try {
     const exit = await exited;
-    // Kill what the script has left behind. Otherwise such processes would accumulate with each run.
+    // Kill any processes that the script left running. Otherwise they would accumulate with each run.
     killGroup(child, 'SIGKILL');
-    // A process that has left the group may keep the pipes open for ever.
+    // Limit the wait, because a process that left the process group may keep the pipes open for ever.
     await within(scriptDrainMs, closed);
     return exit;
   } finally {
@@ -110,7 +110,7 @@ function statusOf(code: number | null): CheckOutcome['status'] {
 function unref(child: ChildProcess): void {
   child.unref();
   for (const stream of [child.stdout, child.stderr]) {
-    // A pipe is a socket, though its type does not say so.
+    // At run time a pipe is a `Socket`, although its TypeScript type does not say so.
     if (stream instanceof Socket) stream.unref();
   }
 }

@@ -1,12 +1,12 @@
-/** Limits how many checks start at once; the others wait in order of arrival. */
+/** Limits how many checks start at the same time. Further checks wait in order of arrival. */
 
-/** Maximum number of runs that start at once. Network, script and function checks each have this limit. */
+/** Maximum number of check runs that start at once. It applies separately to network, script and function checks. */
 export const checksRunningMax = 32;
 
-/** A run gives up its slot after this time, so that hanging checks do not delay others. */
+/** Maximum time that a run holds its slot. It then continues without one, so that hanging checks delay no others. */
 export const checkSlotMsMax = 20;
 
-/** Maximum number of checks that wait for a slot; further ones become critical immediately. */
+/** Maximum number of checks that wait for a slot. Any further check becomes critical immediately. */
 export const checksWaitingMax = 16_384;
 
 interface Waiter {
@@ -23,8 +23,8 @@ export class Semaphore {
   }
 
   /**
-   * Takes a slot. Resolves with a function that releases it (idempotent). Rejects with the signal's reason
-   * once that is aborted, or if too many checks are waiting already.
+   * Waits for a slot, and resolves with an idempotent function that releases the slot. Rejects if too many checks are
+   * already waiting. Rejects with the signal's reason if the signal is aborted.
    */
   async take(signal: AbortSignal): Promise<() => void> {
     signal.throwIfAborted();
@@ -57,7 +57,7 @@ export class Semaphore {
     });
   }
 
-  /** Passes the slot on to the check that has waited longest, or else frees it. */
+  /** Passes the slot to the check that has waited longest. If no check is waiting, frees the slot. */
   #release(): void {
     const [next] = this.#waiting;
     if (next === undefined) {

@@ -1,6 +1,6 @@
 /** Removes secrets from URLs that are shown in logs, outputs and errors. */
 
-/** Removes the user name, the password, and the values of query parameters, which are often tokens. */
+/** Removes the user name and the password. Also removes query values, because they often contain tokens. */
 export function shownUrl(text: string): string {
   // An invalid URL may still contain a password, so remove everything up to the last `@`.
   if (!URL.canParse(text)) return text.replace(/\/\/.*@/s, '//').replaceAll(/=[^&#]*/g, '=…');

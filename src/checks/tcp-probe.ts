@@ -1,4 +1,4 @@
-/** Runs TCP checks: the check passes if a connection can be opened and, with TLS, the certificate is valid. */
+/** Runs TCP checks. A check passes if it can connect. With TLS, the certificate must also be valid. */
 
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -41,7 +41,7 @@ function opened({ host, port, tls }: TcpProbe, signal: AbortSignal): Promise<voi
     socket.once('error', reject);
     socket.once('close', () => {
       signal.removeEventListener('abort', abort);
-      // Has no effect once the promise is settled.
+      // If the promise is already settled, this rejection has no effect.
       reject(new Error('closed before it was open'));
     });
   });

@@ -6,8 +6,8 @@ import type { ConnectionOptions } from 'node:tls';
 import type { CheckTls } from './check-spec.ts';
 
 /**
- * The options for a connection to `host`. The certificate must be valid for `host`, unless `tls` contains
- * another name.
+ * Returns the TLS options for a connection to `host`. The server's certificate must be valid for `tls.servername`, or
+ * for `host` if that is not set.
  */
 export function tlsOptions(tls: CheckTls | undefined, host: string): ConnectionOptions {
   const { ca, cert, key, servername, skipVerify = false } = tls ?? {};

@@ -1,6 +1,6 @@
 /** Decodes percent-encoded text. */
 
-/** Decodes a text; one that is encoded incorrectly is returned unchanged. */
+/** Decodes percent-encoded text. Returns the text unchanged if its encoding is invalid. */
 export function unescaped(text: string): string {
   try {
     return decodeURIComponent(text);

@@ -1,9 +1,9 @@
-/** Creates the log entry for a changed verdict of a health check. */
+/** Creates the log entry for a health check whose status has changed. */
 
 import type { Note } from '../core/output.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 
-/** The longest part of an output's first line to log. `outputs` returns the whole output. */
+/** Maximum length of the logged output. Only the first line is logged, but `outputs` returns the whole output. */
 export const loggedOutputLengthMax = 256;
 
 /** Identifies a check in a log entry. */

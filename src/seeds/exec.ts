@@ -1,4 +1,4 @@
-/** The seed source `exec=COMMAND`: the addresses that a shell command prints. */
+/** The seed source `exec=COMMAND`, which runs a shell command and uses the addresses that it prints. */
 
 import { spawn } from 'node:child_process';
 
@@ -7,7 +7,7 @@ import { killGroup, ownGroup } from '../system/process-group.ts';
 /** Maximum size of the command's output. That is enough for 40,000 addresses. */
 export const execOutputBytesMax = 1024 * 1024;
 
-/** How many of the last characters of standard error an error message shows. */
+/** Maximum number of characters from the end of standard error that an error message shows. */
 const errorCharactersMax = 300;
 
 /** Runs the command with `/bin/sh` (on Windows `cmd`), and resolves to the words of its output. */

@@ -1,4 +1,4 @@
-/** Lists pods at the Kubernetes API server, with the service account of the pod that this process runs in. */
+/** Lists pods through the Kubernetes API. Authenticates with the service account of this process's own pod. */
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { join } from 'node:path';
@@ -8,13 +8,13 @@ import { errorCode, errorMessage } from '../model/error-message.ts';
 import { readTextFile } from '../system/read-text.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
-/** Maximum number of pods in one page. Parsing a page blocks the main thread. */
+/** Maximum number of pods in one page. Pages are kept small, because parsing a page blocks the main thread. */
 const pagePodsMax = 250;
 
-/** Maximum number of pages in one list of pods. A longer list fails the look-up. */
+/** Maximum number of pages in one list of pods. If the list is longer, the look-up fails. */
 const pagesMax = 200;
 
-/** Maximum size of one page of pods. A larger page fails the look-up. */
+/** Maximum size of one page of pods. If a page is larger, the look-up fails. */
 const pageBytesMax = 64 * 1024 * 1024;
 
 /** The environment variables and files that the kubelet gives to every container. */
@@ -25,7 +25,7 @@ export interface PodEnvironment {
 }
 
 export interface PodQuery {
-  /** `undefined`: the namespace of this pod. */
+  /** The namespace to search. If `undefined`, the namespace of this pod is used. */
   readonly namespace: string | undefined;
   readonly labelSelector: string;
   readonly fieldSelector: string;
@@ -38,7 +38,7 @@ interface Access {
   readonly ca: string;
 }
 
-/** A `PodList`, or the `Status` that explains a refusal. */
+/** The body of an API response: a `PodList`, or a `Status` object that explains why the request was refused. */
 interface Body {
   readonly items?: readonly Pod[] | null;
   readonly metadata?: { readonly continue?: string };
@@ -49,18 +49,18 @@ export function ownPod(): PodEnvironment {
   return { variables: process.env, accountFolder: '/var/run/secrets/kubernetes.io/serviceaccount' };
 }
 
-/** Yields the pods that match, page by page. Errors name the cause and, where it is known, the remedy. */
+/** Yields the matching pods, page by page. An error message states the cause and, if known, how to fix it. */
 export async function* listPods(
   query: PodQuery,
   environment: PodEnvironment,
   signal: AbortSignal,
 ): AsyncGenerator<Pod> {
-  // The kubelet replaces the token before it expires, so every look-up reads it anew.
+  // Read the token again for every look-up, because the kubelet replaces it before it expires.
   const access = accessOf(environment);
   const namespace = query.namespace ?? accountFile(environment, 'namespace');
   // Loaded on demand, so that programs outside Kubernetes do not pay for loading TLS.
   const https = await import('node:https');
-  // A private agent lets all pages share one connection, and keeps the token away from any global proxy agent.
+  // A separate HTTPS agent reuses one connection for all pages, and keeps the token away from any global proxy.
   const agent = new https.Agent({ ca: access.ca, keepAlive: true });
   const headers = {
     Accept: 'application/json',

@@ -1,13 +1,13 @@
 /**
- * The disk interface of a snapshot. Its operations are few and small, so that tests can simulate a full,
- * broken or blocked disk.
+ * The disk operations that a snapshot needs. The interface is small, so that tests can simulate a full, broken or
+ * blocked disk.
  */
 
-/** An open file. Its path may refer to another file by now. */
+/** An open file. If the file was renamed or replaced after opening, its path refers to a different file. */
 export interface DiskFile {
   /** Reads at `position`, and returns the number of bytes read. Returns 0 only at the end of the file. */
   read(buffer: Uint8Array, position: number): Promise<number>;
-  /** Appends all bytes. After a failure, a part of them may have been written. */
+  /** Appends all bytes. If this fails, some of the bytes may already have been written. */
   append(bytes: Uint8Array): Promise<void>;
   /** Truncates the file to its first `bytes` bytes. */
   truncate(bytes: number): Promise<void>;
@@ -17,14 +17,14 @@ export interface DiskFile {
   close(): Promise<void>;
 }
 
-/** The identity of a file, which does not depend on its path, and its permissions. */
+/** A file's identity and permissions. The identity stays the same when the file is renamed. */
 export interface FileIdentity {
   readonly id: string;
   readonly mode: number;
 }
 
 export interface Disk {
-  /** Resolves `path` if it is a symbolic link. */
+  /** Returns the target of `path` if it is a symbolic link, and otherwise `path` itself. */
   resolve(path: string): Promise<string>;
   /** Opens a file for reading and appending, and creates it with `mode` if it does not exist. */
   open(path: string, mode: number): Promise<DiskFile>;

@@ -1,6 +1,6 @@
 /**
- * An append-only file of lines that can also be replaced atomically. A last line that was cut short ("torn") is removed
- * before the next append, so that it never becomes a complete line.
+ * An append-only file of lines, which can also be replaced atomically. A crash may leave an incomplete ("torn") last
+ * line. That line is removed before the next append, so that new data never turns it into a complete line.
  */
 
 import { errorCode } from '../model/error-message.ts';
@@ -8,17 +8,17 @@ import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 const chunkBytes = 64 * 1024;
 
-/** How a file ends. */
+/** Describes the end of a file, where the last line may be incomplete. */
 export interface FileEnd {
   /** The size of the file up to the end of its last complete line. */
   readonly wholeBytes: number;
-  /** The size of the torn line that a crash left at the end. That line is not replayed. */
+  /** The size of the incomplete last line that a crash left behind. That line is not replayed. */
   readonly tornBytes: number;
-  /** Whether the last line is complete but has no line break, as some editors save it. */
+  /** Whether the last line is complete but has no line break. Some editors save files that way. */
   readonly lacksLineBreak: boolean;
 }
 
-/** Methods reject when the disk fails; the file is then unchanged except for a torn last line. */
+/** Each method rejects if the disk fails. The file is then unchanged, except that its last line may be incomplete. */
 export class LogFile {
   readonly #disk: Disk;
   readonly #path: string;
@@ -68,7 +68,7 @@ export class LogFile {
     }
   }
 
-  /** Records how the file ends, after it has been read. */
+  /** Records the state of the file's last line. Call this after reading the file. */
   found(end: FileEnd): void {
     this.#bytes = end.wholeBytes;
     this.#isTorn = end.tornBytes > 0;
@@ -109,11 +109,11 @@ export class LogFile {
       await quietly(this.#disk.remove(path));
       throw error;
     }
-    // Some file systems cannot sync a folder. On those, a power failure may bring the old file back.
+    // Ignore errors, because some file systems cannot sync a folder. There, a power failure may undo the rename.
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 
-  /** Renames the file at `path` over this file, and closes the replaced file. */
+  /** Replaces this file with the file at `path` by renaming it, and closes the old file. */
   async #renameOver(path: string): Promise<void> {
     try {
       await this.#disk.rename(path, this.#path);
@@ -148,6 +148,6 @@ async function quietly(attempt: Promise<unknown>): Promise<void> {
   try {
     await attempt;
   } catch {
-    // Ignored, see above.
+    // Deliberately ignored.
   }
 }

@@ -18,7 +18,7 @@ export const nodeDisk: Disk = {
     }
   },
   async open(path, mode) {
-    // Not opened for appending, because Windows cannot truncate such a file.
+    // Do not open in append mode, because Windows cannot truncate a file that is open in that mode.
     const handle = await open(path, constants.O_RDWR | constants.O_CREAT, mode);
     const isFile = (await handle.stat()).isFile();
     if (isFile) return new NodeDiskFile(handle);
@@ -26,7 +26,7 @@ export const nodeDisk: Disk = {
     throw new Error('it is not a regular file');
   },
   async create(path, mode) {
-    // Remove the old file first, so as not to write through a link that someone else created.
+    // Remove the old file first. It could be a link that someone else created, and writing would follow that link.
     await rm(path, { force: true });
     const handle = await open(path, 'wx', mode);
     try {

@@ -7,8 +7,8 @@ import type { Random } from '../model/random.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
 
 /**
- * Lists the members to try, except `self`. Live members come first, shuffled so that restarting nodes do not all
- * contact the same member. Failed members follow, the most recent first.
+ * Lists the members to contact, except `self`. Live members come first. They are shuffled, so that restarting nodes do
+ * not all contact the same member. Failed members follow, starting with the most recent failure.
  */
 export function rejoinTargets(
   { nodes, failed }: Pick<SnapshotState, 'nodes' | 'failed'>,

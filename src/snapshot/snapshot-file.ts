@@ -1,6 +1,6 @@
 /**
- * Maintains the snapshot file: replays, appends, compacts, and recovers from disk errors. No method blocks the caller.
- * A disk error is only logged and counted.
+ * Maintains the snapshot file: replays it, appends to it, compacts it, and recovers from disk errors. No method blocks
+ * the caller. Disk errors are logged and counted, but never thrown.
  */
 
 import type { Note } from '../core/output.ts';
@@ -18,37 +18,34 @@ import { SnapshotReplay } from './snapshot-replay.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 
-/** The longest time that a line is buffered; a process that is killed loses at most this much history. */
+/** Maximum time that a line is buffered before it is written. A killed process loses at most this much history. */
 export const flushIntervalMsDefault = 500;
 
-/** Smaller files are not compacted (Serf's value). */
+/** Minimum size of a file before it is compacted. Serf uses the same value. */
 export const compactBytesMinDefault = 128 * 1024;
 
-/** Serf's estimate of a member's size in the file. A file of more than twice that per member is compacted. */
+/** Serf's estimate of the bytes per member. A file is compacted when it grows to twice the estimated size. */
 const bytesPerNode = 128;
 
-/**
- * Delay between attempts to recover from a disk error (Serf's value), and between checks that the file still
- * exists.
- */
+/** Interval for retrying after a disk error (as in Serf), and for checking that the file still exists. */
 export const recoveryIntervalMs = 30_000;
 
 /** Maximum size of a snapshot. A larger file is refused, and nothing is appended beyond this size. */
 export const snapshotBytesMax = 1024 * 1024 * 1024;
 
-/** The permissions of a new file, as in Serf. Unlike in Serf, a compaction does not change them. */
+/** The permissions of a new file, as in Serf. Unlike Serf, Folkmoot keeps a file's permissions when compacting. */
 const fileMode = 0o644;
 
 export interface SnapshotFileOptions extends FoldOptions {
   readonly path: string;
   readonly disk: Disk;
   readonly text: TextCodec;
-  /** A clock in milliseconds that never goes backwards. Pass its time to {@link SnapshotFile.expire}. */
+  /** A monotonic clock in milliseconds. {@link SnapshotFile.expire} must be called with times from this clock. */
   now(): number;
   note(note: Note): void;
   /** The newest Lamport times seen so far; `undefined` while there is no engine. */
   clocks(): SnapshotClocks | undefined;
-  /** A longer interval causes fewer writes, but a killed process loses more history. */
+  /** The interval between writes. A longer one means fewer writes, but a killed process loses more history. */
   readonly flushIntervalMs?: number;
   readonly compactBytesMin?: number;
 }
@@ -58,9 +55,9 @@ export interface SnapshotStats {
   readonly bytes: number;
   readonly nodes: number;
   readonly compactions: number;
-  /** Failed operations on the file. */
+  /** The number of file operations that failed. */
   readonly errors: number;
-  /** How many members were not recorded, because of an unsafe name or because there are too many. */
+  /** The number of members that were not recorded, because their names are unsafe or the member limit was reached. */
   readonly refused: number;
   /** Whether there are changes that cannot be written at the moment. */
   readonly isBehind: boolean;
@@ -69,7 +66,7 @@ export interface SnapshotStats {
   readonly compactMs: Samples;
 }
 
-/** Opens and replays the file. Rejects with `ERR_OPTION` if it cannot be opened, or is no snapshot. */
+/** Opens and replays the file. Rejects with `ERR_OPTION` if the file cannot be opened or is not a snapshot. */
 export async function openSnapshot(options: SnapshotFileOptions): Promise<SnapshotFile> {
   const { path } = options;
   const details = { option: 'snapshot.path', value: path };
@@ -90,7 +87,7 @@ function isForeign(replay: SnapshotReplay): boolean {
   return replay.isForeign || wholeBytes + tornBytes > snapshotBytesMax;
 }
 
-/** Call {@link expire} after each step of the engine, and at {@link deadline} at the latest. */
+/** The open snapshot. Call {@link expire} after each step of the engine, and no later than {@link deadline}. */
 export class SnapshotFile {
   /** The state of the file when it was opened. */
   readonly state: SnapshotState;
@@ -165,17 +162,14 @@ export class SnapshotFile {
     this.#writer.resume(members);
   }
 
-  /**
-   * Records that this node starts to leave. Written immediately, and synced to disk before {@link close}
-   * resolves.
-   */
+  /** Records that this node is leaving. The line is written at once, and synced before {@link close} resolves. */
   leave(): void {
     this.#writer.leave();
     this.#wantsSync = true;
     this.#flushAt = 0;
   }
 
-  /** Starts whatever is due. Never throws, and does not wait: disk access is asynchronous. */
+  /** Starts any file operation that is due at `now`. Does not wait for the disk, and never throws. */
   expire(now: number): void {
     if (this.#closed !== undefined) return;
     if (now >= this.#clocksAt) {
@@ -199,8 +193,8 @@ export class SnapshotFile {
   }
 
   /**
-   * The size above which the file is compacted. Serf's rule, extended so that a file with long names is not
-   * compacted all the time.
+   * The size above which the file is compacted. In addition to Serf's rule, the file must have doubled since the last
+   * compaction. Otherwise a file with long member names would be compacted all the time.
    */
   get #bytesMax(): number {
     return Math.max(
@@ -221,7 +215,7 @@ export class SnapshotFile {
     return now >= this.#checkAt ? () => this.#check() : undefined;
   }
 
-  /** Runs operations one after the other until nothing is due. */
+  /** Runs `first`, and then further file operations one after another, until no operation is due. */
   async #run(first: () => Promise<unknown>): Promise<void> {
     for (let due: typeof first | undefined = first; due !== undefined;) {
       await due();
@@ -230,7 +224,7 @@ export class SnapshotFile {
     this.#work = undefined;
   }
 
-  /** Appends buffered lines together with the clocks, in one write. Returns whether that succeeded. */
+  /** Appends the buffered lines and the Lamport times in one write. Returns whether the write succeeded. */
   async #append(): Promise<boolean> {
     this.#recordClocks();
     const startedAt = this.#options.now();
@@ -268,8 +262,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Recovers from an error by writing a new file, since the state in memory is complete. If that fails, tries
-   * to append to the old file.
+   * Recovers from a disk error by writing a new file from the complete state in memory. If that fails, tries to append
+   * to the old file.
    */
   async #recover(): Promise<void> {
     this.#recoverAt = this.#options.now() + recoveryIntervalMs;
@@ -349,10 +343,10 @@ export class SnapshotFile {
   }
 }
 
-/** How many bytes are read before a file can be rejected early as not being a snapshot. */
+/** The number of bytes after which reading stops early if the file is clearly not a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
-/** Reads the file. After a read error, the part read before counts, as in Serf. */
+/** Reads the file. If a read error occurs, the part that was already read is still used, as in Serf. */
 async function read(log: LogFile, replay: SnapshotReplay): Promise<unknown> {
   try {
     await log.read((chunk, position) => {

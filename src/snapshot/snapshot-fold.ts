@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The newest Lamport times seen, or 0 if none. Each is one less than the value of Serf's clock. */
+/** The newest Lamport times seen, or 0 if none was seen. Serf's clocks are always one higher than these times. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;
@@ -13,13 +13,13 @@ export interface SnapshotClocks {
 }
 
 export interface FoldOptions {
-  /** Whether to ignore a recorded leave, as if this node had been killed instead. */
+  /** Whether to ignore a recorded leave, so that this node rejoins as if it had been killed. */
   readonly rejoinAfterLeave: boolean;
-  /** Maximum number of members to remember; further ones are counted and left out. */
+  /** Maximum number of members to remember. Further members are counted, but not stored. */
   readonly nodesMax: number;
 }
 
-/** Maximum number of failed members that are remembered. The oldest is forgotten first. */
+/** Maximum number of failed members to remember. The member that failed earliest is forgotten first. */
 export const failedMax = 64;
 
 /** The state after the records applied so far. */
@@ -39,7 +39,7 @@ export class SnapshotFold implements SnapshotClocks {
     this.#nodesMax = options.nodesMax;
   }
 
-  /** Starts from the state of a file. */
+  /** Initialises this state from the state that was read from a file. */
   adopt(
     state: SnapshotClocks &
       Pick<SnapshotFold, 'left'> &
@@ -53,7 +53,7 @@ export class SnapshotFold implements SnapshotClocks {
     this.left = state.left;
   }
 
-  /** Applies a record. Returns `false` if there are too many members to add another one. */
+  /** Applies a record. Returns `false` if the record would add a member beyond the limit. */
   apply(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':
@@ -89,20 +89,20 @@ export class SnapshotFold implements SnapshotClocks {
     }
   }
 
-  /** Whether a record is safe to apply although the end of its line may be missing. */
+  /** Whether a record is safe to apply even if a crash may have cut off the end of its line. */
   isSafeIfCut(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':
       case 'failed':
-        // Port 794 may be the start of 7946, but 7946 is not the start of any port.
+        // Port 794 could be a truncated 7946. Port 7946 must be complete, because one more digit would exceed 65535.
         return record.address.port * 10 > portMax;
       case 'not-alive': {
-        // `web-1` may be the start of `web-10`.
+        // The name `web-1` could be a truncated `web-10`.
         const known = [...this.nodes.keys(), ...this.failed.keys()];
         const meant = known.filter((name) => name.startsWith(record.name));
         return meant.length === 1 && meant[0] === record.name;
       }
-      // A truncated number is too low. That does harm only if it sets the clock back.
+      // A truncated time is lower than the real one. That is harmless unless it would set the clock back.
       case 'clock':
         return record.time >= this.memberTime;
       case 'event-clock':

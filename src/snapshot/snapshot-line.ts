@@ -1,6 +1,6 @@
 /**
- * Formats and parses the lines of Serf's snapshot file. The format is Serf's own, so that Go agents and this
- * package can start from each other's files.
+ * Formats and parses the lines of a snapshot file. The format is the same as in Serf, so that Serf's Go agent and
+ * Folkmoot can start from each other's files.
  */
 
 import type { Address } from '../model/address.ts';
@@ -13,15 +13,15 @@ export type ClockKind = 'clock' | 'event-clock' | 'query-clock';
 
 /** The content of one line. */
 export type SnapshotRecord =
-  /** The member is alive at this address. The last such line for a member counts. */
+  /** The member is alive at this address. If a member has several such lines, the last one applies. */
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
   /** The member left or failed. */
   | { readonly kind: 'not-alive'; readonly name: string }
-  /** The member has failed at this address. It is written as a comment, which Serf and earlier releases skip. */
+  /** The member at this address has failed. The line is a comment, so Serf and older Folkmoot releases skip it. */
   | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
-  /** The newest Lamport time seen, of intents, user events or queries. */
+  /** The newest time seen on one of the three Lamport clocks: for join and leave intents, user events or queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }
-  /** This node left gracefully: the lines before are ignored, unless `rejoinAfterLeave` is set. */
+  /** This node left gracefully. All earlier lines are ignored, unless `rejoinAfterLeave` is set. */
   | { readonly kind: 'leave' };
 
 /** Why a line is ignored. */
@@ -33,10 +33,7 @@ export type ParsedLine =
   | { readonly kind: 'ignored' }
   | { readonly kind: 'faulty'; readonly fault: LineFault };
 
-/**
- * Converts text to bytes and back, without loss for names that are not valid UTF-8; `wire/text.ts` implements
- * it.
- */
+/** Converts between text and bytes. It preserves names that are not valid UTF-8. See `wire/text.ts`. */
 export interface TextCodec {
   encode(text: string): Uint8Array;
   decode(bytes: Uint8Array): string;
@@ -44,18 +41,18 @@ export interface TextCodec {
 
 const failedPrefix = '# failed: ';
 
-/** The longest name that is written, in UTF-16 units. Serf's own limit is 128 bytes. */
+/** Maximum length of a member name in the file, in UTF-16 units. Serf's own limit is 128 bytes. */
 export const nameUnitsMax = 4_096;
 
-/** The longest line that is read, without its line break. Every line that is written is shorter. */
+/** Maximum size of a line when reading, without its line break. Folkmoot only writes shorter lines. */
 export const lineBytesMax = 3 * nameUnitsMax + 128;
 
-/** Maximum Lamport time. A clock could not advance beyond it within the safe integers. */
+/** Maximum Lamport time. Above this value, a clock could not advance without exceeding JavaScript's safe integers. */
 export const snapshotTimeMax = lastLamportTime;
 
 /**
- * Formats a record as a line with its line break. Returns `undefined` for an unsafe name, such as one with a line
- * break, which could forge other lines. Serf's format has no escapes.
+ * Formats a record as a line, including its line break. Returns `undefined` if the name is unsafe. Serf's format has no
+ * escapes, so a name that contains a line break could forge other lines.
  */
 export function formatLine(record: SnapshotRecord): string | undefined {
   switch (record.kind) {
@@ -113,8 +110,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a name is safe to write. A name that contains `alive: ` is refused, because it results when Serf appends a
- * line to a torn line.
+ * Whether a name is safe to write. A name that contains `alive: ` is refused, because it is a sign of damage: Serf
+ * produces such names when it appends to an incomplete line.
  */
 export function isRecordable(name: string): boolean {
   return (

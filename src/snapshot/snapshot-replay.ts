@@ -1,4 +1,4 @@
-/** Parses a snapshot file chunk by chunk, in limited memory whatever it contains. */
+/** Parses a snapshot file chunk by chunk. Memory use is limited, whatever the file contains. */
 
 import type { Address } from '../model/address.ts';
 import type { FileEnd } from './log-file.ts';
@@ -12,9 +12,9 @@ export type SnapshotWarning = LineFault | 'line-too-long' | 'too-many-nodes';
 
 /** The state that a file describes. */
 export interface SnapshotState extends SnapshotClocks, FileEnd {
-  /** The members that were alive last, including this node. */
+  /** The members whose last recorded status is alive, including this node. */
   readonly nodes: ReadonlyMap<string, Address>;
-  /** The members that failed last, in the order in which they did. */
+  /** The most recently failed members, in the order in which they failed. */
   readonly failed: ReadonlyMap<string, Address>;
   /** Whether this node left gracefully, and no member joined after that. */
   readonly left: boolean;
@@ -26,7 +26,7 @@ export interface SnapshotReplayOptions extends FoldOptions {
   readonly text: TextCodec;
 }
 
-/** Replays a whole file in memory. */
+/** Replays a file whose whole contents are already in memory. */
 export function replaySnapshot(bytes: Uint8Array, options: SnapshotReplayOptions): SnapshotState {
   const replay = new SnapshotReplay(options);
   replay.push(bytes);
@@ -34,7 +34,7 @@ export function replaySnapshot(bytes: Uint8Array, options: SnapshotReplayOptions
   return replay.state;
 }
 
-/** Push the chunks in order, call `end`, then read the state. Never throws, whatever the chunks contain. */
+/** Call `push` for each chunk in order, then call `end`, then read the state. Invalid data never makes it throw. */
 export class SnapshotReplay {
   readonly #options: SnapshotReplayOptions;
   readonly #fold: SnapshotFold;
@@ -51,7 +51,7 @@ export class SnapshotReplay {
   #records = 0;
   #faults = 0;
   #hasComments = false;
-  /** Whether an editor has left CR or spaces at the ends of lines. */
+  /** Whether an editor has added carriage returns or spaces to the ends of lines. */
   #isPadded = false;
 
   constructor(options: SnapshotReplayOptions) {
@@ -75,7 +75,7 @@ export class SnapshotReplay {
     };
   }
 
-  /** Whether the data is not a snapshot at all. A damaged snapshot does not count as foreign. */
+  /** Whether the data is some other kind of file. This is `false` for a snapshot that is only damaged. */
   get isForeign(): boolean {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
     if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
@@ -105,7 +105,7 @@ export class SnapshotReplay {
     else this.#skip();
   }
 
-  /** Replays a last line without a line break, unless a crash may have cut it short. */
+  /** Finishes the replay. A last line without a line break is applied only if a crash cannot have truncated it. */
   end(): void {
     if (this.#rest.length === 0) return;
     const parsed = this.#parse(this.#options.text.decode(this.#rest));
@@ -117,7 +117,7 @@ export class SnapshotReplay {
     this.#lacksLineBreak = true;
   }
 
-  /** The start of the last line, if that was not replayed. */
+  /** The start of the file's last line, if that line was incomplete and therefore not replayed. */
   get tornLine(): string {
     return this.#options.text.decode(this.#rest.subarray(0, headBytes));
   }
@@ -141,8 +141,8 @@ export class SnapshotReplay {
   }
 
   /**
-   * Parses a line, and tolerates what editors add, such as CR LF. Since a name may end with a space, a valid line is
-   * trimmed only if an earlier line needed trimming.
+   * Parses a line, and tolerates what editors add, such as CR LF. A member name may end with a space, so a valid line
+   * is normally not trimmed. It is trimmed only if an earlier line showed that an editor added whitespace.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
@@ -165,10 +165,10 @@ export class SnapshotReplay {
   }
 }
 
-/** A file with more invalid lines than this per valid line is not a snapshot. */
+/** Maximum number of invalid lines per valid line. A file that has more is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** Maximum size of a snapshot that has no valid line. A crash leaves less than this. */
+/** Maximum size of a snapshot that has no valid line. A larger file cannot be the result of a crash. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

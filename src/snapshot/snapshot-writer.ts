@@ -1,6 +1,6 @@
 /**
- * Decides what is written to a snapshot file. Converts facts and clock times to lines to append, and can
- * produce the contents of a compacted file at any time. Does no I/O.
+ * Decides what is written to a snapshot file. Converts facts (recorded changes of members) and Lamport times to lines
+ * to append. Can also produce the contents of a compacted file at any time. Does no I/O.
  */
 
 import type { Address } from '../model/address.ts';
@@ -14,19 +14,19 @@ import type { ClockKind, SnapshotRecord } from './snapshot-line.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
 
 /**
- * Maximum length of the text that waits to be appended, in UTF-16 units. If it is longer, the file is
- * compacted instead.
+ * Maximum length of the text that waits to be appended, in UTF-16 units. Beyond this length, the whole file is
+ * rewritten (compacted) instead.
  */
 export const pendingUnitsMax = 1024 * 1024;
 
-/** Lines per chunk of a compacted file. */
+/** The number of lines in each chunk when a compacted file is written. */
 const linesPerChunk = 512;
 
 /** The contents of a compacted file, while it is being written. */
 export interface Compaction {
   /** The text of the file, in parts. */
   readonly text: Iterable<string>;
-  /** Call this if the compaction failed. It puts the pending lines back, so that they are appended instead. */
+  /** Call this if the compaction failed. It restores the pending lines, so that they are appended to the old file. */
   undo(): void;
 }
 
@@ -34,16 +34,16 @@ export class SnapshotWriter {
   /** The state of the file once all pending lines are written. */
   readonly #file: SnapshotFold;
   readonly #options: FoldOptions;
-  /** The addresses of all nodes known to SWIM, because facts about members do not contain them. */
+  /** The address of each node that SWIM knows. They are kept here, because member events do not include addresses. */
   readonly #addresses = new Map<string, Address>();
   #pending = '';
   #isIncomplete = false;
-  /** The clock times that were recorded last. A leave resets the clocks in `#file`, but not these. */
+  /** The last recorded Lamport times. Unlike those in `#file`, they are not reset when this node leaves. */
   #seen: SnapshotClocks;
   #hasLeft = false;
   #refused = 0;
 
-  /** Continues from the state of a file. */
+  /** `state` is the state that was read from the existing file. */
   constructor(state: SnapshotState, options: FoldOptions) {
     this.#options = options;
     this.#file = new SnapshotFold(options);
@@ -51,7 +51,6 @@ export class SnapshotWriter {
     this.#seen = state;
   }
 
-  /** Whether there is anything to append. */
   get hasPending(): boolean {
     return this.#pending !== '';
   }
@@ -61,12 +60,12 @@ export class SnapshotWriter {
     return this.#isIncomplete;
   }
 
-  /** The number of members that were not recorded, because their names could forge lines or there are too many. */
+  /** The number of members that were not recorded, because their names are unsafe or the member limit was reached. */
   get refused(): number {
     return this.#refused;
   }
 
-  /** Members in the file. */
+  /** The live members that the file lists. */
   get nodes(): ReadonlyMap<string, Address> {
     return this.#file.nodes;
   }
@@ -94,7 +93,7 @@ export class SnapshotWriter {
         this.#failed(fact.name);
         return;
       case 'member-reaped':
-        // Serf writes nothing here, so a member that was pruned while leaving would stay in the file forever.
+        // Serf writes nothing here. Without this line, a member pruned while leaving would stay in the file for ever.
         if (this.#file.nodes.has(fact.name) || this.#file.failed.has(fact.name)) {
           this.#record({ kind: 'not-alive', name: fact.name });
         }
@@ -114,7 +113,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Records the newest clock times, if they have advanced. After a leave, only the member clock is written. */
+  /** Records the Lamport times that have advanced. After this node has left, only the member clock is recorded. */
   seen(clocks: SnapshotClocks): void {
     const { memberTime, eventTime, queryTime } = this.#seen;
     this.#seen = {
@@ -139,7 +138,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Records that this node leaves. From then on only the member clock is written. */
+  /** Records that this node is leaving. After that, only the Lamport clock for member intents is recorded. */
   leave(): void {
     if (this.#hasLeft) return;
     this.#record({ kind: 'leave' });
@@ -153,14 +152,14 @@ export class SnapshotWriter {
     return text;
   }
 
-  /** Puts text that could not be appended back, before any later text. */
+  /** Returns text to the front of the queue after appending it has failed. */
   putBack(text: string): void {
     const later = this.take();
     this.#append(text);
     this.#append(later);
   }
 
-  /** The contents of a compacted file, with as few lines as possible. They include the pending lines. */
+  /** Returns the current state in as few lines as possible. That state includes the changes that are still pending. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;
@@ -181,18 +180,18 @@ export class SnapshotWriter {
     if (address !== undefined) this.#record({ kind: 'alive', name, address });
   }
 
-  /** Remembers a failed member. When this node restarts, that member may be back and be the only one reachable. */
+  /** Remembers a failed member. By the time this node restarts, that member may be the only one that is reachable. */
   #failed(name: string): void {
     const address = this.#file.nodes.get(name);
     this.#record({ kind: 'not-alive', name });
     if (address !== undefined) this.#record({ kind: 'failed', name, address });
   }
 
-  /** Records the new address of a member. Serf does not, and would contact the member at its old address. */
+  /** Records the new address of a member. Serf omits this, so after a restart it contacts the old address. */
   #moved(name: string, address: Address): void {
     const recorded = this.#file.nodes.get(name);
     if (recorded === undefined || sameAddress(recorded, address)) return;
-    // The file contains an IPv4-mapped address as plain IPv4, so that is not a new address.
+    // Compare the formatted addresses, because the file stores an IPv4-mapped address as plain IPv4.
     if (formatAddress(recorded) !== formatAddress(address)) {
       this.#record({ kind: 'alive', name, address });
     }
@@ -215,7 +214,7 @@ export class SnapshotWriter {
   }
 
   #append(line: string): void {
-    // If a line is missing, further ones would describe a state that never existed.
+    // Once a line has been dropped, appending later lines would describe a state that never existed.
     if (this.#isIncomplete) return;
     this.#pending += line;
     if (this.#pending.length <= pendingUnitsMax) return;
@@ -224,13 +223,13 @@ export class SnapshotWriter {
   }
 
   /**
-   * The records of a compacted file: members, then clocks, in Serf's order. Copied, because the state may
-   * change during the writing.
+   * Returns the records of a compacted file in Serf's order: members, then clocks. The result is a copy, because the
+   * state may change while the file is being written.
    */
   #wholeFile(): readonly SnapshotRecord[] {
     const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#file;
     const leave: readonly SnapshotRecord[] = left ? [{ kind: 'leave' }] : [];
-    // Without `rejoinAfterLeave`, a leave line discards the lines before it, so it is written first. The
+    // Without `rejoinAfterLeave`, a leave line cancels all lines before it, so it must come first. In that case the
     // leave has also reset the clocks in `#file` to 0.
     const { rejoinAfterLeave } = this.#options;
     return [

@@ -7,7 +7,7 @@ import { parseIp } from '../../model/address.ts';
 
 export interface Found {
   readonly addresses: readonly Address[];
-  /** Records to ask for, because the answers lacked them. */
+  /** The DNS records that the answers did not include, and that still have to be requested. */
   readonly missing: readonly { readonly name: string; readonly type: RecordType }[];
 }
 
@@ -16,7 +16,7 @@ interface Instance {
   host: string | undefined;
   port: number;
   isReported: boolean;
-  /** The record types that were asked for already. Each is asked for once. */
+  /** The record types that have already been requested. Each type is requested only once. */
   readonly asked: Set<RecordType>;
 }
 
@@ -79,7 +79,7 @@ export class ServiceFinder {
 
   #keepHost(name: string, text: string): void {
     const ip = parseIp(text);
-    // A link-local address is useless without its interface.
+    // Skip link-local addresses, because they are unusable without knowing their network interface.
     if (ip === undefined || ip.startsWith('fe80:')) return;
     if (this.#hosts.has(name) || this.#hosts.size < this.#namesMax) this.#hosts.set(name, ip);
   }
