@@ -1,6 +1,7 @@
 /**
- * Checks a node's catalogue after each step, for the lifetime of one process. The node's copy of an owner's services
- * must be a state that the owner really had. The copy must never go back in time, and may exist only for known members.
+ * Checks a node's catalogue after each step, for the lifetime of one process. A member that offers services is their
+ * owner. The node's copy of an owner's services must match a state that the owner really had. The copy must never go
+ * back to an older state. The owner must be a known member.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -17,18 +18,18 @@ import {
 } from './catalogue-history.ts';
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
-/** With up to this many owners, every owner is checked after each step. */
+/** Maximum number of owners for which the checker examines every owner after each step. */
 const ownersSwept = 16;
 /**
- * With more owners, all of them are checked once in this many steps. Owners that are reported as changed are always
- * checked.
+ * Number of steps between two checks of all owners, when there are more than `ownersSwept` owners. An owner that the
+ * engine reports as changed is always checked at once.
  */
 const stepsPerSweep = 64;
 
-/** The tag that marks members with a registry. Its value includes their epoch: `1:<epoch in base 36>` or `1-2:…`. */
+/** The tag of members that have a registry. Its value includes the epoch: `1:<epoch in base 36>` or `1-2:…`. */
 const capabilityTag = 'rg';
 
-/** Changes to a node's own services: a body sets a service, `null` deletes it. */
+/** Changes to a node's own services. An entry with a `body` sets a service; `body: null` deletes it. */
 export type PutServices = readonly { readonly id: string; readonly body: Uint8Array | null }[];
 
 /** The node that a checker examines. */
@@ -47,23 +48,23 @@ export class CatalogueChecker {
   readonly #node: CheckedNode;
   readonly #history: CatalogueHistory;
   readonly #isFull: boolean;
-  /** The head (epoch and version) of each owner at the last check. */
+  /** The epoch and version of each owner at the last check. */
   readonly #seen = new Map<string, OwnerHead>();
-  /** The last heads of owners that have left, but are not forgotten yet. */
+  /** The last epoch and version of each owner that has left, until the node forgets that member. */
   readonly #gone = new Map<string, OwnerHead>();
-  /** The services that this node was last seen to offer. */
+  /** The services that this node offered at the last check. */
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
-  /** Caches the epoch of each parsed tag value. */
+  /** Caches the epoch that was parsed from each tag value. */
   readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;
 
   /**
-   * `known` is the state that this process inherits from an earlier engine. With `isFull`, the node's copies of other
-   * owners are checked too. Without it, the checker only records the node's own services, as a reference for other
-   * nodes.
+   * `known` is the state that this process inherits from an earlier engine. If `isFull` is true, the checker also
+   * examines the node's copies of other members' services. Otherwise it only records the node's own services, so that
+   * the copies on other nodes can be compared with them.
    */
   constructor(
     node: CheckedNode,
@@ -81,7 +82,6 @@ export class CatalogueChecker {
     this.#own = new Map([...own].map(([id, { body }]) => [id, body ?? new Uint8Array()]));
   }
 
-  /** The first problem that was found. */
   get problem(): string | undefined {
     return this.#problem;
   }
@@ -91,12 +91,12 @@ export class CatalogueChecker {
     this.#puts.push({ command, changes });
   }
 
-  /** Records that the requested changes were refused. */
+  /** Records that the engine has refused the changes of this command. */
   refused(command: number): void {
     this.#puts = this.#puts.filter((put) => put.command !== command);
   }
 
-  /** Checks the catalogue after a step of the engine, which has reported changes of these owners. */
+  /** Checks the catalogue after an engine step. `changed` lists the owners that the step reported as changed. */
   stepped(changed: Iterable<string>): void {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
@@ -108,7 +108,7 @@ export class CatalogueChecker {
     if (isDue) this.#sweep(catalogue);
   }
 
-  /** Checks everything at once. */
+  /** Runs all checks now, including those that normally run only at intervals. */
   complete(): void {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
@@ -119,8 +119,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks for every owner that its changes were reported and that it is allowed in the catalogue. An owner without
-   * services need not be reported.
+   * Checks two things for every owner: the engine has reported the owner's changes, and the catalogue is allowed to
+   * keep the owner. The engine need not report an owner without services.
    */
   #sweep(catalogue: CatalogueView): void {
     let count = 0;
@@ -136,7 +136,7 @@ export class CatalogueChecker {
       this.#checkMembership(head);
     }
     for (const owner of this.#gone.keys()) {
-      // Once the node has forgotten a member, nothing is known about its earlier state.
+      // A node that forgets a member also forgets the member's earlier state, so the checker does the same.
       if ((this.#node.members.get(owner)?.memberState ?? 'none') === 'none')
         this.#gone.delete(owner);
     }
@@ -162,7 +162,7 @@ export class CatalogueChecker {
     if (seen !== undefined && isBefore(head, seen)) {
       this.#fail(`went back from ${describeHead(seen)} to ${describeHead(head)}`);
     }
-    // An owner that comes back has no services at first, whatever its epoch.
+    // An owner that comes back starts without services, in any epoch. So compare only once it has some.
     const gone = this.#gone.get(owner);
     if (gone !== undefined && head.version > 0) {
       this.#gone.delete(owner);
@@ -203,8 +203,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Whether services of an owner may be kept: it must be a known member that has not left and takes
-   * part in the registry.
+   * Whether a catalogue may keep an owner's services. The owner must be a known member that has a registry and has not
+   * left.
    */
   #mayBeKept(owner: string): boolean {
     const member = this.#node.members.get(owner);
@@ -222,7 +222,10 @@ export class CatalogueChecker {
     return this.#epochs.get(tag);
   }
 
-  /** Checks that the node's own services equal the result of applying the first n requests in order, for some n. */
+  /**
+   * Checks that the node's own services result from the user's requests. The requests must be applied in order, but the
+   * latest ones may still be pending.
+   */
   #checkOwn(catalogue: CatalogueView): void {
     const head = catalogue.self;
     const before = this.#ownHead;
@@ -231,7 +234,7 @@ export class CatalogueChecker {
     const state = stateOf(catalogue, head.owner);
     const problem = this.#history.record(head, state);
     if (problem !== undefined) this.#fail(problem);
-    // Finds the earliest moment that matches, so that later requests can still be matched.
+    // Use the fewest requests that explain the state, so that the remaining ones can explain later states.
     const wanted = new Map(this.#own);
     for (const [index, put] of [undefined, ...this.#puts].entries()) {
       if (put !== undefined) apply(wanted, put.changes);
@@ -255,7 +258,7 @@ export class CatalogueChecker {
   }
 }
 
-/** Whether an owner's state has exactly these services. Their versions are ignored. */
+/** Whether `state` has exactly the services in `wanted`. Versions are ignored. */
 export function sameBodies(state: OwnerState, wanted: ReadonlyMap<string, Uint8Array>): boolean {
   if (state.size !== wanted.size) return false;
   for (const [id, body] of wanted) {

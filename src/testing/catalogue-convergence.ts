@@ -1,4 +1,4 @@
-/** Compares the services that live nodes know, and describes one difference. */
+/** Compares the catalogues of all live nodes, and describes one difference. */
 
 import type { CatalogueView } from '../catalogue/view.ts';
 import { sameBodies } from './catalogue-checker.ts';
@@ -15,8 +15,9 @@ interface Holder {
 }
 
 /**
- * Describes the first mismatch: a live node's copy differs from what the owner offers, or an owner offers other
- * services than it was told to. Nodes may keep the services of failed members, but not of members that have left.
+ * Describes the first mismatch. Either a live node's copy differs from the owner's services, or the owner's services
+ * differ from what its user requested. Nodes may keep the services of failed members, but not of members that have
+ * left.
  */
 export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string | undefined {
   const holders = new Map<string, Holder>();
@@ -30,7 +31,7 @@ export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string |
   const owners = [...holders.values()];
   return (
     first(owners, differenceFromWish) ??
-    // Heads are cheap to compare, and almost always reveal a difference.
+    // Compare epochs and versions first, because that is cheap and reveals almost every difference.
     first(owners, (holder) => differenceOfHeads(holder, owners)) ??
     first(owners, (holder) => differenceOfStates(holder, owners)) ??
     first(owners, (holder) => leftover(holder, { holders, paused }))
@@ -60,7 +61,7 @@ function differenceOfHeads(holder: Holder, owners: readonly Holder[]): string | 
     const own = owner.catalogue.self;
     const seen = holder.catalogue.head(own.owner);
     if (seen?.epoch === own.epoch && seen.version === own.version) continue;
-    // Without services, the epoch makes no difference.
+    // If the owner has no services, a different epoch does not matter.
     if (own.version === 0 && (seen?.version ?? 0) === 0) continue;
     return `${holder.node.id} knows ${describeHead(seen)} of ${describeHead(own)}`;
   }
@@ -77,14 +78,14 @@ function differenceOfStates(holder: Holder, owners: readonly Holder[]): string |
   return undefined;
 }
 
-/** Describes services that a node still has for a member that offers none. */
+/** Describes services that a node still keeps, although their owner is gone or has no registry. */
 function leftover(
   { node, catalogue }: Holder,
   there: { readonly holders: ReadonlyMap<string, Holder>; readonly paused: ReadonlySet<string> },
 ): string | undefined {
   for (const head of catalogue.heads()) {
     if (there.holders.has(head.owner) || there.paused.has(head.owner)) continue;
-    // A failed member may come back, so its services are kept. Readers hide them.
+    // A failed member may come back, so the catalogue keeps its services. They are only hidden from users.
     if (node.statusOf(head.owner) === 'failed') continue;
     return `${node.id} keeps ${describeHead(head)} of a member that is gone`;
   }

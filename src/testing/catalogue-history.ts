@@ -1,4 +1,4 @@
-/** Records every state that each owner's services ever had. A replica may show only one of these states. */
+/** Records every state that each member's own services ever had. A copy on another node must match one of them. */
 
 import type { CatalogueEntry, OwnerHead } from '../model/catalogue-message.ts';
 import type { Bytes } from '../model/message.ts';
@@ -9,12 +9,12 @@ export type OwnerState = ReadonlyMap<string, CatalogueEntry>;
 
 export const nothing: OwnerState = new Map();
 
-/** Grows by one state for each change, for as long as the simulation runs. */
+/** The history gains one state for each change. It is never trimmed during a simulation. */
 export class CatalogueHistory {
   readonly #owners = new Map<string, Map<number, Map<number, OwnerState>>>();
 
   /**
-   * Records the current state of an owner. Returns a problem if a different state was already recorded for the same
+   * Records the current state of an owner. Returns an error text if a different state was already recorded for the same
    * version.
    */
   record(head: OwnerHead, state: OwnerState): string | undefined {
@@ -36,20 +36,19 @@ export class CatalogueHistory {
     return this.#owners.get(owner)?.get(epoch)?.get(version);
   }
 
-  /** Whether the owner ever had this epoch. */
   hasEpoch(owner: string, epoch: number): boolean {
     return this.#owners.get(owner)?.has(epoch) ?? false;
   }
 }
 
-/** Reads the complete state of an owner from a catalogue. It is empty if the owner is unknown. */
+/** Reads all services of an owner from a catalogue. The result is empty if the owner is unknown. */
 export function stateOf(catalogue: CatalogueView, owner: string): OwnerState {
   const delta = catalogue.since(owner, undefined);
   if (delta === undefined || delta.entries.length === 0) return nothing;
   return new Map(delta.entries.map((entry) => [entry.id, entry]));
 }
 
-/** Whether state `a` of an owner precedes its state `b`. */
+/** Whether `a` is older than `b`. The epochs are compared first, then the versions. */
 export function isBefore(
   a: Pick<OwnerHead, 'epoch' | 'version'>,
   b: Pick<OwnerHead, 'epoch' | 'version'>,

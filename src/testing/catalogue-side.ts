@@ -1,6 +1,6 @@
 /**
- * Simulates how the main thread handles a node's catalogue. It reads changes at random times, keeps them for the next
- * engine after a restart, and runs the checker after each step.
+ * Simulates how the main thread handles a node's catalogue. It reads the engine's changes at random times, and passes
+ * them to the next engine after a restart. It also runs the catalogue checker after each step.
  */
 
 import { resumeVersionSkip } from '../catalogue/order.ts';
@@ -15,12 +15,12 @@ import { describeHead, describeState, nothing, sameState, stateOf } from './cata
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
 /**
- * The probability that the main thread reads the changes after a step. It is low, so that unread changes are often lost
- * when an engine dies.
+ * The probability that the main thread reads the changes after a step. The value is low on purpose, so that an engine
+ * often dies with unread changes.
  */
 const readRate = 0.05;
 
-/** With `own`, the node's own services are recorded as a reference for other nodes, and nothing else is checked. */
+/** With `own`, only the node's own services are recorded, so that other nodes' copies can be compared with them. */
 export type CatalogueChecks = 'all' | 'own' | 'none';
 
 interface KnownOwner {
@@ -57,7 +57,6 @@ export class CatalogueSide {
     this.#checker = this.#newChecker();
   }
 
-  /** The first problem that was found. */
   get problem(): string | undefined {
     return this.#problem ?? this.#checker.problem;
   }
@@ -76,8 +75,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns the settings with which a new process opens its catalogue. The epoch is the current time, but always higher
-   * than the previous epoch.
+   * Returns the settings with which a new process opens its catalogue. The epoch is the current time in ms, plus 1 if
+   * that time equals the previous epoch.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -86,16 +85,16 @@ export class CatalogueSide {
     return { limits, epoch: this.#lastEpoch };
   }
 
-  /** Drops the main thread's copy, because a new process starts with nothing. */
+  /** Drops the main thread's copy of the catalogue, because a new process starts with no state. */
   forget(): undefined {
     this.#known.clear();
     this.#begin();
   }
 
   /**
-   * Returns what a restarted engine needs to resume from the main thread's state. The caller must then put `services`,
-   * which lists all services, because the latest changes may have died with the old engine. `without` has the ids that
-   * the user deregistered while no engine was running.
+   * Returns what a restarted engine needs to resume from the main thread's state. The caller must then send `services`
+   * (the full list) in a `put-services` command, because the latest changes may have been lost with the old engine.
+   * `without` lists the services that the user deregistered while no engine was running.
    */
   resuming(
     without: readonly string[] = [],
@@ -110,8 +109,7 @@ export class CatalogueSide {
     const gone = [...(own?.state.keys() ?? [])].filter((id) => !wanted.has(id));
     const epoch = own?.head.epoch ?? this.#lastEpoch;
     const version = (own?.head.version ?? 0) + resumeVersionSkip;
-    // The version rises at each restart, even if the previous engine has reported nothing, as in
-    // the supervised runtime.
+    // As in the real runtime, each restart raises the version, even if the previous engine reported no change.
     const { name } = this.#node;
     this.#known.set(name, { head: { owner: name, epoch, version }, state: own?.state ?? nothing });
     const resume = [...this.#known.values()].map(({ head, state }): OwnerDelta => {
@@ -134,7 +132,7 @@ export class CatalogueSide {
     if (!isDone) this.#checker.refused(id);
   }
 
-  /** Called when the engine reports a change of this owner. */
+  /** Called when the engine reports that this owner's services have changed. */
   changed(owner: string): void {
     this.#stepMarks.add(owner);
     this.#unreadMarks.add(owner);
@@ -149,7 +147,7 @@ export class CatalogueSide {
     if (this.#unreadMarks.size > 0 && this.#random() < readRate) this.#readChanges(catalogue);
   }
 
-  /** Reads and checks everything at once. */
+  /** Reads all pending changes and runs all checks now. */
   complete(): void {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
@@ -180,8 +178,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Applies one owner's changes as the engine reports them. The changes must start at the version that is already
-   * known.
+   * Applies the changes that the engine reports for one owner. They must continue from the version that the main thread
+   * already has.
    */
   #take(catalogue: CatalogueView, owner: string): void {
     const before = this.#known.get(owner);
@@ -211,12 +209,12 @@ export class CatalogueSide {
     if (this.#checks === 'all') this.#compare(catalogue, owner);
   }
 
-  /** Checks that the reported changes add up to the state in the catalogue. */
+  /** Checks that applying all reported changes gives the same state as the engine's catalogue has. */
   #compare(catalogue: CatalogueView, owner: string): void {
     const reported = this.#known.get(owner);
     const head = catalogue.head(owner);
     const state = stateOf(catalogue, owner);
-    // An owner without services need not be reported.
+    // The engine need not report an owner without services.
     const isNothing = (reported?.head.version ?? 0) === 0 && (head?.version ?? 0) === 0;
     const isSame = reported?.head.epoch === head?.epoch && reported?.head.version === head?.version;
     if ((isSame || isNothing) && sameState(reported?.state ?? nothing, state)) return;
@@ -227,8 +225,9 @@ export class CatalogueSide {
   }
 
   /**
-   * Copies the set of owners and their epochs from the catalogue. A real engine reports members and catalogue in one
-   * batch, so the two always match. Only changes within an epoch can lag behind.
+   * Updates the main thread's owners and epochs to match the engine's catalogue. On a real node they always match,
+   * because the engine reports member changes and catalogue changes in one batch. Only changes within an epoch can
+   * arrive late.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

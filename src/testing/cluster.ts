@@ -22,12 +22,11 @@ import { Trace } from './trace.ts';
 import type { TraceMode } from './trace.ts';
 import type { CheckMode, DriverStyle, EngineFactory, World } from './world.ts';
 
-/** Maximum number of pending packets, streams and timers. A cluster of 10,000 nodes has about 100,000. */
+/** Maximum number of pending packets, streams and timers. A cluster of 10,000 nodes has about 100,000 pending. */
 export const occurrencesMax = 4_000_000;
 
 const never = (): boolean => false;
 
-/** The options of a simulated world. */
 export interface ClusterSetting {
   readonly seed: number;
   readonly network: Partial<LinkConditions>;
@@ -44,7 +43,7 @@ export interface ClusterSetting {
 export interface Traffic {
   readonly packets: number;
   readonly packetBytes: number;
-  /** Packets that did not arrive, for whatever reason. */
+  /** The number of packets that did not arrive, for any reason. */
   readonly packetsLost: number;
   readonly streams: number;
   readonly streamBytes: number;
@@ -60,7 +59,7 @@ export class Cluster implements World<SimulatedNode> {
   readonly sharedWire: SharedWire | undefined;
   readonly network: SimulatedNetwork;
   readonly catalogues = new CatalogueHistory();
-  /** The scenario as a script, to include in error messages. */
+  /** The running scenario as text, to include in error messages. */
   script: string | undefined;
   readonly #tethers: TetherLinks;
   readonly #streams: SimulatedStreams;
@@ -116,7 +115,7 @@ export class Cluster implements World<SimulatedNode> {
     };
   }
 
-  /** Adds a machine to the world. It does not run yet. */
+  /** Adds a machine to the simulation, but does not start it. */
   add(setup: Omit<SimulatedNodeSetup, 'index'>): SimulatedNode {
     const node = new SimulatedNode(this, { ...setup, index: this.#nodes.size });
     this.#nodes.set(setup.id, node);
@@ -145,8 +144,8 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   /**
-   * Advances to `time` and handles everything that happens until then. Stops early and returns `false` as soon as
-   * `isHeldUp` returns `true`.
+   * Advances virtual time to `time`, and handles all events that are due by then. If `isHeldUp` returns `true` after an
+   * event, this method stops early and returns `false`.
    */
   runTo(time: number, isHeldUp: () => boolean = never): boolean {
     const queue = this.#queue;

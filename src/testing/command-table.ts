@@ -23,7 +23,7 @@ export class CommandTable {
   readonly #open = new Map<number, OpenCommand>();
   #last = 0;
 
-  /** Reserves the ids below `first` for commands from another source. */
+  /** Reserves the ids below `first` for callers that number their own commands. */
   keepBelow(first: number): void {
     this.#last = Math.max(this.#last, first);
   }

@@ -1,4 +1,4 @@
-/** Checks that all live nodes see the same cluster, and otherwise describes one difference. */
+/** Checks whether all live nodes see the same cluster. If they do not, describes one difference. */
 
 import { formatAddress, sameAddress } from '../model/address.ts';
 import type { Member } from '../model/member.ts';
@@ -7,9 +7,10 @@ import { sameTags } from './node-checker.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
 /**
- * The rule for members that have failed or left. With `not-alive`, each live node must list them as failed, as left, or
- * not at all. With `agreed`, all nodes that list them must give them the same status. With `same`, all nodes must also
- * list them, which fails for nodes that joined later.
+ * `gone` sets how live nodes must see a member that has failed or left.
+ * - `not-alive`: each node lists the member as failed or left, or does not list it.
+ * - `agreed`: in addition, all nodes that list the member give it the same status.
+ * - `same`: in addition, all nodes list the member. Nodes that joined later cannot meet this rule.
  */
 export interface ConvergenceRules {
   readonly gone: 'not-alive' | 'agreed' | 'same';
@@ -21,8 +22,8 @@ export function isLive(node: SimulatedNode): boolean {
 }
 
 /**
- * Finds differences. The node with the last difference is checked first, because it probably has
- * the next one too.
+ * Finds differences between the nodes' views. The node that differed last time is checked first, because it probably
+ * still differs.
  */
 export class ConvergenceCheck {
   #laggard: SimulatedNode | undefined;
@@ -51,9 +52,9 @@ export class ConvergenceCheck {
 
 interface Truth {
   readonly live: ReadonlyMap<string, SimulatedNode>;
-  /** The record that each live node has of itself. */
+  /** Each live node's own entry in its member list. */
   readonly own: ReadonlyMap<string, Member>;
-  /** Names of paused nodes, which others may see with any status. */
+  /** The names of paused nodes. Other nodes may see a paused node with any status. */
   readonly open: ReadonlySet<string>;
 }
 
@@ -84,7 +85,7 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     const said = describeDifference(seen, self);
     if (said !== undefined) return `${node.id} sees ${name} ${said}`;
   }
-  // Only members that are gone remain to be checked. If the sizes are equal, there are none.
+  // Only failed and left members remain to be checked. If the sizes are equal, the node lists none.
   if (members.size === truth.own.size) return undefined;
   for (const [name, seen] of members) {
     if (seen.memberState === 'none' || truth.own.has(name) || truth.open.has(name)) continue;

@@ -1,4 +1,4 @@
-/** The member events that one simulated node has emitted. It keeps the latest events and counts all of them. */
+/** Logs the member events of one simulated node. The log keeps the latest events, and counts all events. */
 
 import { Listeners } from './listeners.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
@@ -11,7 +11,7 @@ export class SimulatedEventLog {
   readonly #counts = new Map<SimulatedEventKind, number>();
   readonly #listeners = new Listeners<SimulatedEvent>();
 
-  /** `keptMax`: how many events are kept. The counts include all events. */
+  /** `keptMax` is the maximum number of events to keep. The counts also include events that were dropped. */
   constructor(keptMax: number) {
     this.#keptMax = keptMax;
   }
@@ -20,19 +20,17 @@ export class SimulatedEventLog {
     this.#counts.set(event.kind, this.count(event.kind) + 1);
     if (this.#keptMax > 0) {
       this.#kept.push(event);
-      // The list is shortened only when it has doubled, so that the average cost for each event is
-      // constant.
+      // Trim the list only when it reaches twice `keptMax`, so that the average cost per event is constant.
       if (this.#kept.length >= 2 * this.#keptMax) this.#kept = this.#kept.slice(-this.#keptMax);
     }
     this.#listeners.notify(event);
   }
 
-  /** The events kept, oldest first. */
+  /** The latest events, oldest first. */
   get kept(): readonly SimulatedEvent[] {
     return this.#kept.slice(-this.#keptMax);
   }
 
-  /** The total number of events of this kind. */
   count(kind: SimulatedEventKind): number {
     return this.#counts.get(kind) ?? 0;
   }

@@ -1,4 +1,4 @@
-/** The future events of a simulation: a binary heap ordered by time, then by insertion. */
+/** The future events of a simulation: a binary heap ordered by time, then by order of insertion. */
 
 /** An event at a point in time. The queue sets `sequence`. */
 export interface Scheduled {
@@ -13,7 +13,7 @@ export class EventQueue<T extends Scheduled> {
   readonly #eventsMax: number;
   #sequence = 0;
 
-  /** `eventsMax` is the capacity of the queue. Further events are refused by {@link push}. */
+  /** `eventsMax` is the maximum number of events. {@link push} refuses any more. */
   constructor(eventsMax: number) {
     this.#eventsMax = eventsMax;
   }
@@ -46,7 +46,6 @@ export class EventQueue<T extends Scheduled> {
     return true;
   }
 
-  /** Removes and returns the next event. */
   pop(): T | undefined {
     const heap = this.#heap;
     const first = heap[0];

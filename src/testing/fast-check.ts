@@ -1,6 +1,6 @@
 /**
- * The public names of `folkmoot/testing/fast-check`: generators for clusters and for their faults.
- * Shrinking leads to fewer servers, fewer faults, and shorter waits.
+ * The exports of `folkmoot/testing/fast-check`: generators for clusters and for their faults. Shrinking a failed case
+ * leads to fewer servers, fewer faults, and shorter waits.
  */
 
 import * as fc from 'fast-check';
@@ -29,7 +29,7 @@ export interface ClusterConstraints {
 export interface FaultConstraints {
   /** The kinds of faults that may occur. Default: all. */
   readonly kinds?: readonly FaultKind[];
-  /** The names of actions that servers perform between faults. Pass the matching functions to `play`. Default: none. */
+  /** Names of actions that servers perform between faults. Pass a function for each name to `play`. Default: none. */
   readonly actions?: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export interface ScheduleConstraints extends ClusterConstraints, FaultConstraint
   readonly faultsMax?: number;
   /** Maximum wait between two faults or actions, in virtual seconds. Default 60. */
   readonly waitSecondsMax?: number;
-  /** Minimum number of servers that run at any time. Default 1. */
+  /** Minimum number of servers that must be running at all times. Default 1. */
   readonly runningMin?: number;
 }
 
@@ -48,14 +48,14 @@ const allKinds: readonly FaultKind[] = ['cut', 'crash', 'pause', 'disturb'];
 export function clusters({
   nodes = { min: 3, max: 5 },
 }: ClusterConstraints = {}): Arbitrary<ClusterSetup> {
-  // The seed is not shrunk, because a smaller one does not make a run simpler.
+  // The seed is not shrunk, because a smaller seed does not make a run simpler.
   const seed = fc.noShrink(fc.nat(2 ** 31 - 1));
   return fc.record({ nodes: namesOf(nodes), seed });
 }
 
 /**
- * Generates single faults, for fast-check commands of your own. `cluster.can(fault)` tells whether
- * a fault is possible at that moment.
+ * Generates single faults, for use in your own fast-check commands. `cluster.can(fault)` tells whether a fault is
+ * possible in the cluster's current state.
  */
 export function faults(
   nodes: readonly string[],
@@ -73,7 +73,7 @@ export function faults(
     .filter((fault) => fault !== undefined);
 }
 
-/** Generates a cluster together with its faults, for `startCluster` and its `play`. */
+/** Generates a cluster together with its faults. Pass the result to `startCluster`, and then to `cluster.play`. */
 export function schedules(constraints: ScheduleConstraints = {}): Arbitrary<Schedule> {
   const { faultsMax = 8, waitSecondsMax = 60, runningMin = 1 } = constraints;
   const happening = fc.tuple(wishes(constraints), fc.nat(waitSecondsMax));

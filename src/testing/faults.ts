@@ -13,38 +13,38 @@ export interface CutOptions {
   readonly isOneWay?: boolean;
 }
 
-/** Injects network faults, pauses and clock errors. It is the `faults` property of a simulation or a test cluster. */
+/** Injects network faults, pauses and clock errors. Available as `faults` on a simulation or a test cluster. */
 export class Faults {
   readonly #cluster: Cluster;
   readonly #node: (id: string) => SimulatedNode;
 
-  /** Created by the simulation. */
+  /** Only the simulation calls this constructor. */
   constructor(cluster: Cluster, node: (id: string) => SimulatedNode) {
     this.#cluster = cluster;
     this.#node = node;
   }
 
-  /** Changes the default network conditions. Rules for single links still apply. */
+  /** Changes the default network conditions. Rules for individual links still override these defaults. */
   network(conditions: Partial<LinkConditions>): void {
     this.#cluster.network.change(conditions);
     this.#trace('network', JSON.stringify(conditions));
   }
 
-  /** Blocks all traffic between two groups of nodes (ids), until {@link heal} is called. */
+  /** Blocks all traffic between two groups of nodes until {@link heal} is called. Nodes are given by id. */
   partition(from: readonly string[], to: readonly string[], options: CutOptions = {}): void {
     const protocol = options.protocol ?? 'all';
     this.#addRule(from, to, protocol, { isBlocked: true });
     if (options.isOneWay !== true) this.#addRule(to, from, protocol, { isBlocked: true });
   }
 
-  /** Cuts these nodes off from all other nodes that exist now. */
+  /** Blocks all traffic between these nodes and all other nodes that exist at this moment. */
   isolate(ids: readonly string[], options: CutOptions = {}): void {
     const protocol = options.protocol ?? 'all';
     const others = [...this.#cluster.nodes.keys()].filter((id) => !ids.includes(id));
     this.partition(ids, others, { ...options, protocol });
   }
 
-  /** Changes the conditions from one group of nodes to another; `undefined` means all nodes. */
+  /** Changes the network conditions for traffic from one group of nodes to another. `undefined` means all nodes. */
   link(
     from: readonly string[] | undefined,
     to: readonly string[] | undefined,
@@ -54,20 +54,20 @@ export class Faults {
     this.#addRule(from, to, protocol, conditions);
   }
 
-  /** Removes all partitions; other changed conditions stay. */
+  /** Removes all partitions. Other changes to the network conditions stay in effect. */
   heal(): void {
     this.#cluster.network.removeRules((rule) => rule.conditions.isBlocked === true);
     this.#trace('heal', '');
   }
 
-  /** Removes every rule for single links, partitions included. */
+  /** Removes all rules for individual links, including partitions. */
   clearLinks(): void {
     this.#cluster.network.removeRules(() => true);
     this.#trace('heal', 'all links');
   }
 
   /**
-   * Pauses a process as SIGSTOP would: its sockets fill, and its timers do not fire. It continues
+   * Pauses a process as SIGSTOP would: its socket buffers fill up, and its timers do not fire. The process continues
    * after `forMs`, or when {@link resume} is called.
    */
   pause(id: string, forMs?: number): void {
@@ -83,8 +83,8 @@ export class Faults {
   }
 
   /**
-   * Moves a machine's clock by `byMs`, which may be negative. After a jump back, the process sees
-   * the time stand still until the clock has caught up.
+   * Moves a machine's clock by `byMs`, which may be negative. After a backward jump, time appears to stand still for
+   * the process until the clock reaches its earlier value again.
    */
   jumpClock(id: string, byMs: number): void {
     const node = this.#node(id);
@@ -94,8 +94,8 @@ export class Faults {
   }
 
   /**
-   * Makes a machine's clock run fast or slow. At a rate of 1.01 it is one percent too fast. Throws `ERR_OPTION` unless
-   * the rate is positive.
+   * Makes a machine's clock run fast or slow. At a rate of 1.01, the clock is one percent too fast. Throws `ERR_OPTION`
+   * if the rate is not positive.
    */
   setClockRate(id: string, rate: number): void {
     if (!(rate > 0)) {

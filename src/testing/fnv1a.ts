@@ -1,7 +1,4 @@
-/**
- * The 64-bit hash FNV-1a (Fowler, Noll, Vo), computed incrementally. It serves as the fingerprint
- * of a trace.
- */
+/** The 64-bit FNV-1a hash (Fowler, Noll, Vo), computed incrementally. It is the fingerprint of a trace. */
 
 const prime = 0x1b3;
 
@@ -9,7 +6,7 @@ export class Fnv1a64 {
   #high = 0xcbf29ce4;
   #low = 0x84222325;
 
-  /** Adds the low eight bits of every UTF-16 unit of `text`, which is exact for ASCII. */
+  /** Hashes the low eight bits of each UTF-16 code unit of `text`. For ASCII text, no bits are lost. */
   update(text: string): void {
     let high = this.#high | 0;
     let low = this.#low | 0;
@@ -30,7 +27,7 @@ export class Fnv1a64 {
   }
 }
 
-/** The 32-bit hash FNV-1a of a short text, from which the seeds of forked generators are made. */
+/** The 32-bit FNV-1a hash of a short text. It is used to derive the seeds of random generators. */
 export function fnv1a32(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index += 1) {

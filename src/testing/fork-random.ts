@@ -7,10 +7,10 @@ import { seededRandom } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
 import { fnv1a32 } from './fnv1a.ts';
 
-/** Creates the generator for one purpose (`engine/n3/0`, `network/n3`) from a seed. */
+/** Derives a random generator from a seed and a purpose, such as `engine/n3/0` or `network/n3`. */
 export function forkRandom(seed: number, purpose: string): Random {
   const random = seededRandom(fnv1a32(`${seed}/${purpose}`));
-  // Similar seeds give similar first numbers, so the first few are discarded.
+  // Discard the first few numbers, because similar seeds give similar first numbers.
   for (let draw = 0; draw < 4; draw += 1) random();
   return random;
 }

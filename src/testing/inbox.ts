@@ -1,4 +1,4 @@
-/** The input that waits in the kernel while a process is paused: datagrams, new streams and stream endings. */
+/** The input that waits in the kernel while a process is paused: datagrams, new streams and closed streams. */
 
 import type { SimulatedStream, Datagram, ExchangeOutcome } from './occurrence.ts';
 import { ReceiveBuffer } from './receive-buffer.ts';
@@ -19,10 +19,10 @@ interface TetherEnd {
 export class KernelBuffer<Node> {
   readonly #datagrams: ReceiveBuffer<Datagram>;
   #connections: SimulatedStream<Node>[] = [];
-  // This array needs no limit of its own, because the engine limits its open exchanges.
+  // This array needs no size limit, because the engine limits its open exchanges (TCP requests).
   #outcomes: EndedExchange[] = [];
   #timeouts: number[] = [];
-  // This array needs no limit of its own, because the engine limits its tethers.
+  // This array needs no size limit, because the engine limits its tethers (idle TCP connections).
   #tetherEnds: TetherEnd[] = [];
 
   constructor(receiveBufferBytes: number) {
@@ -34,7 +34,7 @@ export class KernelBuffer<Node> {
     return this.#datagrams.size + this.#connections.length + this.#outcomes.length;
   }
 
-  /** The number of datagrams dropped so far, because the buffer was full. */
+  /** The number of datagrams that were dropped because the buffer was full. */
   get dropped(): number {
     return this.#datagrams.dropped;
   }
@@ -53,7 +53,7 @@ export class KernelBuffer<Node> {
     this.#outcomes.push({ exchange, outcome });
   }
 
-  /** Called when the driver's timer for an exchange would have fired. */
+  /** Records that an exchange (a TCP request) timed out while the process was paused. */
   pushTimeout(exchange: number): void {
     this.#timeouts.push(exchange);
   }

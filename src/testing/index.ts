@@ -1,4 +1,4 @@
-/** The public names of `folkmoot/testing`: a deterministic simulator of whole clusters. */
+/** The exports of `folkmoot/testing`: a deterministic simulator of whole clusters. */
 
 export { createSimulation } from './simulation.ts';
 export type { Simulation, WaitOptions } from './simulation.ts';

@@ -6,7 +6,7 @@ import { quantise } from './node-clock.ts';
 /** The latency of a packet. */
 export type Delay =
   | { readonly kind: 'uniform'; readonly minMs: number; readonly maxMs: number }
-  /** A busy network: `minMs` plus an exponentially distributed delay of mean `tailMs`, at most `maxMs`. */
+  /** A busy network: `minMs` plus an exponential random delay with mean `tailMs`. The sum is capped at `maxMs`. */
   | {
       readonly kind: 'exponential';
       readonly minMs: number;
@@ -20,20 +20,20 @@ export interface LinkConditions {
   readonly lossRate: number;
   /** The probability that a datagram is delivered twice. */
   readonly duplicateRate: number;
-  /** The probability that a datagram is delayed by up to `reorderMs` extra, so that later datagrams overtake it. */
+  /** The probability that a datagram gets an extra delay of up to `reorderMs`, so that later ones overtake it. */
   readonly reorderRate: number;
   readonly reorderMs: number;
   readonly delay: Delay;
-  /** Datagrams with a larger payload are lost, as with a broken path MTU discovery. */
+  /** Maximum payload size of a datagram. Larger datagrams are lost, as when path MTU discovery is broken. */
   readonly datagramBytesMax: number;
-  /** Whether nothing passes in this direction. */
+  /** Whether all traffic in this direction is blocked. */
   readonly isBlocked: boolean;
 }
 
 /** The largest UDP payload that IPv4 carries. */
 const udpPayloadBytesMax = 65_507;
 
-/** A quiet local network. */
+/** The conditions of an idle local network. */
 export const defaultConditions: LinkConditions = {
   lossRate: 0,
   duplicateRate: 0,
@@ -48,8 +48,8 @@ export const defaultConditions: LinkConditions = {
 export type Protocol = 'udp' | 'tcp' | 'all';
 
 /**
- * Changed conditions for some of the traffic. `from` and `to` are indexes of nodes; `undefined`
- * means any.
+ * Overrides the network conditions for some of the traffic. `from` and `to` hold node indexes, and `undefined` matches
+ * any node.
  */
 export interface LinkRule {
   readonly id: number;

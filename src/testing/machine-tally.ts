@@ -1,4 +1,4 @@
-/** Counts the traffic of a simulated machine, as a driver with real sockets does. */
+/** Counts the traffic of a simulated machine, with the same counters as the real network driver. */
 
 import type { DropReason } from '../core/codec.ts';
 import { transportCounters } from '../workers/transport.ts';

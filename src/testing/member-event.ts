@@ -21,11 +21,11 @@ export interface SimulatedEvent {
   readonly name: string;
   /** Virtual milliseconds. */
   readonly time: number;
-  /** The member after the event; `undefined` if the node has forgotten it. */
+  /** The member after the event; `undefined` if the node has removed the member from its list. */
   readonly member: Member | undefined;
 }
 
-/** The kind of event that each kind of fact causes. Other facts cause none. */
+/** Maps each kind of fact (a recorded change) to the event that it causes. Kinds not listed cause no event. */
 export const eventKinds: Readonly<Partial<Record<Fact['kind'], SimulatedEventKind>>> = {
   'member-joined': 'member-join',
   'member-left': 'member-leave',

@@ -5,14 +5,12 @@ import { defaultConditions, drawDelay } from './link.ts';
 import type { LinkConditions, LinkRule, Protocol } from './link.ts';
 import { quantise } from './node-clock.ts';
 
-/** Maximum number of rules. All of them are checked for each packet. */
+/** Maximum number of link rules. Every rule is checked for every packet. */
 export const linkRulesMax = 256;
 
-/**
- * The delay before a lost stream segment is retransmitted, which is Linux's minimum. It doubles with each further loss.
- */
+/** The delay before a lost TCP segment is sent again. The value is Linux's minimum. Each further loss doubles it. */
 const retransmissionTimeoutMs = 200;
-/** After this many losses in a row the delay stops growing. By then, the stream's own timeout ends it. */
+/** Maximum number of consecutive losses that add delay. After that many, the stream has timed out anyway. */
 const retransmissionsMax = 8;
 
 /** A direction of traffic, given as the indexes of the sending and the receiving node. */
@@ -24,7 +22,7 @@ export interface Route {
 /** Why a datagram does not arrive. */
 export type LossReason = 'loss' | 'cut' | 'mtu';
 
-/** What happens to a datagram: the reason why it is lost, or the travel times of one or two copies. */
+/** What happens to a datagram. It is either lost for some reason, or delivered once or twice after a delay. */
 export type Fate =
   | { readonly kind: 'lost'; readonly reason: LossReason }
   | {
@@ -53,7 +51,6 @@ export class SimulatedNetwork {
     return this.#conditions;
   }
 
-  /** Changes the default conditions. */
   change(conditions: Partial<LinkConditions>): void {
     this.#conditions = { ...this.#conditions, ...conditions };
   }
@@ -71,7 +68,6 @@ export class SimulatedNetwork {
     return added;
   }
 
-  /** Removes the rules for which `isGone` returns `true`. */
   removeRules(isGone: (rule: LinkRule) => boolean): void {
     this.#rules = this.#rules.filter((rule) => !isGone(rule));
   }
@@ -79,7 +75,7 @@ export class SimulatedNetwork {
   /** The conditions for one direction between two nodes. */
   between(route: Route, protocol: Exclude<Protocol, 'all'>): LinkConditions {
     let conditions = this.#conditions;
-    // A node always reaches itself: its own traffic never leaves the machine.
+    // Link rules do not apply when a node sends to itself, because that traffic never leaves the machine.
     if (this.#rules.length === 0 || route.from === route.to) return conditions;
     for (const rule of this.#rules) {
       if (rule.protocol !== 'all' && rule.protocol !== protocol) continue;
@@ -90,7 +86,7 @@ export class SimulatedNetwork {
     return conditions;
   }
 
-  /** Decides what happens to a datagram that has `bytes` bytes. */
+  /** Decides whether and when a datagram arrives. `bytes` is its size. */
   datagram(route: Route, bytes: number, random: Random): Fate {
     const conditions = this.between(route, 'udp');
     if (conditions.isBlocked) return lost.cut;

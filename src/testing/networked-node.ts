@@ -1,7 +1,4 @@
-/**
- * The network side of a simulated machine: its keys, its random generator, and how it decodes what
- * arrives.
- */
+/** The network part of a simulated machine: its keys, its random generator, and the decoding of its input. */
 
 import type { Random } from '../model/random.ts';
 import { randomInteger } from '../model/random.ts';
@@ -19,7 +16,7 @@ import { readStream } from './stream-bytes.ts';
 import type { World } from './world.ts';
 
 const plain: Security = { keyring: undefined, label: '' };
-/** With `sampled` checks, one node in this many is fully checked. */
+/** With `checks: 'sampled'`, one out of this many nodes is fully checked. */
 const sampleEvery = 32;
 
 export abstract class NetworkedNode extends ObservedNode {
@@ -41,7 +38,7 @@ export abstract class NetworkedNode extends ObservedNode {
       world.checks === 'all' || (world.checks === 'sampled' && setup.index % sampleEvery === 0);
   }
 
-  /** The shortcut that passes messages without encoding them. It is `undefined` for fully checked nodes. */
+  /** The shortcut that skips encoding. `undefined` if this node uses full checks, compression, keys or a label. */
   get sharedWire(): SharedWire | undefined {
     const isShared = !this.isFullyChecked && !this.world.compression && isPlain(this.security);
     return isShared ? this.world.sharedWire : undefined;
@@ -57,7 +54,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return packet;
   }
 
-  /** Decodes the bytes from a stream, or reuses the original message if the shared wire still has it. */
+  /** Decodes the bytes from a stream. If `sharedWire` still has the original message, decoding is skipped. */
   protected readStream(bytes: Uint8Array, isDialer: boolean): ReturnType<typeof readStream> {
     this.tally.streamReceived(bytes.length);
     const { security } = this;

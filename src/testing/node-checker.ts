@@ -1,6 +1,7 @@
 /**
- * Checks the invariants of one node after each step. The checker applies the node's facts to a second member list,
- * which must stay equal to the engine's. That also lets it compare each member before and after a fact.
+ * Checks the invariants of one node after each step. The checker applies the node's facts (recorded changes) to its own
+ * copy of the member list. That copy must stay equal to the engine's list. The copy also lets the checker compare each
+ * member before and after a fact.
  */
 
 import type { EngineOptions } from '../core/options.ts';
@@ -11,11 +12,11 @@ import type { Member } from '../model/member.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 import type { SimulatedEngine } from './world.ts';
 
-/** The whole member list is compared once in this many steps. Other steps compare only the members that changed. */
+/** Number of steps between two comparisons of the whole member list. Other steps compare only changed members. */
 const stepsPerFullCheck = 512;
-/** The queues are checked once in this many steps. */
+/** Number of steps between two checks of the broadcast queues. */
 const stepsPerQueueCheck = 64;
-/** As in memberlist, the checksum is added even to a full packet, so a packet may exceed its limit by this much. */
+/** A packet may exceed its size limit by these bytes, because the checksum is added last, as in memberlist. */
 const checksumBytes = 5;
 
 export class NodeChecker {
@@ -26,19 +27,18 @@ export class NodeChecker {
   #steps = 0;
   #problem: string | undefined;
 
-  /** With `isFull`, the checker also applies the facts to a second member list. */
+  /** If `isFull` is true, the checker also keeps its own copy of the member list to compare with the engine's. */
   constructor(options: EngineOptions, engine: SimulatedEngine, isFull: boolean) {
     this.#options = options;
     this.#engine = engine;
     this.#folded = isFull ? new Map(engine.members) : undefined;
   }
 
-  /** The first problem that was found. */
   get problem(): string | undefined {
     return this.#problem;
   }
 
-  /** Called for each fact that the engine emits. */
+  /** Called for each fact (a recorded change) that the engine emits. */
   fact(fact: Fact): void {
     if (this.#folded === undefined) return;
     const before = this.#folded.get(fact.name);
@@ -59,7 +59,7 @@ export class NodeChecker {
     if (this.#steps % stepsPerQueueCheck === 0) this.#checkQueues();
   }
 
-  /** Checks everything at once, however long it takes. */
+  /** Runs all checks now, including the slow ones. */
   complete(): void {
     if (this.#folded !== undefined) this.#checkView(this.#folded);
     this.#checkQueues();
@@ -70,7 +70,7 @@ export class NodeChecker {
     if (packet.drops.length > 0) this.#fail(`sent a packet that drops ${packet.drops.join(', ')}`);
     if (packet.messages.length === 0) this.#fail('sent a packet without a message');
     const bytesMax = this.#options.packetBytesMax + checksumBytes;
-    // A single message may be larger, because there is no other way to send it.
+    // A packet with only one message may exceed `bytesMax`, because a message cannot be split.
     if (packet.messages.length > 1 && bytes.length > bytesMax) {
       this.#fail(`sent ${bytes.length} B with ${packet.messages.length} messages`);
     }
@@ -128,7 +128,6 @@ export class NodeChecker {
   }
 }
 
-/** Whether two records of a member are equal. */
 export function sameMember(a: Member | undefined, b: Member | undefined): boolean {
   if (a === b) return true;
   if (a === undefined || b === undefined) return false;

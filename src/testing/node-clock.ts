@@ -1,17 +1,14 @@
-/** The clock of one simulated machine. It has an offset and a rate of its own, and it may jump. */
+/** The clock of one simulated machine. Each clock has its own offset and speed, and may jump. */
 
-/**
- * Virtual times are multiples of this many milliseconds, so that sums with current Unix times are
- * exact.
- */
+/** Virtual times are multiples of this many ms, so that adding one to a Unix time causes no rounding error. */
 export const timeQuantumMs = 1 / 64;
 
-/** Rounds a duration or time up to the quantum. */
+/** Rounds a duration or time up to a multiple of `timeQuantumMs`. */
 export function quantise(ms: number): number {
   return Math.ceil(ms / timeQuantumMs) * timeQuantumMs;
 }
 
-/** 1 January 2026. Clocks start there, so that calculations are tested with realistic timestamps. */
+/** All clocks start on 1 January 2026, so that calculations are tested with realistic timestamps. */
 export const epochMs = Date.UTC(2026, 0, 1);
 
 export class NodeClock {
@@ -26,8 +23,8 @@ export class NodeClock {
   }
 
   /**
-   * The time that a driver reads at virtual time `time`. An engine must never see time go backwards. After a backward
-   * jump, the reading therefore stands still until the clock has caught up.
+   * The time that the node reads from this clock at virtual time `time`. An engine must never see time go backwards. So
+   * after a backward jump, the result stays the same until the clock has caught up.
    */
   read(time: number): number {
     const reading = this.wall(time);
@@ -35,7 +32,7 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /** Resets the reading for a new process, which may see an earlier time than the previous process did. */
+  /** Forgets the latest time that was read, because a new process may see an earlier time than the old one did. */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }
@@ -45,11 +42,11 @@ export class NodeClock {
     return this.#base + (time - this.#since) * this.#rate;
   }
 
-  /** The first virtual time, not before `now`, at which the clock shows `reading` or more. */
+  /** The earliest virtual time at which the clock shows at least `reading`. The result is never before `now`. */
   timeOf(reading: number, now: number): number {
     if (reading === Infinity) return Infinity;
     let time = Math.max(now, quantise(this.#since + (reading - this.#base) / this.#rate));
-    // With a rate other than 1, rounding could wake a driver before its deadline.
+    // At a rate other than 1, rounding could wake the node before its deadline, so correct the time upwards.
     while (this.wall(time) < reading) {
       if (this.#latest >= reading) break;
       time += timeQuantumMs;

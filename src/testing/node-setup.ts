@@ -2,7 +2,6 @@
 
 import type { Security } from '../wire/security.ts';
 
-/** The properties that a machine is created with. */
 export interface SimulatedNodeSetup {
   /** The machine's id in the simulation. It is unique, unlike the node's name. */
   readonly id: string;
@@ -12,6 +11,6 @@ export interface SimulatedNodeSetup {
   readonly clockOffsetMs: number;
   /** Size of the kernel's receive buffer for datagrams. */
   readonly receiveBufferBytes: number;
-  /** How many member events are kept. */
+  /** Maximum number of member events to keep. */
   readonly eventsKept: number;
 }

@@ -10,28 +10,28 @@ import type { UserOutputListener } from './user-output.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
 
 /**
- * Why a node is not running. With `host-down`, connections to it time out instead of being refused. With `thread-lost`,
- * the rest of the process keeps the port open.
+ * Why a node is not running. With `host-down`, connections to the node time out instead of being refused. With
+ * `thread-lost`, only the worker thread has died, so the process keeps the port open.
  */
 export type DownReason =
   'not-started' | 'crashed' | 'thread-lost' | 'host-down' | 'stopped' | 'name-lost';
 
-/** Returns the encoded check results of one of this node's services, or `null` if there is no such service. */
+/** Returns the encoded health check results of one of this node's services, or `null` for an unknown id. */
 export type OutputsListener = (id: string) => Uint8Array | null;
 
 export interface NodeView {
-  /** The node's id in the simulation. It is unique, unlike its name. */
+  /** The node's id in the simulation. Ids are unique, but two nodes may have the same name. */
   readonly id: string;
   readonly name: string;
   readonly address: Address;
   readonly isUp: boolean;
   readonly isPaused: boolean;
-  /** `undefined` while the node runs. */
+  /** Why the node is not running; `undefined` while it runs. */
   readonly downReason: DownReason | undefined;
   readonly localState: LocalState;
-  /** The members that the node knows, or knew when it went down. This includes members in the state `none`. */
+  /** The members that the node knows, or knew when it stopped. Includes entries whose `memberState` is `none`. */
   readonly members: ReadonlyMap<string, Member>;
-  /** The services that the node knows, of all members. `undefined` until its catalogue is open. */
+  /** The services of all members, as this node knows them. `undefined` until the node's registry is open. */
   readonly catalogue: CatalogueView | undefined;
   /** The status of a member as this node sees it, or `undefined` for an unknown name. */
   statusOf(name: string): MemberStatus | undefined;
@@ -43,12 +43,12 @@ export interface NodeView {
   /** Calls `listener` with each future member event. Returns a function that unsubscribes. */
   onEvent(listener: SimulatedEventListener): () => void;
   /**
-   * Calls `listener` with each future user event, query, answer and catalogue change. Returns a function that
+   * Calls `listener` with each future user event, query, query response and change of services. Returns a function that
    * unsubscribes.
    */
   onOutput(listener: UserOutputListener): () => void;
   /** @deprecated The earlier name of {@link NodeView.onOutput}. */
   onTold(listener: UserOutputListener): () => void;
-  /** Sets the function that supplies the check results of this node's services. By default there are no results. */
+  /** Sets the function that supplies the health check results of this node's services. By default there are none. */
   answerOutputs(listener: OutputsListener | undefined): void;
 }

@@ -1,5 +1,5 @@
 /**
- * Draws nonces from the seed, so that even encrypted bytes are the same in every run. Only for
+ * Derives encryption nonces from the seed, so that even encrypted bytes are the same in every run. Use this only in
  * simulations.
  */
 
@@ -9,7 +9,7 @@ import type { Security } from '../wire/security.ts';
 
 const nonceBytes = 12;
 
-/** The nonce for the next packet, as an option for sealing it. Empty if nothing is encrypted. */
+/** Returns the `nonce` option for encrypting the next packet, or an empty object if encryption is off. */
 export function drawNonce(security: Security, random: Random): { readonly nonce?: Uint8Array } {
   if (security.keyring === undefined) return {};
   return { nonce: new Uint8Array(nonceBytes).map(() => randomInteger(random, 256)) };

@@ -10,31 +10,30 @@ import type { Scheduled } from './event-queue.ts';
 export interface Datagram {
   readonly sender: string;
   readonly from: Address;
-  /** The size in bytes. */
   readonly size: number;
-  /** The encoded datagram. It is not used for a compound message that is passed as `parts`. */
+  /** The encoded datagram. This field is unused if a compound message is passed as `parts` instead. */
   readonly bytes: Uint8Array;
   readonly parts: readonly Uint8Array[] | undefined;
   readonly checksum: boolean;
-  /** Caches the decoded packet for duplicates and checkers that use the same keys. */
+  /** Caches the decoded packet, so that a duplicate or a checker with the same keys need not decode it again. */
   opened: { readonly with: Security; readonly packet: OpenedPacket } | undefined;
 }
 
 /** A stream that a node has opened, with its request. */
 export interface SimulatedStream<Node = unknown> {
   readonly dialler: Node;
-  /** Identifies the dialler's process, so that a restarted process does not receive the reply. */
+  /** Identifies the process that opened the stream, so that a restarted process does not receive the reply. */
   readonly diallerEpoch: number;
   readonly listener: Node;
   readonly exchange: number;
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** The dialler's number for the tether, if the stream is to stay open. */
+  /** Set if the stream is to stay open as a tether (an idle connection). It is the dialling node's id for it. */
   readonly tether: number | undefined;
 }
 
-/** The result of a dialled stream, as the dialler's kernel knows it. */
+/** The result of an outgoing stream, as the kernel of the dialling node sees it. */
 export type ExchangeOutcome =
   | { readonly kind: 'replied'; readonly bytes: Uint8Array }
   | { readonly kind: 'failed'; readonly failure: ExchangeFailure };
@@ -46,7 +45,7 @@ interface AtNode<Node> extends Scheduled {
 }
 
 export type Occurrence<Node = unknown> =
-  /** The node's own timer. */
+  /** The node's timer fires. */
   | (AtNode<Node> & { readonly kind: 'wake' })
   | (Scheduled & {
       readonly kind: 'datagram';

@@ -6,7 +6,7 @@ import type { SimulatedEventKind } from './member-event.ts';
 import { describeTags } from './describe.ts';
 import type { RegistryOption } from './simulation-options.ts';
 
-/** A condition that the cluster must meet. `at` lists the nodes that must see it, and defaults to all live nodes. */
+/** A condition that the cluster must meet. `at` lists the nodes to check, and defaults to all live nodes. */
 export type Expectation =
   /** All live nodes see the same cluster. `gone` sets the rule for failed and left members. */
   | { readonly kind: 'converged'; readonly gone?: ConvergenceRules['gone'] }
@@ -19,7 +19,7 @@ export type Expectation =
     }
   /** This many members are alive. */
   | { readonly kind: 'alive'; readonly count: number; readonly at?: readonly string[] }
-  /** No such event was emitted since the scenario's last `mark`, or since its start. */
+  /** No event of this kind was emitted since the last `mark` operation, or since the start if there was none. */
   | {
       readonly kind: 'no-event';
       readonly event: SimulatedEventKind;
@@ -27,7 +27,7 @@ export type Expectation =
     }
   /** Every live node with a registry knows exactly the services that the others offer. */
   | { readonly kind: 'catalogues' }
-  /** The nodes know exactly these services of a member, by id. */
+  /** The nodes know exactly the services in `ids` for the member `owner`. */
   | {
       readonly kind: 'services';
       readonly owner: string;
@@ -39,7 +39,7 @@ export type Expectation =
 
 /** One step of a scenario. Nodes are identified by id; times are in virtual ms. */
 export type Operation =
-  /** Starts new nodes, numbered after the existing ones. They join `via` (default: the first node). */
+  /** Starts new nodes, and numbers them after the existing ones. They join the node `via` (default: the first). */
   | {
       readonly kind: 'start-many';
       readonly count: number;
@@ -56,9 +56,9 @@ export type Operation =
       readonly clockOffsetMs?: number;
       readonly registry?: RegistryOption;
     }
-  /** Opens the registry of a node that runs without one. */
+  /** Opens the registry of a node that was started without a registry. */
   | { readonly kind: 'open-registry'; readonly node: string }
-  /** Registers several services of a node at once. The values are their contents, by id. */
+  /** Registers several services of a node at once. `services` maps each service id to its content. */
   | {
       readonly kind: 'register';
       readonly node: string;
@@ -106,9 +106,9 @@ export type Operation =
   | { readonly kind: 'clock'; readonly node: string; readonly jumpMs: number }
   | { readonly kind: 'clock-rate'; readonly node: string; readonly rate: number }
   | { readonly kind: 'run'; readonly forMs: number }
-  /** Begins the period in which `no-event` counts events. */
+  /** Sets the point from which later `no-event` expectations count events. */
   | { readonly kind: 'mark' }
-  /** Lets time pass until the condition is met. By default `withinMs` is 0: it must be met now. */
+  /** Lets time pass until the condition is met. `withinMs` defaults to 0, which requires it to be met at once. */
   | { readonly kind: 'expect'; readonly that: Expectation; readonly withinMs?: number };
 
 /** A sequence of operations with a title. */

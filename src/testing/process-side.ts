@@ -5,12 +5,12 @@ import type { DownReason } from './node-view.ts';
 
 export interface ProcessSide {
   /**
-   * Called for each output of the engine. Returns `true` if the process handles the output, so that the simulation
-   * skips it.
+   * Called for each output of the engine. Returns `true` if the process has handled the output. The simulation then
+   * skips that output.
    */
   heard(output: Output): boolean;
-  /** Called after a pause, when everything that arrived in the meantime was read. */
+  /** Called after a pause, once the node has read all input that arrived during the pause. */
   resumed(): void;
-  /** Called when the engine has stopped. The process has ended too, except with `thread-lost`. */
+  /** Called when the engine has stopped. The process has ended too, unless `reason` is `thread-lost`. */
   stopped(reason: DownReason): void;
 }

@@ -1,8 +1,8 @@
-/** The receive buffer of a kernel. It keeps datagrams for a process up to a total size, then drops them. */
+/** A kernel's receive buffer. It stores datagrams for a process, and drops new ones when it is full. */
 
 /**
- * The extra memory that Linux counts for each datagram. Measured: the default buffer of 212,992 B holds 92 datagrams of
- * 1,400 B, or 256 of 60 B.
+ * The extra memory that Linux counts for each datagram. In a measurement, the default buffer of 212,992 B held 92
+ * datagrams of 1,400 B, or 256 datagrams of 60 B.
  */
 const datagramOverheadBytes = 768;
 
@@ -20,12 +20,11 @@ export class ReceiveBuffer<T> {
     return this.#items.length;
   }
 
-  /** The number of datagrams dropped so far. */
   get dropped(): number {
     return this.#dropped;
   }
 
-  /** Stores a datagram that has `bytes` bytes. Returns `false` if it does not fit and was dropped. */
+  /** Stores a datagram of size `bytes`. Returns `false` if the datagram does not fit and was dropped. */
   push(item: T, bytes: number): boolean {
     const cost = bytes + datagramOverheadBytes;
     if (this.#bytes + cost > this.bytesMax) {

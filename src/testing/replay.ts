@@ -1,7 +1,4 @@
-/**
- * Replays the recording of a node's flight recorder: a fresh engine gets the same inputs at the
- * same times.
- */
+/** Replays a node's recording: a new engine gets the same inputs at the same times as the recorded engine. */
 
 import { Engine } from '../core/engine.ts';
 import type { Input } from '../core/input.ts';
@@ -24,15 +21,15 @@ import { codec } from '../wire/codec.ts';
 
 /** One input of a replay, and its effects. */
 export interface ReplayStep {
-  /** The number of the input, where 1 is the first that the recorded engine ever processed. */
+  /** The sequence number of the input. The first input that the recorded engine ever processed has number 1. */
   readonly number: number;
   /** The time on the clock of the recorded engine, in ms since the Unix epoch. */
   readonly at: number;
   readonly input: Input;
   readonly facts: readonly Fact[];
-  /** All outputs of the engine, including facts. Empty if only facts are replayed. */
+  /** All outputs of the engine, including facts (recorded changes). Empty if the replay runs without an engine. */
   readonly outputs: readonly Output[];
-  /** Every node known at this point. All steps share this map, so copy it if you keep it. */
+  /** All nodes known after this input. Every step reuses the same map, so copy the map if you need it later. */
   readonly members: ReadonlyMap<string, Member>;
 }
 
@@ -43,12 +40,12 @@ export interface ReplayOptions {
 
 export interface ReplayResult {
   /**
-   * How the result was produced. `engine` means that a fresh engine processed all inputs from the start. `facts` means
-   * that the recorded facts were applied instead, because the recording lacks its start or this version behaves
-   * differently.
+   * How the result was produced. `engine`: a new engine processed all inputs from the start. `facts`: no engine was
+   * used, and the recorded changes (facts) were applied instead. That happens if the start of the recording is missing,
+   * or if this Folkmoot version behaves differently from the recorded one.
    */
   readonly by: 'engine' | 'facts';
-  /** All facts, in order. */
+  /** All facts (recorded changes), in order. */
   readonly facts: readonly Fact[];
   /** Every node known at the end, by name, including nodes that Serf does not list as members. */
   readonly members: ReadonlyMap<string, Member>;
@@ -56,15 +53,16 @@ export interface ReplayResult {
   readonly inputs: number;
   /** The number of the first input whose effects differ from the recording. */
   readonly mismatchAt: number | undefined;
-  /** What was different at that input. */
+  /** What differed from the recording at the input `mismatchAt`. */
   readonly mismatch: 'facts' | 'outputs' | 'error' | undefined;
   /** The error that the engine threw at the last input, if the recording ends with a crash. */
   readonly error: string | undefined;
 }
 
 /**
- * Replays a recording from `node.recording()`. The Folkmoot version that made the recording behaves identically. If
- * another version behaves differently, the result has the recorded facts and says where the difference starts.
+ * Replays a recording from `node.recording()`. With the Folkmoot version that made the recording, the replay is exact.
+ * Another version may behave differently. The result then contains the recorded changes (facts), and says where the
+ * difference starts.
  *
  * @throws FolkmootError `ERR_OPTION` if the bytes are not a recording.
  */
@@ -73,8 +71,8 @@ export function replay(recording: Uint8Array, options: ReplayOptions = {}): Repl
   if (read.dropped > 0) return byFacts(read, options);
   const trial = byEngine(read, {});
   const { mismatchAt, mismatch } = trial;
-  // Stop the engine here. Later inputs are replies to what the recorded engine sent, so this engine would derive false
-  // facts from them.
+  // Use the recorded facts instead of the new engine's. The inputs after a mismatch are replies to what the recorded
+  // engine sent, so the new engine derives wrong facts from them.
   if (mismatch === 'facts' || mismatch === 'outputs')
     return { ...byFacts(read, options), mismatchAt, mismatch };
   return options.onStep === undefined ? trial : byEngine(read, options);
@@ -156,7 +154,7 @@ function mismatchOf(step: RecordedStep, taken: Taken, guard: KeyGuard): ReplayRe
   return step.digest === digestOutputs(taken.outputs, guard) ? undefined : 'outputs';
 }
 
-/** A keyring that returns what the real one returned during the recording. */
+/** A keyring that gives the same answers as the real keyring gave during the recording. */
 class RecordedKeyring implements KeyringAccess {
   #replies: KeyringReply[] = [];
 

@@ -9,23 +9,22 @@ import { createSimulation } from './simulation.ts';
 import type { Simulation } from './simulation.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 
-/** The results of a run. Callers measure wall time themselves, because nothing here reads a real clock. */
+/** The results of a run. They include no wall-clock time, because the simulator never reads a real clock. */
 export interface ScenarioReport {
   readonly seed: number;
   readonly traceHash: string;
-  /** Virtual milliseconds. */
+  /** The virtual time at the end of the run, in ms. */
   readonly time: number;
   /** The number of packets, streams and timers handled. */
   readonly steps: number;
-  /** How many virtual ms each `expect` took to be met, in order. */
+  /** How long each `expect` operation waited for its condition, in virtual ms and in order. */
   readonly waitsMs: readonly number[];
   readonly simulation: Simulation;
 }
 
 /**
- * Runs a scenario. The same scenario, options and seed give the same trace hash. Throws a
- * {@link SimulationError} with the seed, the script and the last events when an expectation is not
- * met or an invariant breaks.
+ * Runs a scenario. The same scenario, options and seed give the same trace hash. Throws a {@link SimulationError} if an
+ * expectation is not met or an invariant is violated. The error contains the seed, the script and the last events.
  */
 export function runScenario(scenario: Scenario, options: SimulationOptions = {}): ScenarioReport {
   const simulation = createSimulation(options);
@@ -47,7 +46,7 @@ export function runScenario(scenario: Scenario, options: SimulationOptions = {})
 export class ScenarioRun {
   readonly #simulation: Simulation;
   readonly #waitsMs: number[] = [];
-  /** How many events of each kind each node had emitted at the last mark. */
+  /** The event counts of each node, by kind, at the time of the last `mark` operation. */
   #marked: ReadonlyMap<string, number> = new Map();
 
   constructor(simulation: Simulation) {

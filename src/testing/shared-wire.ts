@@ -1,8 +1,8 @@
 /**
- * Saves simulated nodes from encoding and decoding the same bytes again and again. A gossiped alive, suspect or dead
- * message is encoded and decoded only once. A compound message is passed as its parts, and only its length is computed.
- * A push/pull is encoded to get its length, but is not decoded. A test verifies that the result is the same as with
- * real bytes.
+ * A shortcut that saves simulated nodes from encoding and decoding the same bytes again and again. Each alive, suspect
+ * or dead message is encoded and decoded only once. A compound message is never built: its parts are passed directly,
+ * and only its length is computed. A push/pull message is encoded to get its length, but is not decoded. A test
+ * verifies that the result is the same as without the shortcut.
  */
 
 import type { Codec, Decoded } from '../core/codec.ts';
@@ -18,13 +18,13 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of the blank buffer whose slices stand in for compound messages. Only the length of a slice matters. */
+/** The size of an empty buffer. Slices of it represent compound messages, so only their length matters. */
 const blankBytes = 65_536;
 
 /** The size of a checksum in a packet. */
 const checksumBytes = 5;
 
-/** The size of a packet with this message if nothing is encrypted, compressed or labelled. */
+/** The size of a packet that contains this message, without encryption, compression or label. */
 export function plainPacketBytes(message: Uint8Array, checksum: boolean): number {
   return message.length + (checksum ? checksumBytes : 0);
 }
@@ -33,14 +33,14 @@ export function plainPacketBytes(message: Uint8Array, checksum: boolean): number
 const compoundHeaderBytes = 2;
 const compoundLengthBytes = 2;
 
-/** The types of messages that many nodes pass on unchanged, and that are therefore cached. */
+/** The message types that are cached, because many nodes forward such messages unchanged. */
 const nodeMessageTypes: ReadonlySet<number | undefined> = new Set([
   messageTypes.alive,
   messageTypes.suspect,
   messageTypes.dead,
 ]);
 
-/** A user message, stored by the hash of its bytes. Another message with the same hash replaces it. */
+/** A cached user message, keyed by the hash of its bytes. A new message with the same hash replaces the old one. */
 interface SharedUser {
   readonly bytes: Uint8Array;
   readonly message: PacketMessage;
@@ -52,12 +52,10 @@ interface SharedAlive {
 }
 
 export class SharedWire {
-  /**
-   * The codec to give to engines. Its compound messages are placeholders, which {@link SharedWire.partsOf} resolves.
-   */
+  /** The codec for engines. It returns dummy buffers for compound messages: see {@link SharedWire.partsOf}. */
   readonly codec: Codec;
   readonly #blank = new Uint8Array(blankBytes);
-  /** Maps each placeholder of the current step to the parts of its compound message. */
+  /** Maps each dummy buffer of the current step to the parts of the compound message that it represents. */
   readonly #compounds = new Map<Uint8Array, readonly Uint8Array[]>();
   /** The last alive message of each node. */
   readonly #alive = new Map<string, SharedAlive>();
@@ -68,7 +66,7 @@ export class SharedWire {
   readonly #metas = new WeakMap<Uint8Array, NodeMeta>();
   readonly #users = new Map<number, SharedUser>();
   readonly #serf = new WeakMap<Uint8Array, Decoded<SerfMessage>>();
-  /** Maps the bytes of a stream to the push/pull that they encode. */
+  /** Maps the bytes of a stream to the push/pull message that they encode. */
   readonly #pushPulls = new WeakMap<Uint8Array, PushPull>();
 
   constructor() {
@@ -83,8 +81,8 @@ export class SharedWire {
   }
 
   /**
-   * Returns the parts behind a placeholder from {@link SharedWire.codec}, and forgets them. Returns `undefined` for a
-   * message with real bytes.
+   * Returns the parts of a compound message, given its dummy buffer from {@link SharedWire.codec}. This works only once
+   * for each buffer. Returns `undefined` for a message with real bytes.
    */
   partsOf(message: Uint8Array): readonly Uint8Array[] | undefined {
     const parts = this.#compounds.get(message);
@@ -92,17 +90,17 @@ export class SharedWire {
     return parts;
   }
 
-  /** Decodes the parts. An invalid part throws, because an engine never produces one. */
+  /** Decodes the parts of a compound message. Throws on an invalid part, because an engine must never produce one. */
   open(parts: readonly Uint8Array[]): OpenedPacket {
     return { messages: parts.map((part) => this.#read(part)), drops: [] };
   }
 
-  /** Remembers the message if it is a push/pull. Other stream messages are short enough to decode. */
+  /** Caches a push/pull message so that the receiver need not decode it. Other stream messages are cheap to decode. */
   written(bytes: Uint8Array, message: StreamMessage): void {
     if (message.kind === 'push-pull') this.#pushPulls.set(bytes, message);
   }
 
-  /** Returns the push/pull that these bytes encode, or `undefined` if they have to be decoded. */
+  /** Returns the cached push/pull message for these bytes, or `undefined` if the bytes have to be decoded. */
   pushPullIn(bytes: Uint8Array): PushPull | undefined {
     return this.#pushPulls.get(bytes);
   }
@@ -123,7 +121,7 @@ export class SharedWire {
   #compound(parts: readonly Uint8Array[]): Uint8Array {
     let length = compoundHeaderBytes + compoundLengthBytes * parts.length;
     for (const part of parts) length += part.length;
-    // Each compound message gets its own slice object, which serves as its key.
+    // Each compound message gets its own slice object, which serves as its key in `#compounds`.
     const message = this.#blank.subarray(0, length);
     this.#compounds.set(message, parts);
     return message;
@@ -175,7 +173,6 @@ export class SharedWire {
   }
 }
 
-/** The 32-bit hash FNV-1a. */
 function hashOf(bytes: Uint8Array): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < bytes.length; at += 1)
@@ -187,7 +184,7 @@ function isSameAlive(one: Alive, other: Alive): boolean {
   return (
     one.incarnation === other.incarnation &&
     one.port === other.port &&
-    // Nil and empty are encoded differently.
+    // `null` and an empty array are encoded differently.
     (one.meta === null) === (other.meta === null) &&
     sameBytes(one.address, other.address) &&
     sameBytes(one.meta, other.meta) &&

@@ -1,6 +1,6 @@
 /**
- * One machine of a simulation: an engine and its driver, with a clock, a kernel's receive buffer,
- * and a process that can end, pause and restart.
+ * One machine of a simulation. It has an engine, a clock, a kernel receive buffer, and a process that can end, pause
+ * and restart. The machine also acts as the engine's driver.
  */
 
 import type { EngineStats } from '../core/engine-stats.ts';
@@ -36,9 +36,9 @@ import type { SimulatedEngine, World } from './world.ts';
 
 type TetherClosed = Extract<Input, { kind: 'tether-closed' }>;
 
-/** Maximum number of timer steps that a node may take at one virtual instant. Any more count as a livelock. */
+/** Maximum number of timer steps while virtual time does not advance. Exceeding it counts as a livelock. */
 const stepsAtOneInstantMax = 1_000;
-/** If a node has a process, the simulation's own command ids start here. The process numbers its commands from 1. */
+/** The first id for the simulator's own commands when a process is attached. The process's ids start at 1. */
 const ownCommandsFrom = 2 ** 40;
 
 export class SimulatedNode extends NetworkedNode implements NodeView {
@@ -52,13 +52,13 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   #timerStepsNow = 0;
   #hasLostName = false;
   readonly #commands = new CommandTable();
-  /** The exchanges that the engine is still waiting for. */
+  /** The exchanges (TCP requests) whose result the engine is still waiting for. */
   readonly #exchanges = new Set<number>();
   readonly #streams = new Map<number, SimulatedStream<SimulatedNode>>();
   #lastStream = 0;
-  /** Handles and checks the catalogue as the main thread sees it. */
+  /** Keeps and checks the main thread's copy of the catalogue. */
   readonly catalogueSide: CatalogueSide;
-  /** The process around the engine, if there is one. Without it, the simulation answers the engine. */
+  /** The simulated process that hosts the engine, if any. Without one, the simulator answers the engine's requests. */
   #process: ProcessSide | undefined;
 
   constructor(world: World, setup: SimulatedNodeSetup) {
@@ -90,7 +90,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return this.#running().checkpoint();
   }
 
-  /** Starts the process. */
+  /** Starts a new process with a new engine. */
   start(options: EngineOptions): void {
     const { keyring } = this.security;
     const dependencies = this.awaken(options, keyring && keyringAccess(keyring));
@@ -99,7 +99,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.begin();
   }
 
-  /** Starts a new process instance. The caller must create an engine from the result and pass it to {@link take}. */
+  /** Prepares a new process. The caller must create an engine from the result and pass it to {@link take}. */
   awaken(options: EngineOptions, keyring: KeyringAccess | undefined): EngineDependencies {
     const world = this.world;
     this.#epoch += 1;
@@ -119,19 +119,20 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
 
   take(options: EngineOptions, engine: SimulatedEngine): void {
     this.engine = engine;
-    // A resumed engine has its initial state only after its first step.
+    // A resumed engine has no state to check before its first step, so `begin` creates its checker.
     this.#checker = options.resume === undefined ? this.#newChecker(options, engine) : undefined;
     this.#trace('start', `${options.name} at ${formatAddress(options.advertise)}`);
   }
 
-  /** Starts the engine. */
   begin(): void {
     this.#step({ kind: 'start' });
     if (this.engine === undefined || this.startedWith === undefined) return;
     this.#checker ??= this.#newChecker(this.startedWith, this.engine);
   }
 
-  /** Connects a process. From now on it receives the engine's outputs, and answers its requests. */
+  /**
+   * Attaches a simulated process. That process then receives the engine's outputs and answers the engine's requests.
+   */
   attach(process: ProcessSide, security: Security): void {
     this.#process = process;
     this.security = security;
@@ -139,8 +140,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /**
-   * Ends the process without leaving the cluster. Returns the streams that the kernel closes. If the machine is down
-   * too, no streams are closed.
+   * Ends the process without leaving the cluster. Returns the streams that the kernel closes. The list is empty if the
+   * whole machine is down.
    */
   stop(reason: DownReason): readonly SimulatedStream<SimulatedNode>[] {
     this.down = reason;
@@ -184,8 +185,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /**
-   * Sends a command to the engine, and calls `done` when it is answered. `id` is set if the hosting process has already
-   * numbered the command.
+   * Sends a command to the engine, and calls `done` when the engine answers. `id` is set if the attached process has
+   * already numbered the command.
    */
   command(command: Command, done?: () => void, id?: number): PendingCommand {
     this.#running();
@@ -196,7 +197,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return pending;
   }
 
-  /** Passes the process's answer to a request from the engine. */
+  /** Gives the engine the attached process's answer to one of the engine's requests. */
   answer(answer: Extract<Input, { kind: 'verdict' | 'check-outputs' }>): void {
     this.#step(answer);
   }
@@ -215,7 +216,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#step({ kind: 'timer' });
   }
 
-  /** Sets the timer again, because the clock has changed. */
+  /** Sets the timer again after the clock has jumped or changed its rate. */
   rearm(): void {
     this.#wakeAt = Infinity;
     if (this.isUp && !this.isPaused) this.#arm();
@@ -239,21 +240,21 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return true;
   }
 
-  /** Called when the kernel reports that a dialled stream has ended. */
+  /** Called when the kernel reports that an outgoing stream has ended. */
   exchangeEnded(exchange: number, outcome: ExchangeOutcome): void {
     if (!this.#exchanges.has(exchange)) return;
     if (this.isPaused) this.inbox.pushOutcome(exchange, outcome);
     else this.#conclude(exchange, outcome);
   }
 
-  /** Called when the driver's own timeout for an exchange has expired. */
+  /** Called when an exchange (a TCP request) has timed out. */
   exchangeTimedOut(exchange: number): void {
     if (!this.#exchanges.has(exchange)) return;
     if (this.isPaused) this.inbox.pushTimeout(exchange);
     else this.#failExchange(exchange, { reason: 'timeout', text: 'no reply in time' });
   }
 
-  /** Called when the kernel reports that a tether has ended. */
+  /** Called when the kernel reports that a tether (an idle TCP connection) has closed. */
   tetherClosed({ tether, hasParted }: Omit<TetherClosed, 'kind'>): void {
     if (!this.isUp) return;
     if (this.isPaused) return this.inbox.pushTetherEnd({ tether, hasParted });
@@ -261,13 +262,13 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#step({ kind: 'tether-closed', tether, hasParted });
   }
 
-  /** Records that the engine has started an exchange. */
+  /** Records that the engine has started an exchange (a TCP request). */
   dialled(exchange: number): void {
     this.tally.streamsDialled += 1;
     this.#exchanges.add(exchange);
   }
 
-  /** Removes and returns the stream to reply on. */
+  /** Removes and returns an incoming stream, so that the caller can reply on it. */
   takeStream(stream: number): SimulatedStream<SimulatedNode> | undefined {
     const connection = this.#streams.get(stream);
     this.#streams.delete(stream);
@@ -415,7 +416,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
         return this.world.plan(() => this.#step({ kind: 'check-outputs', stream, body }));
       }
       case 'consult': {
-        // A simulation has no delegates to ask, so every member is accepted.
+        // The simulator has no user callback (delegate) that could reject a member, so every member is accepted.
         const verdict = { kind: 'verdict', consult: output.id, verdict: { accept: true } } as const;
         return this.world.plan(() => this.#step(verdict));
       }
@@ -451,7 +452,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.catalogueSide.answered(id, result.ok);
     const outcome = result.ok ? 'done' : result.error.code;
     this.#trace('answered', `${pending.command.kind} ${outcome}`);
-    // The callback runs after this step, because whatever it does next must be a separate step.
+    // Run the callback after this step, because anything that the callback does must be a separate step.
     if (pending.done !== undefined) this.world.plan(pending.done);
   }
 

@@ -1,12 +1,12 @@
-/** The error of a simulation that failed: what was violated, and how to reproduce it. */
+/** The error of a failed simulation. It says what went wrong, and how to reproduce the failure. */
 
-/** How many of the last trace lines an error contains. */
+/** The number of trace lines that an error includes, counted from the end. */
 export const failureTraceLines = 40;
 
 /** The state of a simulation when it failed. */
 export interface FailureContext {
   readonly seed: number;
-  /** Virtual milliseconds. */
+  /** The virtual time of the failure, in ms. */
   readonly time: number;
   /** The last lines of the trace. */
   readonly trace: readonly string[];
@@ -14,7 +14,7 @@ export interface FailureContext {
   readonly script?: string;
 }
 
-/** An invariant was violated, an expectation not met, or an engine threw. */
+/** Thrown when an invariant is violated, an expectation is not met, or an engine throws. */
 export class SimulationError extends Error {
   override readonly name = 'SimulationError';
   /** What went wrong, without seed, time, script and trace. */

@@ -16,7 +16,7 @@ export type RegistryOption = boolean | Partial<CatalogueLimits>;
 export interface SimulationOptions {
   /** Determines all randomness: the same seed gives the same run. Default 1. */
   readonly seed?: number;
-  /** How many nodes (`n1`, `n2`, …) are started at once and join `n1`. Default 0. */
+  /** Number of nodes to start immediately. They are named `n1`, `n2`, … and join `n1`. Default 0. */
   readonly nodes?: number;
   /**
    * The protocol timing: memberlist's `lan` (default), `wan` or `local` profile, or an object that overrides parts of
@@ -24,10 +24,7 @@ export interface SimulationOptions {
    */
   readonly profile?: ProfileName | Partial<ProtocolTiming>;
   readonly limits?: SimulatedLimits;
-  /**
-   * Whether every node opens its registry when it starts. Limits can be given in place of `true`.
-   * Default false.
-   */
+  /** Whether every node opens its registry when it starts. An object opens it with those limits. Default false. */
   readonly registry?: RegistryOption;
   /** The default network conditions. Default: 0.25 to 1 ms of latency, no loss. */
   readonly network?: Partial<LinkConditions>;
@@ -36,45 +33,45 @@ export interface SimulationOptions {
   /** The label of every node. Default: none. */
   readonly label?: string;
   /**
-   * Whether packets and streams are compressed. Default false, because it is slow and does not
-   * change results.
+   * Whether packets and streams are compressed. Default false, because compression is slow and does not change results.
    */
   readonly compression?: boolean;
-  /** How drivers behave after their process was paused. Default `draining`. */
+  /** The order in which a node handles input and timers after its process was paused. Default `draining`. */
   readonly driver?: DriverStyle;
-  /** What is checked after each step. Default `all`; `sampled` suits thousands of nodes. */
+  /** What is checked after each step. Default `all`. Use `sampled` for thousands of nodes. */
   readonly checks?: CheckMode;
   /**
-   * Whether every packet is really encoded and decoded. If false, a compound packet is passed as its messages, which is
-   * faster and gives the same result. Default: true with `checks: 'all'` or `createEngine`, otherwise false.
+   * Whether every packet is really encoded and decoded. If false, the messages of a compound packet are passed
+   * directly, which is faster and gives the same result. Default: true with `checks: 'all'` or `createEngine`,
+   * otherwise false.
    */
   readonly bytes?: boolean;
   /** How much of the trace is kept. Default `hash`, which keeps the hash and only the last lines. */
   readonly trace?: TraceMode;
-  /** Size of each machine's UDP receive buffer. Default 4 MiB, which the real driver requests too. */
+  /** Size of each machine's UDP receive buffer. Default 4 MiB, the same size that a real node requests. */
   readonly receiveBufferBytes?: number;
-  /** Number of member events that each node keeps. Default 1,000. */
+  /** Maximum number of member events that each node keeps. Default 1,000. */
   readonly eventsKept?: number;
-  /** Creates the engines, to try out another implementation. Default: the real one. */
+  /** Creates each node's engine. Use it to test another implementation. Default: Folkmoot's engine. */
   readonly createEngine?: EngineFactory;
 }
 
 /** The options for starting a node. */
 export interface StartOptions {
-  /** The node's id in the simulation. Default: its name, or `n` and the next number. */
+  /** The node's id in the simulation. Default: its name, or else the next of `n1`, `n2`, … */
   readonly id?: string;
   /** The node's name in the cluster. Default: its id. */
   readonly name?: string;
-  /** The node's IP. Default: the next one of 10.0.0.0/8. */
+  /** The node's IP. Default: the next address in 10.0.0.0/8. */
   readonly ip?: string;
-  /** Default 7946. */
+  /** The node's gossip port. Default 7946. */
   readonly port?: number;
   readonly tags?: Readonly<Record<string, string>> | ReadonlyMap<string, string>;
   /** Ids of nodes to join after the start. Default: none. */
   readonly via?: readonly string[];
   readonly profile?: ProfileName | Partial<ProtocolTiming>;
   readonly limits?: SimulatedLimits;
-  /** Default: the option of the simulation. The registry is opened again at each restart. */
+  /** Whether the node opens its registry, at the start and at each restart. Default: the simulation's `registry`. */
   readonly registry?: RegistryOption;
   readonly keys?: readonly Uint8Array[];
   readonly label?: string;
@@ -85,11 +82,11 @@ export interface StartOptions {
 /** The options for starting a stopped node again. */
 export interface RestartOptions {
   /**
-   * With `checkpoint`, the node keeps what it knew when it stopped, like a restarted worker thread. With `none`
-   * (default), it is a new process with the same name.
+   * With `checkpoint`, the node keeps the state that it had when it stopped, like a restarted worker thread. With
+   * `none` (default), the node starts as a new process with the same name.
    */
   readonly memory?: 'checkpoint' | 'none';
-  /** For `checkpoint` only: the ids of services that the user deregistered while no engine was running. */
+  /** The ids of services that the user deregistered while the node was down. Used only with `memory: 'checkpoint'`. */
   readonly without?: readonly string[];
   /** The node's new IP. Default: its previous one. */
   readonly ip?: string;

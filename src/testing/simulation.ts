@@ -1,17 +1,17 @@
 /**
  * Runs a whole cluster in one process, with one seed and a virtual clock, so that every run can be repeated.
  *
- * Only the driver is simulated. Each node is a real `Engine` with real packets and streams. One queue, ordered by time
- * and sequence number, decides what happens next. Virtual time is a multiple of 1/64 ms, so adding it to a Unix time is
- * exact. Each node derives its own random generators from the seed and its name. A small change therefore leaves most
- * of a run unchanged, which makes shrinking work.
+ * Only the driver (sockets and timers) is simulated. Each node is a real `Engine` with real packets and streams. One
+ * queue, ordered by time and sequence number, decides what happens next. Virtual time is a multiple of 1/64 ms, so
+ * adding it to a Unix time is exact. Each node derives its own random generators from the seed and its id. A small
+ * change to a scenario therefore leaves most of the run unchanged, so a failing scenario can be shrunk.
  *
- * Three alternatives were rejected. Worker threads would make the order depend on the machine. A model of CPU time adds
- * nothing, because pauses are already modelled. Running the real driver on mocked timers and sockets would need a fake
- * for each Node.js API, and would give no control over the order.
+ * Three alternatives were rejected. Worker threads would make the order of events depend on the host. A model of CPU
+ * time adds nothing, because pauses are already modelled. Running the real driver on mocked timers and sockets would
+ * need a fake for each Node.js API, and would give no control over the order of events.
  *
- * With 1,000 nodes, the engines and the codec take 60 to 70% of the time, and the simulator takes under 7%. If clusters
- * of 10,000 become common, reconsider how `evolve` stores members, because each node knows all others.
+ * With 1,000 nodes, the engines and the codec take 60 to 70% of the time, and the simulator takes under 7%. Each node
+ * stores all other members, so reconsider how `evolve` stores them if clusters of 10,000 become common.
  */
 
 import { catalogueDefaults } from '../catalogue/settings.ts';
@@ -40,7 +40,7 @@ import { settledState } from './settled-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import type { RestartOptions, SimulationOptions, StartOptions } from './simulation-options.ts';
 
-/** Default time limit for a condition, in virtual time. */
+/** Default timeout when waiting for a condition, in virtual ms. */
 const withinMsDefault = 60_000;
 /** Default interval between two checks of a condition, in virtual time. */
 const everyMsDefault = 100;
@@ -53,8 +53,8 @@ export interface WaitOptions {
 }
 
 /**
- * Creates a simulation, and starts `nodes` nodes that join the first one. Time does not pass until
- * `run` is called.
+ * Creates a simulation and starts `options.nodes` nodes, which join the first node. Time does not pass until `run` is
+ * called.
  */
 export function createSimulation(options: SimulationOptions = {}): Simulation {
   const simulation = new Simulation(options);
@@ -62,13 +62,13 @@ export function createSimulation(options: SimulationOptions = {}): Simulation {
   return simulation;
 }
 
-/** A simulated cluster that runs only the protocol, synchronously. Create it with {@link createSimulation}. */
+/** A simulated cluster that runs only the protocol. Its API is synchronous. See {@link createSimulation}. */
 export class Simulation {
   readonly #options: SimulationOptions;
   readonly #cluster: Cluster;
   readonly #convergence = new ConvergenceCheck();
   readonly #security: Security;
-  /** Partitions, loss, pauses, wrong clocks. */
+  /** Injects partitions, packet loss, pauses and clock errors. */
   readonly faults: Faults;
   #hostCount = 0;
 
@@ -112,17 +112,17 @@ export class Simulation {
     return this.#cluster.nodes;
   }
 
-  /** The nodes that run, are not paused and have not begun to leave. */
+  /** The nodes that are running, are not paused, and have not started to leave. */
   get liveNodes(): readonly NodeView[] {
     return [...this.#cluster.nodes.values()].filter(isLive);
   }
 
-  /** Throws `ERR_OPTION` if there is no such node. */
+  /** Returns the node with this id. Throws `ERR_OPTION` if there is no such node. */
   node(id: string): NodeView {
     return this.#node(id);
   }
 
-  /** Starts a new node. Throws `ERR_OPTION` if its id or IP is taken. */
+  /** Starts a new node. Throws `ERR_OPTION` if its id is taken. */
   start(options: StartOptions = {}): NodeView {
     const { node, engine } = this.#add(options);
     this.#boot(node, engine);
@@ -131,7 +131,7 @@ export class Simulation {
     return node;
   }
 
-  /** Starts nodes that already know each other. This saves the time and most of the memory that joining takes. */
+  /** Starts nodes that already know each other. Compared with joining, this saves time and most of the memory. */
   startSettled(count: number): void {
     const added = Array.from({ length: count }, () => this.#add({}));
     const engines = added.map(({ engine }) => engine);
@@ -141,8 +141,8 @@ export class Simulation {
   }
 
   /**
-   * Starts nodes that join `via` (default: the first node of the simulation). By default all start
-   * now; with `everyMs`, the others start one after another while the simulation runs.
+   * Starts `count` nodes that join the node `via` (default: the simulation's first node). By default, all start
+   * immediately. With `everyMs`, they start one after another at that interval while the simulation runs.
    */
   startMany(
     count: number,
@@ -160,7 +160,7 @@ export class Simulation {
     }
   }
 
-  /** Starts a stopped node again. Throws `ERR_STATE` if it runs. */
+  /** Starts a stopped node again. Throws `ERR_STATE` if the node is already running. */
   restart(id: string, options: RestartOptions = {}): void {
     const node = this.#node(id);
     const before = node.options;
@@ -185,7 +185,7 @@ export class Simulation {
     if (options.via !== undefined) this.join(id, options.via);
   }
 
-  /** Makes a node join others, which are given by id. */
+  /** Makes the node `id` join the nodes whose ids are in `via`. */
   join(
     id: string,
     via: readonly string[],
@@ -196,7 +196,7 @@ export class Simulation {
     return this.#running(id).command({ kind: 'join', targets, ignoreOld });
   }
 
-  /** Makes a node leave. Its process ends after that, unless `stay` is set. */
+  /** Makes a node leave the cluster. Its process then ends, unless `stay` is set. */
   leave(id: string, options: { readonly stay?: boolean } = {}): PendingCommand {
     const node = this.#running(id);
     const { epoch } = node;
@@ -206,7 +206,7 @@ export class Simulation {
     return node.command({ kind: 'leave' }, options.stay === true ? undefined : done);
   }
 
-  /** Makes node `id` declare that member `name` has left. With `prune`, all members also forget it. */
+  /** Makes node `id` declare that member `name` has left. With `prune`, all nodes also remove that member. */
   forceLeave(id: string, name: string, options: { readonly prune?: boolean } = {}): PendingCommand {
     const prune = options.prune ?? false;
     return this.#running(id).command({ kind: 'force-leave', name, prune });
@@ -217,7 +217,7 @@ export class Simulation {
     return this.#running(id).command({ kind: 'set-tags', tags: tagsOf(tags) });
   }
 
-  /** Opens the registry of a node. From now on, it exchanges services with other nodes. */
+  /** Opens the registry of a node. The node then exchanges services with other nodes. */
   openRegistry(id: string, limits: Partial<CatalogueLimits> = {}): PendingCommand {
     const node = this.#running(id);
     const wallMs = node.clock.wall(this.now);
@@ -226,8 +226,8 @@ export class Simulation {
   }
 
   /**
-   * Registers several services of a node at once. `services` maps each id to a string, which the cluster treats as an
-   * opaque record.
+   * Registers several services of a node at once. `services` maps each service id to any string. The cluster replicates
+   * the string without reading it.
    */
   register(id: string, services: Readonly<Record<string, string>>): PendingCommand {
     const encoder = new TextEncoder();
@@ -244,14 +244,14 @@ export class Simulation {
     );
   }
 
-  /** Gives a node any command of the engine. Later commands can refer to it by `pending.id`. */
+  /** Sends any engine command to a node. Later commands can refer to this command by the `id` of the result. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }
 
   /**
    * Ends a process without leaving the cluster. With `host: true`, the machine dies too, so connections to it time out
-   * instead of being refused. With `thread: true`, only the engine's thread dies, until {@link restart}.
+   * instead of being refused. With `thread: true`, only the engine's thread dies, and stays dead until {@link restart}.
    */
   crash(id: string, options: { readonly host?: boolean; readonly thread?: boolean } = {}): void {
     const node = this.#running(id);
@@ -271,8 +271,8 @@ export class Simulation {
   }
 
   /**
-   * Lets time pass until `isDone` returns `true`, and returns how many virtual ms that took. Throws
-   * a {@link SimulationError} that names `what` if it takes too long.
+   * Lets time pass until `isDone` returns `true`, and returns the virtual ms that passed. Throws a {@link
+   * SimulationError} on timeout. `what` describes the condition in the error message.
    */
   runUntil(isDone: () => boolean, options: WaitOptions & { readonly what?: string } = {}): number {
     const begin = this.now;
@@ -286,7 +286,7 @@ export class Simulation {
     return this.now - begin;
   }
 
-  /** Lets time pass until all live nodes see the same cluster; returns how many virtual ms it took. */
+  /** Lets time pass until all live nodes see the same cluster. Returns the virtual ms that passed. */
   runUntilConverged(options: WaitOptions & Partial<ConvergenceRules> = {}): number {
     const begin = this.now;
     const end = begin + (options.withinMs ?? withinMsDefault);
@@ -330,17 +330,17 @@ export class Simulation {
     if (difference !== undefined) this.#cluster.fail(`not converged: ${difference}`);
   }
 
-  /** Runs every check on every node, including those that otherwise run only now and then. */
+  /** Runs every check on every node, including the checks that normally run only at intervals. */
   checkAll(): void {
     for (const node of this.#cluster.nodes.values()) node.checkAll();
   }
 
-  /** The hash of everything that happened. It is the same for the same seed, scenario and code. */
+  /** The hash of everything that happened. The same seed, scenario and code give the same hash. */
   traceHash(): string {
     return this.#cluster.trace.hash();
   }
 
-  /** The trace, oldest line first: all of it with `trace: 'full'`, else the last lines. */
+  /** The trace, oldest line first. Only `trace: 'full'` keeps all lines. Otherwise only the last lines are kept. */
   traceLines(): readonly string[] {
     return this.#cluster.trace.lines();
   }
@@ -388,7 +388,7 @@ export class Simulation {
     if (registry !== false) this.openRegistry(id, registry === true ? {} : registry);
   }
 
-  /** Nodes without keys share one object, which lets them share decoded packets too. */
+  /** Nodes without keys share one `Security` object, so that they can share decoded packets too. */
   #securityFor({ keys, label }: StartOptions): Security {
     if (keys === undefined && label === undefined && this.#security.keyring === undefined) {
       return this.#security;
@@ -456,7 +456,7 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/** A custom engine may examine the bytes that it sends. */
+/** Whether packets need real bytes. A custom engine needs them, because it may examine the bytes that it sends. */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

@@ -1,7 +1,4 @@
-/**
- * Simulates streams as bytes: one side reads what the other writes, in pieces as a network delivers
- * them.
- */
+/** Simulates the bytes of a stream. The reader gets the writer's bytes in pieces, as on a real network. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { ExchangeFailure } from '../core/input.ts';
@@ -9,17 +6,17 @@ import { StreamReader } from '../wire/stream.ts';
 import type { StreamRead } from '../wire/stream.ts';
 import type { Security } from '../wire/security.ts';
 
-/** Everything that arrived on a stream until its writer had finished. */
+/** All bytes that were sent in one direction of a stream. */
 export interface StreamBytes {
   readonly bytes: Uint8Array;
   /** The position at which the network split the bytes, or 0 if they arrived in one piece. */
   readonly cutAt: number;
   readonly security: Security;
-  /** Whether the reader has dialled the stream. */
+  /** Whether the reader is the side that opened the stream. */
   readonly isDialer: boolean;
 }
 
-/** Reads the single message of a stream. Fails if the bytes do not contain a complete one. */
+/** Reads the single message of a stream. Returns a failure if the bytes do not contain a complete message. */
 export function readStream(stream: StreamBytes): Exclude<StreamRead, { kind: 'more' }> {
   const { bytes, cutAt, security, isDialer } = stream;
   const reader = new StreamReader({ security, isDialer });
@@ -32,7 +29,7 @@ export function readStream(stream: StreamBytes): Exclude<StreamRead, { kind: 'mo
   return { kind: 'failed', reason: 'truncated', text: 'the stream ended early', answer: false };
 }
 
-/** The failure that the dialler's engine receives for a reply that could not be decoded. */
+/** The failure to report to the engine when the reply to its request cannot be decoded. */
 export function unreadable(reason: DropReason, text: string): ExchangeFailure {
   const isSecret =
     reason === 'undecryptable' || reason === 'not-encrypted' || reason === 'encrypted';

@@ -1,4 +1,4 @@
-/** Simulates TCP streams between machines. A dialled stream can be answered, refused, reset or silently lost. */
+/** Simulates TCP streams between machines. An outgoing stream can be answered, refused, reset or silently lost. */
 
 import type { ExchangeFailure } from '../core/input.ts';
 import type { Output } from '../core/output.ts';
@@ -17,7 +17,7 @@ import type { World } from './world.ts';
 type DialOutput = Extract<Output, { kind: 'exchange' }>;
 type StreamReply = Omit<Extract<Output, { kind: 'stream-reply' }>, 'kind'>;
 
-/** The ports that a kernel uses for outgoing streams (Linux's range). */
+/** The range of source ports for outgoing streams, as on Linux. */
 const ephemeralPortMin = 32_768;
 const ephemeralPortCount = 28_232;
 
@@ -45,17 +45,17 @@ export class SimulatedStreams {
     this.#hostAt = (ip) => surroundings.hostAt(ip);
   }
 
-  /** Streams dialled so far. */
+  /** The number of streams opened so far. */
   get dialled(): number {
     return this.#dialled;
   }
 
-  /** Bytes written to streams so far. */
+  /** The number of bytes written to streams so far. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Starts an exchange and schedules its timeout. */
+  /** Starts an exchange (a TCP request with its reply), and schedules its timeout. */
   dial(node: SimulatedNode, output: DialOutput): void {
     const { exchange, to, timeoutMs } = output;
     this.#dialled += 1;
@@ -95,7 +95,7 @@ export class SimulatedStreams {
     this.#end(dialler, connection.diallerEpoch, exchange, listener, closed('connection reset'));
   }
 
-  /** Sends the listener's reply (`null`: none), then closes the stream or keeps it as a tether. */
+  /** Sends the reply, unless it is `null`. Then closes the stream, or keeps it open as a tether (idle connection). */
   reply(listener: SimulatedNode, { stream, message, tether }: StreamReply): void {
     const connection = listener.takeStream(stream);
     if (connection === undefined || !connection.expectsReply) return;
@@ -109,7 +109,7 @@ export class SimulatedStreams {
     this.#end(dialler, diallerEpoch, exchange, listener, { kind: 'replied', bytes });
   }
 
-  /** Closes the streams of a listener whose process is gone, as its kernel does. */
+  /** Closes the incoming streams of a process that has died, as a kernel would. */
   sever(connections: readonly SimulatedStream<SimulatedNode>[]): void {
     for (const { dialler, diallerEpoch, exchange, listener, expectsReply } of connections) {
       if (!expectsReply) continue;
@@ -147,8 +147,7 @@ export class SimulatedStreams {
     listener: SimulatedNode,
     outcome: ExchangeOutcome,
   ): void {
-    // If the network between the two is cut, the dialler is not notified: its timeout ends the
-    // exchange.
+    // If the network is cut, the dialling node is not notified. Its timeout ends the exchange instead.
     const flightMs = this.#flight(listener, dialler);
     if (flightMs === undefined) return;
     this.#endAfter(flightMs, { node: dialler, epoch, exchange, outcome });
@@ -173,8 +172,8 @@ export class SimulatedStreams {
 
   #roundTrip(node: SimulatedNode, host: SimulatedNode): number | undefined {
     const there = this.#flight(node, host);
-    // The return latency is also drawn from the dialler's generator, so that the listener's own traffic is not
-    // affected.
+    // Draw the return latency from the dialling node's random generator too, so that the listening node's random
+    // sequence is not affected.
     const route = { from: host.index, to: node.index };
     const back = this.#network.flight(route, node.networkRandom);
     return there === undefined || back === undefined ? undefined : there + back;

@@ -2,7 +2,7 @@
  * The trace of a simulation. It has a readable line for each event, and a hash of all lines for comparing runs.
  *
  * The columns are the virtual time in ms, the node, the action and details. `->` means "to" and `<-` means "from". The
- * engine's log entries are shown but not hashed, because rewording one does not change behaviour.
+ * engine's log messages are shown but not hashed, because rewording a message does not change behaviour.
  */
 
 import { Fnv1a64 } from './fnv1a.ts';
@@ -11,17 +11,14 @@ import { failureTraceLines } from './simulation-error.ts';
 /** How much of a trace is recorded. `off` also skips the hash, and costs nothing. */
 export type TraceMode = 'off' | 'hash' | 'full';
 
-/**
- * Maximum number of lines that `full` keeps. Older ones are dropped from the text, but not from the
- * hash.
- */
+/** Maximum number of lines that the mode `full` keeps. Older lines are dropped, but still count for the hash. */
 export const traceLinesMax = 200_000;
 
 const timeColumn = 12;
 const nodeColumn = 8;
 const actionColumn = 9;
 
-/** An event, which is formatted only if somebody reads it. */
+/** One traced event. It is formatted as text only when the trace is read. */
 type Line = readonly [time: number, node: string, action: string, detail: string];
 
 export class Trace {
@@ -46,7 +43,7 @@ export class Trace {
     return this.#count;
   }
 
-  /** Adds an event. Callers build `detail` only when the trace {@link isOn}. */
+  /** Adds an event. To save time, callers should build `detail` only if {@link isOn} is true. */
   add(time: number, node: string, action: string, detail: string): void {
     if (this.mode === 'off') return;
     this.#hash.update(`${Math.round(time * 1_000)} ${node} ${action} ${detail}\n`);
@@ -64,7 +61,7 @@ export class Trace {
     return this.#hash.digest();
   }
 
-  /** The kept lines, oldest first, at most `last`. */
+  /** Returns the last `last` lines of the trace, oldest first. */
   lines(last = Infinity): readonly string[] {
     const lines = this.#lines;
     const ordered =

@@ -1,11 +1,11 @@
 /**
- * What a node emits to its user besides member events: user events, queries, answers to its own
- * queries, and changes of services.
+ * What a node emits to its user besides member events: user events, queries, responses to its own queries, and changes
+ * of services.
  */
 
 import type { Output } from '../core/output.ts';
 
-/** Outputs of the engine, which documents their fields and units. */
+/** An engine output that is meant for the user. The engine's `Output` type documents the fields and units. */
 export type UserOutput = Extract<
   Output,
   { kind: 'user-event' | 'query' | 'query-progress' | 'catalogue-changed' }

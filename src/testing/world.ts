@@ -16,11 +16,11 @@ export type SimulatedEngine = Pick<
   'step' | 'deadline' | 'members' | 'localState' | 'checkpoint' | 'stats'
 > &
   Partial<Pick<Engine, 'queueSizes'>> & {
-    /** The catalogue of services, once it is open. An engine without a catalogue may omit it. */
+    /** The catalogue of services, once it is open. An engine that has no catalogue may omit this property. */
     readonly catalogue?: CatalogueView | undefined;
   };
 
-/** Creates the engine of a node. Default: the real one. */
+/** Creates the engine of a node. Default: Folkmoot's engine. */
 export type EngineFactory = (
   options: EngineOptions,
   dependencies: EngineDependencies,
@@ -28,16 +28,16 @@ export type EngineFactory = (
 ) => SimulatedEngine;
 
 /**
- * How the driver around each engine behaves after its process was paused. `draining` works like Folkmoot's real driver:
- * it reads all waiting input before it checks any deadline, and reports the length of the pause. `naive` runs its
- * timers first, which is the normal order in Node.js.
+ * The order in which a node handles input and timers after its process was paused. `draining` works like a real
+ * Folkmoot node: it reads all waiting input before it checks any deadline, and tells the engine the length of the
+ * pause. `naive` runs the timers first, which is the normal order in Node.js.
  */
 export type DriverStyle = 'draining' | 'naive';
 
 /** How much is checked after each step. `sampled` checks one node in 32 fully, and the others cheaply. */
 export type CheckMode = 'all' | 'sampled' | 'none';
 
-/** The simulated world. Its nodes interact only through it. */
+/** The simulated world. Nodes interact with each other only through this interface. */
 export interface World<Node = unknown> {
   /** Virtual milliseconds since the simulation began. */
   readonly now: number;
@@ -49,11 +49,11 @@ export interface World<Node = unknown> {
   readonly createEngine: EngineFactory;
   /** The shortcut that passes packets without encoding them. If it is `undefined`, all packets are encoded. */
   readonly sharedWire: SharedWire | undefined;
-  /** The history of every owner's services, against which replicas are checked. */
+  /** Every state that each member's own services ever had. The copies on other nodes are checked against it. */
   readonly catalogues: CatalogueHistory;
   /** Calls `run` at the current virtual time, after the current step. */
   plan(run: () => void): void;
-  /** Called when a node stops by itself. */
+  /** Called when a node stops or crashes. */
   stopped(node: Node, reason: DownReason): void;
   schedule(occurrence: Occurrence<Node>): void;
   send(node: Node, output: Extract<Output, { kind: 'send' }>): void;

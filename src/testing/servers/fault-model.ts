@@ -1,16 +1,16 @@
-/** Turns the random choices of a generator (wishes) into a sequence of faults that are possible in that order. */
+/** Turns a generator's random choices (called wishes) into a sequence of faults that can really happen. */
 
 import type { Fault, FaultState } from './fault.ts';
 
-/** The kinds of faults: cuts of the network, loss and delay, crashes, and paused processes. */
+/** The kinds of faults: a network partition, packet loss and delay, a crash, and a paused process. */
 export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
 
 /** The random choices for one fault, made without knowing the cluster's state. Smaller numbers give simpler faults. */
 export interface Wish {
   readonly kind: FaultKind | 'do';
-  /** Whether to end an active fault of this kind, if there is one, instead of starting a new fault. */
+  /** Whether to end an active fault of this kind instead of starting a new one. Ignored if none is active. */
   readonly isEnd: boolean;
-  /** Selects one server. For a cut, it is a bit mask that selects several servers. */
+  /** Selects the affected server. For a network cut, the number is a bit mask that selects several servers. */
   readonly who: number;
   readonly way: 'to' | 'from' | undefined;
   readonly lossRate: number;
@@ -27,7 +27,7 @@ export class FaultModel implements FaultState {
   isCut = false;
   isDisturbed = false;
 
-  /** `runningMin`: how many servers must run at any time. */
+  /** `runningMin` is the minimum number of servers that must be running at all times. */
   constructor(nodes: readonly string[], runningMin: number) {
     this.#nodes = nodes;
     this.#runningMin = runningMin;
@@ -41,7 +41,7 @@ export class FaultModel implements FaultState {
     return this.#paused.has(node);
   }
 
-  /** Turns a wish into a fault that is possible now. Returns `undefined` if there is no such fault. */
+  /** Turns random choices into a fault that is possible now. Returns `undefined` if there is no such fault. */
   grant(wish: Wish): Fault | undefined {
     const end = this.#end(wish);
     if (wish.isEnd && end !== undefined) return end;
@@ -135,10 +135,10 @@ function pick(nodes: readonly string[], who: number): string | undefined {
   return nodes[who % nodes.length];
 }
 
-/** The number of bits that select servers. */
+/** The number of bits in the mask that selects servers. */
 const bits = 30;
 
-/** Returns the smaller side of a cut. The side is never empty: a mask of 0 selects the first server. */
+/** Splits the servers by the bit mask `who` and returns the smaller group, or the first server if it is empty. */
 function side(nodes: readonly string[], who: number): readonly string[] {
   const isChosen = (_: string, index: number): boolean => ((who >> (index % bits)) & 1) === 1;
   const chosen = nodes.filter(isChosen);

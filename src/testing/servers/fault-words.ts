@@ -1,8 +1,8 @@
-/** Converts faults to text and back, so that what a failed test prints can be pasted into a new test. */
+/** Converts faults to text and back, so that the output of a failed test can be pasted into a new test. */
 
 import type { Fault } from './fault.ts';
 
-/** A fault as a clause, such as `web-1 is cut off from the others`. */
+/** Describes a fault in words, such as `web-1 is cut off from the others`. */
 export function describeFault(fault: Fault): string {
   switch (fault.kind) {
     case 'cut':

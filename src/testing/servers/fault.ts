@@ -1,17 +1,17 @@
 /** The faults of a cluster as data, so that they can be generated, shrunk, printed and repeated. */
 
-/** One thing that happens to a cluster. Servers are given by name, times in virtual milliseconds. */
+/** One thing that happens to a cluster. Servers are identified by name. Times are in virtual milliseconds. */
 export type Fault =
   /**
-   * Nothing passes between these servers and the others. If `way` is set, only the traffic to them or from them is
-   * blocked.
+   * Blocks all traffic between these servers and the others. If `way` is set, only one direction is blocked: `to` or
+   * `from` these servers.
    */
   | { readonly kind: 'cut'; readonly nodes: readonly string[]; readonly way?: 'to' | 'from' }
-  /** Ends all cuts. */
+  /** Ends all network cuts. */
   | { readonly kind: 'heal' }
-  /** The network loses packets at this rate, 0 to 1, and delays the others by up to `delayMs`. */
+  /** The network loses packets at `lossRate` (0 to 1), and delays the remaining packets by up to `delayMs`. */
   | { readonly kind: 'disturb'; readonly lossRate: number; readonly delayMs: number }
-  /** Ends loss and delay. Cuts stay. */
+  /** Ends packet loss and delay. Network cuts stay in effect. */
   | { readonly kind: 'calm' }
   /** The process ends as with `kill -9`. */
   | { readonly kind: 'crash'; readonly node: string }
@@ -20,7 +20,7 @@ export type Fault =
   /** The process is paused, as with SIGSTOP. */
   | { readonly kind: 'pause'; readonly node: string }
   | { readonly kind: 'resume'; readonly node: string }
-  /** A server performs an action that the test defines under this name. */
+  /** A server performs the action named `what`, which the test defines. */
   | { readonly kind: 'do'; readonly node: string; readonly what: string }
   | { readonly kind: 'pass'; readonly ms: number };
 

@@ -2,10 +2,10 @@
 
 import { optionError } from '../../node/option-values.ts';
 
-/** Maximum number of servers. Without it, a mistyped number could use up all memory. */
+/** Maximum number of servers. Without this limit, a mistyped number could use up all memory. */
 const serversMax = 1_000;
 
-/** Returns the given names. For a number, generates that many names: `n1`, `n2`, … Throws `ERR_OPTION`. */
+/** Returns the given names, or generates `n1`, `n2`, … for a number. Throws `ERR_OPTION` for invalid input. */
 export function namesOf(nodes: number | readonly string[]): readonly string[] {
   const count = typeof nodes === 'number' ? nodes : nodes.length;
   if (Number.isInteger(count) && count > 0 && count <= serversMax) {

@@ -1,4 +1,4 @@
-/** Wraps a node so that its methods run in its simulated process, wherever they are called. */
+/** Wraps a node so that its methods always run in the node's simulated process, whoever calls them. */
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { currentProcess } from './virtual-process.ts';

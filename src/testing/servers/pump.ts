@@ -1,10 +1,10 @@
-/** Advances virtual time while a test waits for it. Time never advances while a server still has code to run. */
+/** Advances virtual time while a test is waiting. Time never advances while a server still has code to run. */
 
 import type { Cluster } from '../cluster.ts';
 import { holdGlobals, microtasksDone, releaseGlobals } from './virtual-globals.ts';
 
 interface Waiter {
-  /** The virtual time at which the wait ends at the latest. */
+  /** The deadline of the wait, in virtual time. */
   readonly end: number;
   readonly isDone: () => boolean;
   readonly resolve: () => void;
@@ -13,7 +13,7 @@ interface Waiter {
 
 export class Pump {
   readonly #cluster: Cluster;
-  /** Called after code has run. If it throws, all waits reject with its error. */
+  /** Called after a server's code has run. If this function throws, all pending waits reject with the error. */
   readonly #check: () => void;
   readonly #waiters = new Set<Waiter>();
   #hasRun = false;
@@ -28,12 +28,12 @@ export class Pump {
   running(): void {
     this.#hasRun = true;
     if (this.#isPumping) return;
-    // The test has called this code directly. Its asynchronous continuations also need the virtual globals.
+    // The test has called the server's code directly. Keep the virtual globals for that code's async continuations.
     holdGlobals();
     void microtasksDone().then(releaseGlobals); // Never rejects.
   }
 
-  /** Resolves at the virtual time `end`, or as soon as `isDone` returns `true` after code has run. */
+  /** Resolves at the virtual time `end`, or earlier if `isDone` returns `true` after a server's code has run. */
   wait(end: number, isDone: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiters.add({ end, isDone, resolve, reject });
@@ -75,7 +75,7 @@ export class Pump {
       if (this.#cluster.now < waiter.end && !waiter.isDone()) continue;
       this.#waiters.delete(waiter);
       waiter.resolve();
-      // The code that was waiting runs first.
+      // Let the code that was waiting run before time advances.
       this.#hasRun = true;
     }
   }

@@ -1,23 +1,23 @@
-/** A cluster and its faults. Together with the code under test, a schedule fully determines a run. */
+/** A schedule describes a cluster and its faults. The same schedule and code always give the same run. */
 
 import { optionError } from '../../node/option-values.ts';
 import type { Fault } from './fault.ts';
 import { describeFault, joinNames, parseFault, splitNames } from './fault-words.ts';
 import { namesOf } from './names.ts';
 
-/** The name of the method by which fast-check prints a value. */
+/** The key of the method that fast-check calls to print a value. */
 const toStringMethod = Symbol.for('fast-check/toStringMethod');
 
 const seedPattern = / \(seed (\d+)\)$/;
 
 export interface ScheduleInput {
-  /** The names of the servers, or their number. */
+  /** A list of server names, or the number of servers. */
   readonly nodes: number | readonly string[];
   readonly seed: number;
   readonly steps: readonly Fault[];
 }
 
-/** The options of a cluster, and its faults: `startCluster(schedule, …)`, then `cluster.play(schedule)`. */
+/** The options and faults of a cluster. Call `startCluster(schedule, …)`, then `cluster.play(schedule)`. */
 export class Schedule implements ScheduleInput {
   readonly nodes: readonly string[];
   readonly seed: number;
@@ -30,10 +30,10 @@ export class Schedule implements ScheduleInput {
   }
 
   /**
-   * Parses a schedule as a failed test prints it: `5 servers; n1 is cut off from the others; 6 s
-   * pass (seed 7)`.
+   * Parses a schedule in the form that a failed test prints. For example:
+   * `5 servers; n1 is cut off from the others; 6 s pass (seed 7)`
    *
-   * @throws FolkmootError `ERR_OPTION` that names what is not understood.
+   * @throws FolkmootError `ERR_OPTION`, which names the part that could not be parsed.
    */
   static parse(text: string): Schedule {
     const [, seed = '1'] = seedPattern.exec(text) ?? [];

@@ -24,13 +24,13 @@ const refusals = {
   compression: 'Simulated packets are not compressed.',
 } as const;
 
-/** The options of `createNode`, except those that a simulated machine determines or does not support. */
+/** The options of `createNode`, without those that the simulator sets itself or does not support. */
 export type ServerNodeOptions = Omit<NodeOptions, keyof typeof refusals>;
 
 /**
- * Validates and completes the options of a node on a simulated machine.
+ * Validates the options of a node on a simulated machine, and fills in the defaults.
  *
- * @throws FolkmootError `ERR_OPTION`, also for an option that only a real node has.
+ * @throws FolkmootError `ERR_OPTION` if an option is invalid, or works only on a real node.
  */
 export function resolveServerOptions(
   options: ServerNodeOptions,
@@ -49,6 +49,6 @@ export function resolveServerOptions(
     runtime: 'inline',
     compression: false,
   });
-  // Seeds must use the system's DNS lookup, because that is the function which the simulator replaces.
+  // Seed addresses must be resolved with the system's DNS lookup, because the simulator replaces only that one.
   return { ...resolved, host: { openResolver: () => systemResolver, interfaces: () => ({}) } };
 }

@@ -17,18 +17,18 @@ import type { ProcessWorld } from './virtual-process.ts';
 /** How long a server waits before it tries again to join the others. */
 const joinAgainMs = 5_000;
 
-/** What a server's code receives besides its node. */
+/** The second argument of a server's code. The first argument is the server's node. */
 export interface ServerStart {
   /** The names of the other servers, which `node.join` accepts as addresses. */
   readonly others: readonly string[];
-  /** How often this server was started before. */
+  /** The number of times that this server was started before. */
   readonly restarts: number;
 }
 
 /** The code that a server runs. Its return value becomes the server's `app`. */
 export type ServerCode<App> = (node: FolkmootNode, start: ServerStart) => App | Promise<App>;
 
-/** An action that a schedule makes a server perform. */
+/** An action that a server performs when a schedule calls for it. */
 export type ServerAction<App> = (app: App, node: FolkmootNode) => unknown;
 
 export interface ServerParts<App> {
@@ -37,18 +37,18 @@ export interface ServerParts<App> {
   readonly address: Address;
   readonly options: ServerNodeOptions;
   readonly code: ServerCode<App>;
-  /** The part of the process's world that is the same for all servers. */
+  /** The functions of `ProcessWorld` that all servers share. */
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
   /**
-   * Returns the name of the server to join at each attempt. If the function is `undefined`, the user's code has to
-   * join.
+   * Returns the name of the server to join in the given attempt. If `seed` itself is `undefined`, the server does not
+   * join automatically.
    */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;
 }
 
-/** One process of a server, from its start. */
+/** One run of a server's process. `node` and `app` are set while the process starts up. */
 interface ServerProcess<App> {
   readonly process: VirtualProcess;
   node?: FolkmootNode;
@@ -72,29 +72,29 @@ export class Server<App> {
     return this.#parts.machine;
   }
 
-  /** Whether its process is running or starting. */
+  /** Whether the server's process is running or starting. */
   get isRunning(): boolean {
     return this.#current !== undefined && !this.#current.process.isOver;
   }
 
-  /** Whether its code has returned a result. */
+  /** Whether the server's code has returned a result. */
   get isReady(): boolean {
     return this.#current?.app !== undefined;
   }
 
-  /** @throws FolkmootError `ERR_STATE` if it does not run. */
+  /** @throws FolkmootError `ERR_STATE` if the server is not running. */
   get process(): VirtualProcess {
     return this.#running().process;
   }
 
-  /** @throws FolkmootError `ERR_STATE` if it does not run, or is not up yet. */
+  /** @throws FolkmootError `ERR_STATE` if the server is not running, or its node has not started yet. */
   get node(): FolkmootNode {
     const { node } = this.#running();
     if (node === undefined) throw stateError(this.name, 'is not up yet');
     return node;
   }
 
-  /** @throws FolkmootError `ERR_STATE` if it does not run, or its code has not returned. */
+  /** @throws FolkmootError `ERR_STATE` if the server is not running, or its code has not returned yet. */
   get app(): App {
     const { app } = this.#running();
     if (app === undefined) throw stateError(this.name, 'is not ready: its code has not returned');
@@ -116,7 +116,7 @@ export class Server<App> {
     });
   }
 
-  /** Ends the process without leaving the cluster, or ends only the thread of its node. */
+  /** Kills the process without leaving the cluster. With `isThreadOnly`, kills only the node's worker thread. */
   crash(isThreadOnly: boolean): void {
     const { process } = this.#running();
     const { cluster, machine } = this.#parts;
@@ -127,8 +127,8 @@ export class Server<App> {
   }
 
   /**
-   * Starts an action in the server's process. It is skipped if the server's code has not returned yet. An error in the
-   * action fails the run.
+   * Starts an action in the server's process. The action is skipped if the server's code has not returned yet. An error
+   * in the action fails the test.
    */
   do(action: ServerAction<App>): void {
     const { process, node, app } = this.#running();
@@ -171,7 +171,7 @@ export class Server<App> {
   }
 }
 
-/** Joins one of the other servers, and tries the next one until one answers. */
+/** Tries to join the other servers one after another, until one of them answers. */
 async function joinAny(
   node: FolkmootNode,
   seed: (tried: number) => string | undefined,

@@ -1,7 +1,4 @@
-/**
- * Drives the engine of a session on a simulated machine, as {@link ../../workers/driver.ts} does on
- * sockets.
- */
+/** Drives an engine on a simulated machine, as {@link ../../workers/driver.ts} does with real sockets. */
 
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
@@ -112,17 +109,17 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   farewell(): void {
-    // Only an engine in a worker thread needs this, and simulated engines have no thread.
+    // Nothing to do: only an engine in a worker thread needs this call, and simulated engines have no thread.
   }
 
-  /** The process closes its sockets. */
+  /** Simulates closing the node's sockets. */
   close(): Promise<void> {
     if (this.#isRunning) this.#world.stopped(this.#machine, 'stopped');
     return Promise.resolve();
   }
 
   ref(): void {
-    // References do not keep a simulated process alive.
+    // `ref` and `unref` have no effect on a simulated process.
   }
 
   unref(): void {
@@ -132,7 +129,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   heard(output: Output): boolean {
     if (isCarried(output)) return false;
     const emit = (): boolean => this.#emit(output);
-    // An answer resumes user code. Virtual time stands still until that code waits again.
+    // The result of a command resumes user code, so virtual time must stand still until that code waits again.
     return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
   }
 
@@ -147,7 +144,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     } else if (reason !== 'stopped') this.#process.end();
   }
 
-  /** Whether the engine of this session is still the current one of its machine. */
+  /** Whether this driver's engine is still running, and has not been replaced by a restart. */
   get #isRunning(): boolean {
     const { isUp, epoch } = this.#machine;
     return this.#engine !== undefined && isUp && epoch === this.#epoch;

@@ -1,4 +1,4 @@
-/** The registrar of a simulated node. It refuses checks that need the outside world. */
+/** Runs the health checks of a simulated node. It refuses checks that need a real network or a child process. */
 
 import type { RegistrationSpec } from '../../checks/check-spec.ts';
 import type { RegistrarReply } from '../../checks/registrar-protocol.ts';

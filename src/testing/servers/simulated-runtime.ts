@@ -1,4 +1,4 @@
-/** The runtime of a node on a simulated machine. It is the inline runtime, with the simulator instead of sockets. */
+/** The runtime of a node on a simulated machine. It is the `inline` runtime with a simulated network. */
 
 import { Engine } from '../../core/engine.ts';
 import type { StartRuntime } from '../../node/start-runtime.ts';
@@ -17,7 +17,7 @@ export interface SimulatedRuntimeParts {
   readonly process: VirtualProcess;
 }
 
-/** Must be called in `process`. */
+/** The caller must be running inside the simulated `process`. */
 export function simulatedRuntime({
   cluster,
   machine,
@@ -38,7 +38,7 @@ export function simulatedRuntime({
     });
 }
 
-/** A placeholder. The simulated driver uses the machine's network directly, so the transport is never called. */
+/** A dummy transport. It is never called, because the simulated driver uses the simulated network directly. */
 const nothing: Transport = {
   counters: transportCounters(),
   receiveBufferBytes: 0,

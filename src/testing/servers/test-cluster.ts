@@ -1,4 +1,4 @@
-/** A cluster of servers on simulated machines that run the user's own code, for tests of that code. */
+/** Tests the user's own code by running it on a cluster of simulated servers. */
 
 import { gossipPort } from '../../model/default-ports.ts';
 import { errorMessage } from '../../model/error-message.ts';
@@ -25,11 +25,11 @@ const startWithinMs = 60_000;
 const waitWithinMsDefault = 60_000;
 const settleWithinMsDefault = 600_000;
 const quietMsDefault = 10_000;
-/** Interval at which the servers' views are compared while they settle, in virtual time. */
+/** Interval between comparisons of the servers' member lists while waiting for them to agree, in virtual ms. */
 const compareEveryMs = 500;
 
 export interface TestClusterOptions {
-  /** The names of the servers, or their number. With a number, they are named `n1`, `n2`, … */
+  /** A list of server names, or the number of servers. With a number, the servers are named `n1`, `n2`, … */
   readonly nodes: number | readonly string[];
   /** Determines all randomness: the same seed and code give the same run. Default 1. */
   readonly seed?: number;
@@ -37,9 +37,9 @@ export interface TestClusterOptions {
   readonly node?: ServerNodeOptions | ((name: string) => ServerNodeOptions);
   /** Whether each server joins the others by itself when it starts. Default true. */
   readonly join?: boolean;
-  /** The network without faults. Default: 0.25 to 1 ms, no loss. */
+  /** The network conditions while there is no fault. Default: 0.25 to 1 ms of latency, no loss. */
   readonly network?: Partial<LinkConditions>;
-  /** `full` keeps everything that the protocol does for `traceLines()`. Default `off`. */
+  /** How much of the protocol trace is kept. With `full`, `traceLines()` returns all of it. Default `off`. */
   readonly trace?: TraceMode;
 }
 
@@ -53,16 +53,12 @@ export interface UntilOptions {
 export interface SettleOptions {
   /** Virtual ms after which the wait fails. Default 600,000. */
   readonly withinMs?: number;
-  /**
-   * How many virtual ms to keep running after the servers agree on the members, so that their code can react. Default
-   * 10,000.
-   */
+  /** Extra virtual ms to run after the servers agree on the members, so that their code can react. Default 10,000. */
   readonly quietMs?: number;
 }
 
 /**
- * Starts servers that run `code`, each with a node of its own, and lets time pass until they know
- * each other.
+ * Starts servers that each have their own node and run `code`. Then lets time pass until the servers know each other.
  *
  * @throws FolkmootError `ERR_OPTION`; SimulationError if `code` throws, or does not return in time.
  */
@@ -75,14 +71,14 @@ export async function startCluster<App>(
 
 /** A simulated cluster whose servers run your own code. Create it with {@link startCluster}. */
 export class TestCluster<App> {
-  /** Injects cuts, loss, delays, pauses and wrong clocks. {@link settle} ends the network faults and the pauses. */
+  /** Injects partitions, packet loss, delays, pauses and clock errors. {@link settle} ends all but clock errors. */
   readonly faults: Faults;
   readonly #cluster: Cluster;
   readonly #network: LinkConditions;
   readonly #servers = new Map<string, Server<App>>();
   readonly #convergence = new ConvergenceCheck();
   readonly #checks = new Set<() => void>();
-  /** IP addresses by the names of the servers. */
+  /** Maps each server's name to its IP address. */
   readonly #addresses = new Map<string, string>();
   readonly #pump: Pump;
   #crash: { readonly name: string; readonly error: unknown } | undefined;
@@ -134,15 +130,15 @@ export class TestCluster<App> {
   }
 
   /**
-   * What the code of each running server has returned, by the server's name. You may read it at any
-   * time. To make a server do something, use {@link call}.
+   * The value that the code of each running server has returned, by server name. You may read the values at any time.
+   * To make a server do something, use {@link call}.
    */
   get apps(): ReadonlyMap<string, App> {
     const ready = [...this.#servers.values()].filter(({ isReady }) => isReady);
     return new Map(ready.map((server) => [server.name, server.app]));
   }
 
-  /** The node of a server, for reading. Throws `ERR_STATE` if the server does not run. */
+  /** Returns a server's node, so that you can read its state. Throws `ERR_STATE` if the server is not running. */
   node(name: string): FolkmootNode {
     return this.#server(name).node;
   }
@@ -157,25 +153,24 @@ export class TestCluster<App> {
 
   /**
    * Ends the process of a server, like `kill -9`. With `thread: true`, only the node's worker thread ends, and the node
-   * restarts it. Throws `ERR_STATE` if the server is not running.
+   * restarts that thread. Throws `ERR_STATE` if the server is not running.
    */
   crash(name: string, options: { readonly thread?: boolean } = {}): void {
     this.#server(name).crash(options.thread === true);
   }
 
   /**
-   * Starts a server that is down. A new process runs the code again. Throws `ERR_STATE` if the
-   * server runs.
+   * Starts a server that is down. A new process runs the server's code again. Throws `ERR_STATE` if the server is
+   * already running.
    */
   restart(name: string): void {
     this.#server(name).start();
   }
 
   /**
-   * Calls `work` in the process of a server, and lets time pass until it is done.
+   * Calls `work` in the process of a server, and lets time pass until `work` has finished.
    *
-   * @throws what `work` throws; SimulationError if it takes too long; `ERR_STATE` if the server
-   * does not run.
+   * @throws the error of `work`; SimulationError if `work` takes too long; `ERR_STATE` if the server is not running.
    */
   async call<T>(
     name: string,
@@ -193,10 +188,10 @@ export class TestCluster<App> {
   }
 
   /**
-   * Lets time pass until a promise is settled, or a condition is true. The condition is checked
-   * whenever code of a server has run.
+   * Lets time pass until a promise is settled or a condition is true. The condition is checked each time that a
+   * server's code has run.
    *
-   * @throws what the promise is rejected with; SimulationError if it takes too long.
+   * @throws the promise's error if it rejects; SimulationError if the wait takes too long.
    */
   until(condition: () => boolean, options?: UntilOptions): Promise<void>;
   until<T>(promise: Promise<T>, options?: UntilOptions): Promise<Awaited<T>>;
@@ -215,7 +210,7 @@ export class TestCluster<App> {
     return typeof what === 'function' ? undefined : what;
   }
 
-  /** Calls `check` whenever code of a server has run. An error that it throws ends the run. */
+  /** Calls `check` each time that a server's code has run. If `check` throws, the run ends with that error. */
   always(check: () => void): void {
     this.#checks.add(check);
   }
@@ -234,8 +229,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * Applies the faults in order, and skips any fault that is impossible at that moment. `actions` maps the action names
-   * in the schedule to functions, whose results are not awaited.
+   * Applies the faults in order, and skips any fault that is impossible when its turn comes. `actions` maps the action
+   * names in the schedule to functions. The results of these functions are not awaited.
    */
   async play(
     { steps }: Pick<Schedule, 'steps'>,
@@ -256,10 +251,10 @@ export class TestCluster<App> {
   }
 
   /**
-   * Ends all faults except crashes, lets time pass until the running servers agree on the members,
-   * and gives their code some time to react.
+   * Ends all network faults and pauses, but does not restart crashed servers. Then lets time pass until the running
+   * servers agree on the members, and gives their code some time to react.
    *
-   * @throws SimulationError if they do not agree in time.
+   * @throws SimulationError if the servers do not agree in time.
    */
   async settle({
     withinMs = settleWithinMsDefault,
@@ -283,7 +278,7 @@ export class TestCluster<App> {
     return this.#cluster.fail(summary);
   }
 
-  /** The hash of everything that the protocol did. It is the same for the same seed and code. */
+  /** The hash of everything that the protocol did. The same seed and code give the same hash. */
   traceHash(): string {
     return this.#cluster.trace.hash();
   }
@@ -325,7 +320,7 @@ export class TestCluster<App> {
     }
   }
 
-  /** Lets time pass until `problem` finds nothing any more. */
+  /** Lets time pass until `problem` returns `undefined`. */
   async #until(problem: () => string | undefined, withinMs: number): Promise<void> {
     const end = this.now + withinMs;
     for (;;) {
@@ -348,7 +343,7 @@ export class TestCluster<App> {
     return this.#convergence.difference(this.#cluster.nodes.values());
   }
 
-  /** Fails if the code of a server has thrown an error, then runs the checks of the test. */
+  /** Fails the test if a server's code has thrown. Otherwise runs the checks that were added with `always`. */
   #codeHasRun(): void {
     const crash = this.#crash;
     this.#crash = undefined;

@@ -1,11 +1,11 @@
-/** The clocks of Node.js as simulated processes see them. All other code sees the real ones. */
+/** The clocks of Node.js as simulated processes see them. All other code sees the real clocks. */
 
 import { currentProcess } from './virtual-process.ts';
 
 const nsOfMs = 1_000_000n;
 const nsOfSecond = 1_000_000_000n;
 
-/** `Date` for simulated processes. Its method `now` is replaced separately, by {@link virtualDateNow}. */
+/** The `Date` class for simulated processes. {@link virtualDateNow} replaces `Date.now` separately. */
 export function virtualDate(before: DateConstructor): DateConstructor {
   const date: DateConstructor = new Proxy(before, {
     construct(target, args: unknown[], newTarget) {
@@ -21,7 +21,7 @@ export function virtualDateNow(before: () => number): () => number {
   return () => wallClock() ?? before();
 }
 
-/** Adding `timeOrigin` to the result is exact, because both are multiples of the same power of two. */
+/** The result and `timeOrigin` are multiples of the same power of two, so their sum has no rounding error. */
 export function virtualPerformanceNow(before: () => number): () => number {
   return () => {
     const process = currentProcess();

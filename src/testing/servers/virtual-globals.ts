@@ -23,7 +23,7 @@ import { virtualTimers } from './virtual-timers.ts';
 import { virtualTimersPromises } from './virtual-timers-promises.ts';
 import { virtualUuid } from './virtual-uuid.ts';
 
-/** Saved when this module is loaded, because tests may replace the timers later. */
+/** The real timer functions. They are saved when this module is loaded, because tests may replace them later. */
 const {
   setImmediate: realImmediate,
   setTimeout: realTimeout,
@@ -31,12 +31,12 @@ const {
 } = globalThis;
 
 /**
- * How long the globals must be unused before the originals are restored, because replacing them
- * costs 0.1 ms.
+ * How long the virtual globals stay installed after their last use. The delay avoids installing them again and again,
+ * which costs 0.1 ms each time.
  */
 const lingerMs = 20;
 
-/** `require` returns the mutable module objects. Changes to them can be made visible to ES imports too. */
+/** `require` returns module objects that can be changed. `syncBuiltinESMExports` then updates ES imports too. */
 const require = createRequire(import.meta.url);
 
 const globals = new ReplacedProperties();
@@ -50,7 +50,7 @@ export function microtasksDone(): Promise<void> {
   });
 }
 
-/** Keeps the virtual globals in place. Each call must be matched by a call of {@link releaseGlobals}. */
+/** Keeps the virtual timers and clocks installed. Each call needs a matching call of {@link releaseGlobals}. */
 export function holdGlobals(): void {
   users += 1;
   realClear(lingering);

@@ -1,7 +1,4 @@
-/**
- * `lookup` of `node:dns/promises` for simulated processes. It only finds the other servers, by
- * their names.
- */
+/** Replaces `lookup` of `node:dns/promises` for simulated processes. It resolves only the names of servers. */
 
 import type { lookup } from 'node:dns/promises';
 

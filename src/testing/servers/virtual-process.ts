@@ -1,6 +1,6 @@
 /**
- * A process that runs in virtual time. Code inside it uses the usual globals, but gets the timers, clocks and random
- * numbers of its simulated machine. The code pauses and ends with the process.
+ * A process that runs in virtual time. Its code uses the usual globals, but gets the timers, clocks and random numbers
+ * of the simulated machine. When the process is paused or ends, its code stops too.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -8,12 +8,10 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Random } from '../../model/random.ts';
 import { VirtualTimer } from './virtual-timer.ts';
 
-/**
- * Maximum number of event loop ticks that a process may take at one virtual instant. Any more count as an endless loop.
- */
+/** Maximum number of event loop ticks while virtual time does not advance. Exceeding it counts as an endless loop. */
 const ticksAtOneInstantMax = 100_000;
 
-/** What a process needs from the world that it runs in. */
+/** What a process needs from the simulation. */
 export interface ProcessWorld {
   /** Virtual milliseconds since the simulation began. */
   now(): number;
@@ -23,19 +21,19 @@ export interface ProcessWorld {
   steadyClock(): number;
   /** Whether the process is paused, as with SIGSTOP. */
   isPaused(): boolean;
-  /** The address of another machine, by its name. */
+  /** Returns the IP address of the machine with this name. */
   lookUp(host: string): string | undefined;
   /** Calls `run` after `afterMs` virtual ms, as a separate step of the simulation. */
   plan(afterMs: number, run: () => void): void;
-  /** Called when the process is about to run code. Time must not pass until that code has finished or is waiting. */
+  /** Called when the process is about to run code. Time must not pass until that code finishes or waits. */
   running(): void;
-  /** Called for an error that the code did not catch. */
+  /** Called with an error that the process's code did not catch. */
   crashed(error: unknown): void;
 }
 
 const processes = new AsyncLocalStorage<VirtualProcess>();
 
-/** Returns the simulated process that the caller runs in, or `undefined` outside of one. */
+/** Returns the simulated process that the caller runs in, or `undefined` if there is none. */
 export function currentProcess(): VirtualProcess | undefined {
   return processes.getStore();
 }
@@ -43,10 +41,10 @@ export function currentProcess(): VirtualProcess | undefined {
 export class VirtualProcess {
   readonly world: ProcessWorld;
   readonly random: Random;
-  /** The time on the steady clock when the process began. */
+  /** The value of `steadyClock()` when the process started. */
   readonly startedAt: number;
   #isOver = false;
-  /** Calls that were due while the process was paused. */
+  /** Callbacks that became due while the process was paused. */
   #due: (() => void)[] = [];
   #ticksAt = -1;
   #ticks = 0;
@@ -67,12 +65,12 @@ export class VirtualProcess {
     return this.enter(work);
   }
 
-  /** Like {@link run}, but does not stop time. Use it for work that only schedules something. */
+  /** Like {@link run}, but does not stop virtual time. Use it for work that only schedules something. */
   enter<T>(work: () => T): T {
     return processes.run(this, work);
   }
 
-  /** Like `setTimeout`, or with `isRepeated` like `setInterval`. */
+  /** Works like `setTimeout`, or like `setInterval` if `isRepeated` is true. */
   setTimer(call: () => void, ms: number, isRepeated = false): VirtualTimer {
     const timer = new VirtualTimer(call, {
       ms: Math.max(1, Number.isFinite(ms) ? Math.trunc(ms) : 1),
@@ -83,7 +81,7 @@ export class VirtualProcess {
     return timer;
   }
 
-  /** Like `setImmediate`: calls `call` after the current step, at the same virtual time. */
+  /** Works like `setImmediate`: the callback runs after the current step, at the same virtual time. */
   setImmediate(call: () => void): VirtualTimer {
     const arm = (armed: VirtualTimer, afterMs: number): void => this.#arm(armed, afterMs);
     const timer = new VirtualTimer(call, { ms: 0, isRepeated: false, arm });
@@ -91,12 +89,12 @@ export class VirtualProcess {
     return timer;
   }
 
-  /** Continues after a pause. Calls that were due in the meantime run now, in their order. */
+  /** Continues after a pause. Callbacks that became due during the pause run now, in their original order. */
   resume(): void {
     for (const call of this.#due.splice(0)) this.world.plan(0, () => this.#tick(call));
   }
 
-  /** Ends the process as `kill -9` does. Nothing that it waits for will happen. */
+  /** Ends the process as `kill -9` does. Its pending timers and callbacks never run. */
   end(): void {
     this.#isOver = true;
     this.#due = [];

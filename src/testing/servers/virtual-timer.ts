@@ -7,7 +7,7 @@ interface TimerSetup {
   readonly arm: (timer: VirtualTimer, afterMs: number) => void;
 }
 
-/** Ids start high, so that they never collide with those of real timers, which start at 1. */
+/** Ids start at a high number, so that they never collide with the ids of real timers, which start at 1. */
 let lastId = 2 ** 40;
 
 /** The timers that were converted to numeric ids, so that `clearTimeout(id)` can find them. */
@@ -26,7 +26,7 @@ export class VirtualTimer implements Disposable {
   readonly #id = ++lastId;
   #isOpen = true;
   #isReferenced = true;
-  /** Counts how often the timer was armed. Only the last arming fires. */
+  /** Counts how often the timer was started or refreshed. Only the callback of the latest start fires. */
   arming = 0;
 
   constructor(call: () => void, setup: TimerSetup) {

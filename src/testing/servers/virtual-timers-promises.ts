@@ -53,7 +53,7 @@ function waited<T>(
   });
 }
 
-/** Ticks that come while nobody waits are kept, and delivered later. */
+/** Yields once per interval. Ticks that occur while the consumer is busy are delivered later. */
 async function* ticks<T>(
   process: VirtualProcess,
   ms: number,

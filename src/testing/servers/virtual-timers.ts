@@ -1,4 +1,4 @@
-/** `setTimeout` and related functions for simulated processes. All other code gets the original ones. */
+/** `setTimeout` and related functions for simulated processes. All other code gets the original functions. */
 
 import type * as TimersPromises from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -17,7 +17,7 @@ type Timers = Pick<
   | 'clearImmediate'
 >;
 
-/** `promises` is the module `node:timers/promises`, whose functions are replaced as well. */
+/** `before` has the original timer functions. `promises` is `node:timers/promises`, which is replaced too. */
 export function virtualTimers(
   before: Timers,
   promises: typeof TimersPromises,

@@ -3,7 +3,7 @@
 import type { Random } from '../../model/random.ts';
 import { randomInteger } from '../../model/random.ts';
 
-/** A UUID of version 4. */
+/** Returns a version 4 UUID. */
 export function virtualUuid(random: Random): string {
   return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (place) => {
     const digit = randomInteger(random, 16);
