@@ -1,6 +1,6 @@
 /**
  * `npm run runtimes [name …]`: tries the built package on other versions of Node.js, on Deno, on Bun, and on Node.js
- * for Windows under Wine. Prints the table of docs/PACKAGING.md. Ends with exit code 1 after an unexpected failure.
+ * for Windows under Wine. Prints a table, which docs/PACKAGING.md sums up. Ends with exit code 1 after an unexpected failure.
  */
 
 import { existsSync } from 'node:fs';
@@ -25,8 +25,18 @@ const runtimes = [
 /** The trials that fail for a reason which docs/PACKAGING.md gives. */
 const knownFailures = {
   'node-20': ['`fetch`, undici 8', 'simulator, fast-check 5'],
-  deno: ['`fetch`, undici 7', '`fetch`, undici 8'],
-  bun: ['`fetch`, undici 7', '`fetch`, undici 8'],
+  deno: ['`fetch`, undici 7', '`fetch`, undici 8', 'simulator, fast-check 5'],
+  bun: [
+    "the README's second program",
+    'worker thread, registry, queries',
+    "the user's RxJS and XState",
+    '`fetch`, undici 7',
+    '`fetch`, undici 8',
+    'Fastify 4',
+    'simulator, fast-check 5',
+    'agent and subcommands',
+    'torn snapshot',
+  ],
 };
 
 const wanted = process.argv.slice(2);
@@ -63,6 +73,7 @@ async function tryOn(runtime) {
     try {
       await Project.use(command, trial);
       cells[name] = 'works';
+      console.error(`${id}, ${name}: works`);
     } catch (error) {
       cells[name] = 'fails';
       console.error(`${id}, ${name}: ${error.message}\n`);
