@@ -4,7 +4,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { createNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { MemoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { MemoryNetwork } from '../../support/memory-transport.ts';
 import { Crew } from '../../support/crew.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
 import { waitFor } from '../../support/wait-for.ts';

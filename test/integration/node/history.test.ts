@@ -4,7 +4,7 @@ import { createNode, FolkmootError, formatAddress } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { MemoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { MemoryNetwork } from '../../support/memory-transport.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed, quick } from './embedded.ts';
 

@@ -1,5 +1,5 @@
 import { startInline } from '../../../src/workers/inline-host.ts';
-import { memoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { memoryNetwork } from '../../support/memory-transport.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { describeRuntime } from './runtime-conformance.ts';
 

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { FolkmootNode } from '../../../src/node/api.ts';
 import { createNode } from '../../../src/node/node.ts';
 import { profiles } from '../../../src/node/profiles.ts';
-import { MemoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { MemoryNetwork } from '../../support/memory-transport.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 /** As quick as Go's own tests. */

@@ -12,7 +12,7 @@ import { sealStream } from '../../../src/wire/stream.ts';
 import { Driver } from '../../../src/workers/driver.ts';
 import type { DriverListener } from '../../../src/workers/driver.ts';
 import { exchangesMax } from '../../../src/workers/dialler.ts';
-import { memoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { memoryNetwork } from '../../support/memory-transport.ts';
 import { sealed } from '../../../src/workers/sealed.ts';
 import { streamsMax } from '../../../src/workers/stream-server.ts';
 import type { ConnectionListener, Transport } from '../../../src/workers/transport.ts';

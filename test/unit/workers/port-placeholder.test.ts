@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { memoryNetwork } from '../../../src/workers/memory-transport.ts';
-import type { MemoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { memoryNetwork } from '../../support/memory-transport.ts';
+import type { MemoryNetwork } from '../../support/memory-transport.ts';
 import { PortPlaceholder } from '../../../src/workers/port-placeholder.ts';
 import type { ConnectionFailure } from '../../../src/workers/transport.ts';
 

@@ -10,7 +10,7 @@ import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import { resumeVersionSkip } from '../../../src/catalogue/order.ts';
 import { CatalogueReplica } from '../../../src/workers/catalogue-replica.ts';
 import { startInline } from '../../../src/workers/inline-host.ts';
-import { memoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { memoryNetwork } from '../../support/memory-transport.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import { runtimeOptions } from '../../integration/support/runtime-options.ts';
 import { RuntimeRecorder } from '../../integration/support/runtime-recorder.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
-import { memoryNetwork } from '../../../src/workers/memory-transport.ts';
+import { memoryNetwork } from '../../support/memory-transport.ts';
 import type { ConnectionFailure } from '../../../src/workers/transport.ts';
 import { UdpTcpTransport } from '../../../src/workers/udp-tcp-transport.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -3,10 +3,10 @@
  * only the sockets are missing. Deliveries take an event loop tick, as they do through the kernel.
  */
 
-import { formatAddress } from '../model/address.ts';
-import type { Address } from '../model/address.ts';
-import { bindError } from './bind-error.ts';
-import { transportCounters } from './transport.ts';
+import { formatAddress } from '../../src/model/address.ts';
+import type { Address } from '../../src/model/address.ts';
+import { bindError } from '../../src/workers/bind-error.ts';
+import { transportCounters } from '../../src/workers/transport.ts';
 import type {
   Connection,
   ConnectionFailure,
@@ -14,8 +14,8 @@ import type {
   Transport,
   TransportCounters,
   TransportListener,
-} from './transport.ts';
-import { portMax } from '../model/default-ports.ts';
+} from '../../src/workers/transport.ts';
+import { portMax } from '../../src/model/default-ports.ts';
 
 /** The largest UDP payload over IPv4. */
 const packetBytesMax = 65_507;
