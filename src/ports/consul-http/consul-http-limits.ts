@@ -9,7 +9,7 @@ export const consulHttpLimits = {
   readyMsMax: 2_000,
   connectionsMax: 25_000,
   /** Maximum number of pipelined requests that wait behind another one on a connection. */
-  pipelinedMax: 64,
+  pipelinedMax: 128,
   /** Maximum total size of the bodies that are being received, or that clients have not read yet. */
   heldBytesMax: 128 * 1024 * 1024,
   /** Maximum number of query parameters in a URL. */

@@ -52,10 +52,12 @@ const near = fc
   .tuple(header, fc.array(label, { maxLength: 8 }), end)
   .map(([start, labels, rest]) => Uint8Array.from([...start, ...labels.flat(), ...rest]));
 
+const input = fc.oneof({ arbitrary: near, weight: 3 }, fc.uint8Array({ maxLength: 80 }));
+
 it('answers no more than was asked for, in a form that others read', () => {
   let answered = 0;
   fc.assert(
-    fc.property(fc.oneof(near, fc.uint8Array({ maxLength: 80 })), (bytes) => {
+    fc.property(input, (bytes) => {
       const query = readQuery(bytes);
       if (query?.question === undefined) return;
       const response = writeResponse(query, zone.answer(query.question, source), 512);
