@@ -1,4 +1,4 @@
-/** Reads and writes the name of a catalogue owner or the id of a service instance. */
+/** Reads and writes the names in catalogue messages: the names of members and the ids of service instances. */
 
 import { limits } from './limits.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';

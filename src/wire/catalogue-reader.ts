@@ -1,4 +1,4 @@
-/** Reads catalogue messages. Checks every size before allocating memory for it. */
+/** Reads catalogue messages. Every size in a message is checked before memory is allocated for the data. */
 
 import { wideVersion } from '../model/catalogue-message.ts';
 import type {
@@ -18,7 +18,7 @@ import { MsgpackReader } from './msgpack-reader.ts';
 import { readStruct } from './struct.ts';
 import { wireErrors } from './wire-error.ts';
 
-/** Reads one message, starting with Serf's type byte. Throws a `WireError` if it is invalid. */
+/** Reads one message, starting with Serf's type byte. Throws a `WireError` if the message is invalid. */
 export function readCatalogueMessage(bytes: Uint8Array): CatalogueMessage {
   if (bytes.length < 2) throw wireErrors.truncated;
   const reader = new MsgpackReader(bytes, 2);

@@ -4,15 +4,15 @@ import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 
 /**
- * Whether the versions and ids of a delta are consistent. Its names, numbers and body sizes are checked
- * elsewhere.
+ * Whether the versions and ids in a delta (a list of service changes) are consistent. Names, numbers and body sizes are
+ * checked elsewhere.
  */
 export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
   if (from > to) return false;
   let before = from;
   for (const { version, body, isWide } of entries) {
     if (version <= before) return false;
-    // A delta from version 0 is the complete state, which replaces all entries, so it cannot delete one.
+    // A delta from version 0 is a complete state that replaces all entries, so it must contain no deletions.
     if (from === 0 && body === null) return false;
     if (isWide === true && (body === null || to < wideVersion)) return false;
     before = version;

@@ -1,13 +1,13 @@
-/** Computes the encoded size of catalogue messages and their parts without encoding them, to fill packets. */
+/** Computes the size of catalogue messages and their parts without encoding them. Callers use it to fill packets. */
 
 import type { CatalogueEntry, OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 import { entryLists } from './catalogue-wide.ts';
 import { textBytes } from './text.ts';
 
-/** Serf's type byte, the kind byte, and the header of the message's array. */
+/** The size of a message's start: Serf's type byte, the kind byte, and the array header. */
 const envelopeBytes = 3;
 
-/** The size of a delta inside `catalogue-deltas`. */
+/** The encoded size of one delta (a list of service changes) in a `catalogue-deltas` message. */
 export function deltaBytes(delta: OwnerDelta): number {
   const { owner, epoch, from, to } = delta;
   let bytes = 1 + nameBytes(owner) + countBytes(epoch) + countBytes(from) + countBytes(to);
@@ -26,12 +26,12 @@ function entriesBytes(entries: readonly CatalogueEntry[], from: number): number 
   return bytes;
 }
 
-/** The size of a head inside `catalogue-notice` or `catalogue-pull`. */
+/** The encoded size of one head (owner, epoch and version) in `catalogue-notice` or `catalogue-pull`. */
 export function headBytes({ owner, epoch, version }: OwnerHead): number {
   return 1 + nameBytes(owner) + countBytes(epoch) + countBytes(version);
 }
 
-/** The size of a message with `items` deltas or heads, not counting the items themselves. */
+/** The size of a message without the items in its list. `items` is the number of those items. */
 export function catalogueFrameBytes(
   kind: 'catalogue-deltas' | 'catalogue-notice' | 'catalogue-pull',
   items: number,

@@ -1,13 +1,14 @@
 /**
- * Splits a delta's entries into two lists, and joins them again. All versions read the first list. The second has the
- * wide entries, which need 0.3.0 (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
+ * Splits the entries of a delta into two lists, and joins them again. Every Folkmoot version reads the first list. The
+ * second list has the "wide" entries, which exceed the limits of versions before 0.3.0
+ * (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import { reservedIdPrefix } from '../model/service.ts';
 
-/** A deliberately unreadable entry. It makes versions before 0.3.0 report that they are missing a record. */
+/** A deliberately unreadable entry. It makes nodes older than 0.3.0 report that they are missing a record. */
 const notice: CatalogueEntry = {
   id: `${reservedIdPrefix}wide`,
   version: wideVersion,
@@ -15,7 +16,7 @@ const notice: CatalogueEntry = {
   body: Uint8Array.of(0xc0),
 };
 
-/** Returns the lists of entries to write. There is a second list only if the owner has had wide entries. */
+/** Returns the lists of entries to write. The second list exists only if the owner ever had a wide (large) entry. */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;
   if (to < wideVersion || isNarrowed) return [entries];
@@ -23,13 +24,13 @@ export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry
   const wide: CatalogueEntry[] = [];
   for (const entry of entries) {
     (entry.isWide === true ? wide : narrow).push(entry);
-    // An older version may still have the service from before it became wide, so it gets a deletion.
+    // Send a deletion to nodes older than 0.3.0, because they may still have the entry from before it was wide.
     if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
   }
   return [narrow.sort(byVersion), wide];
 }
 
-/** The entries that {@link entryLists} has split into these two lists. */
+/** Reverses {@link entryLists}: merges the two lists into the original entries. */
 export function joinedEntries(
   narrow: readonly CatalogueEntry[],
   wide: readonly CatalogueEntry[],

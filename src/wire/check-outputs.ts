@@ -1,4 +1,4 @@
-/** Encodes the latest outputs of the checks of one service instance, which peers request from its owner. */
+/** Encodes the latest health check outputs of a service instance. Other nodes request them from its owner. */
 
 import type { Bytes } from '../model/message.ts';
 import type { CheckOutput } from '../model/service.ts';
@@ -12,7 +12,7 @@ import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 const usPerMs = 1000;
-/** Bytes reserved per check for its name, numbers and headers; the rest is available for the output. */
+/** The bytes reserved per check for its name, numbers and headers. The remaining bytes are for the output text. */
 const headerBytesPerOutput = 256;
 
 const kind: Shape<string> = {
@@ -61,8 +61,8 @@ const outputsOfChecks = list(
 const writer = new MsgpackWriter();
 
 /**
- * Encodes outputs. If they are too long together, each is truncated to an equal share. Throws a `RangeError`
- * if a name or kind is too long, or if there are more checks than a service record can have.
+ * Encodes check outputs. If their total size is too large, each output is truncated to an equal share. Throws a
+ * `RangeError` if a name or kind is too long, or if there are more checks than a service record can have.
  */
 export function encodeCheckOutputs(outputs: readonly CheckOutput[]): Bytes {
   const share = outputBytesMax(outputs.length);
@@ -99,8 +99,8 @@ function cutText(text: string, bytesMax: number): string {
 }
 
 /**
- * Rounds a time or duration to a non-negative integer. Clocks may return fractions, and a clock that was set back may
- * give a negative duration.
+ * Rounds a time or duration to a non-negative integer. This is needed because clocks may return fractions, and a clock
+ * that was set back may give a negative duration.
  */
 function wholeCount(value: number): number {
   const whole = Math.round(value);

@@ -16,9 +16,7 @@ export const checkName: Shape<string> = {
   },
 };
 
-/**
- * An unknown status from a later version counts as critical, so that no traffic goes to a service of unknown health.
- */
+/** An unknown status (from a newer Folkmoot) is read as critical, so that the service gets no traffic. */
 export const checkStatus: Shape<CheckStatus> = {
   read: (reader) => statuses[reader.safeUint()] ?? 'critical',
   write: (writer, status) => {

@@ -1,16 +1,16 @@
-/** Reads and writes compound messages: up to 255 messages in one packet, with all lengths before all parts. */
+/** Reads and writes compound messages, which pack up to 255 messages into one packet. */
 
 import { limits } from './limits.ts';
 import { messageTypes } from './message-types.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** The header has a type byte and a count, followed by a length of two bytes for each part. */
+/** The header is a type byte and a count byte. A two-byte length for each part follows, and then all parts. */
 const headerBytes = 2;
 const lengthBytes = 2;
 
 /**
- * Joins encoded messages. Throws a `RangeError` unless there are 1…255 parts of 1…65,535 bytes each: an empty
- * part crashes older Go processes.
+ * Joins encoded messages into a compound message. Throws a `RangeError` unless there are 1 to 255 parts of 1 to 65,535
+ * bytes each. Empty parts are refused because they crash older Serf agents.
  */
 export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
   assertSendable(
@@ -40,9 +40,9 @@ export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Calls `part` for each complete part of the compound message in `bytes[start, end)`, which includes the type byte.
- * Returns the number of parts that a truncated packet has lost. Throws a `WireError` if the list of lengths is
- * truncated.
+ * Reads the compound message in `bytes[start, end)`, which includes the type byte. Calls `part` for each complete part.
+ * Returns the number of parts that are missing because the packet is truncated. Throws a `WireError` if even the list
+ * of lengths is truncated.
  */
 export function readCompound(
   bytes: Uint8Array,

@@ -1,6 +1,6 @@
 /**
- * Reads and writes compress messages: a type byte and `{Algo, Buf}` around a whole message, in packets and on
- * streams.
+ * Reads and writes memberlist's `compress` messages, for packets and streams. Such a message is a type byte and the
+ * struct `{Algo, Buf}`, where `Buf` holds another message in compressed form.
  */
 
 import type { Bytes } from '../model/message.ts';
@@ -25,9 +25,9 @@ const scratch = new MsgpackWriter();
 
 /** Compresses a message for a stream, even if that makes it longer. */
 export function compress(message: Uint8Array): Uint8Array {
-  // An empty compress message crashes Go processes.
+  // An empty `compress` message crashes Serf agents.
   assertSendable(message.length > 0, 'an empty message to compress');
-  // LZW takes at most 12 bits per byte, so the result always fits into this size.
+  // LZW needs at most 12 bits per input byte, so the result always fits into this size.
   const packed = pack(message, 2 * message.length + 16);
   assertSendable(packed !== undefined, 'LZW took more room than it can');
   return packed;
@@ -51,8 +51,8 @@ function pack(message: Uint8Array, packedBytesMax: number): Uint8Array | undefin
 }
 
 /**
- * Decompresses the compress message `bytes[start, end)`, which includes the type byte. Throws a `WireError`
- * unless the result has between one and `bytesMax` bytes.
+ * Decompresses the `compress` message in `bytes[start, end)`, which includes the type byte. Throws a `WireError` if the
+ * result is empty or larger than `bytesMax`.
  */
 export function decompress(
   bytes: Uint8Array,

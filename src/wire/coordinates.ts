@@ -1,7 +1,4 @@
-/**
- * Encodes the payload of an ack to a Serf ping: a version byte and the network coordinate of the answering
- * node.
- */
+/** Encodes the payload of a ping's ack: a version byte and the network coordinate of the answering node. */
 
 import type { Coordinate } from '../coordinates/coordinate.ts';
 import { encodeHead, encodeKey, fieldCount, StructFields } from './fields.ts';
@@ -37,9 +34,8 @@ export function encodeCoordinate({ vec, error, adjustment, height }: Coordinate)
 }
 
 /**
- * Reads the coordinate in the payload of an ack; returns `undefined` for another version and for invalid
- * bytes. The coordinate may have any number of dimensions and contain NaN or infinity; the caller has to
- * check that.
+ * Reads the coordinate in the payload of an ack. Returns `undefined` for an unknown version or invalid bytes. The
+ * caller must validate the coordinate, because it may have any number of dimensions and may contain NaN or infinity.
  */
 export function decodeCoordinate(payload: Uint8Array): Coordinate | undefined {
   if (payload[0] !== pingVersion) return undefined;

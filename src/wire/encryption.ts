@@ -6,32 +6,32 @@ import { nonceBytes } from './keyring.ts';
 import type { Keyring } from './keyring.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** Version 0 (memberlist protocol 1) pads the plaintext by PKCS#7, version 1 does not. */
+/** Version 0 (used by memberlist protocol 1) pads the plaintext with PKCS#7. Version 1 adds no padding. */
 export type EncryptionVersion = 0 | 1;
 
 const tagBytes = 16;
 const blockBytes = 16;
 const headerBytes = 1 + nonceBytes;
 
-/** The bytes that version 1 adds to a plaintext: version, nonce and tag. */
+/** The number of bytes that encryption version 1 adds to a plaintext: version, nonce and tag. */
 export const envelopeBytes = headerBytes + tagBytes;
 
 export interface EnvelopeOptions {
   readonly version: EncryptionVersion;
-  /** 12 bytes, never used before with this key. */
+  /** The nonce has 12 bytes, and must never have been used with this key before. */
   readonly nonce: Uint8Array;
   /** Additional data that is authenticated but not sent, because the receiver knows it. */
   readonly associated: Uint8Array;
 }
 
-/** The size of the envelope of a plaintext. */
+/** The size of a plaintext of `textBytes` bytes after encryption. */
 export function sealedBytes(textBytes: number, version: EncryptionVersion): number {
   return envelopeBytes + textBytes + (version === 0 ? paddingBytes(textBytes) : 0);
 }
 
 /**
- * Encrypts a plaintext, given in parts, writes its envelope to `out` at `start`, and returns the end. Throws
- * a `RangeError` for an empty plaintext, which crashes older Go processes.
+ * Encrypts a plaintext that is given in parts. Writes the envelope to `out.bytes` at `out.start`, and returns its end
+ * index. Throws a `RangeError` for an empty plaintext, because that crashes older Serf agents.
  */
 export function seal(
   key: Uint8Array,
@@ -61,8 +61,8 @@ export function seal(
 }
 
 /**
- * Decrypts the envelope `bytes[start, end)`, trying the keys in order. Throws a `WireError` if it is invalid
- * or no key fits.
+ * Decrypts the envelope in `bytes[start, end)`, trying the keys in order. Throws a `WireError` if the envelope is
+ * invalid or no key decrypts it.
  */
 export function open(
   keyring: Keyring,
@@ -71,7 +71,7 @@ export function open(
   associated: Uint8Array,
 ): Uint8Array {
   const { start, end } = range;
-  // Bytes beyond the end do not belong to the message, so do not read a version there.
+  // An empty range has no version byte. The byte at `start` would belong to other data.
   if (start >= end) throw wireErrors.undecryptable;
   const version = bytes[start];
   if (version !== 0 && version !== 1) throw wireErrors.undecryptable;

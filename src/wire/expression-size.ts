@@ -1,21 +1,21 @@
-/** Estimates the size of a regular expression after its counted repetitions are expanded. */
+/** Estimates the size of a regular expression after repetitions such as `{1000}` are expanded. */
 
 import { compilingSteps } from './compiling-steps.ts';
 
-/** The work limit for compiling, which equals about 25 ms. An expression that needs more counts as too large. */
+/** Maximum number of steps for compiling an expression (about 25 ms). Beyond that, it counts as too large. */
 const compilingStepsMax = 500_000;
 
 const counted = /\{(\d+)(?:,(\d*))?\}/y;
 const quantified = /[*+?]/;
 
 /**
- * Estimates the number of steps of the compiled program without building it. An RE2 engine expands `a{1000}`
- * to a thousand steps, and may execute each of them for each character of the subject. Nested repetitions
- * multiply.
+ * Estimates the number of steps in an expression's compiled program, without compiling it. RE2 expands `a{1000}` to a
+ * thousand steps, and may run each step for each character of the input. The counts of nested repetitions are
+ * multiplied.
  */
 export function expressionSize(expression: string): number {
   if (compilingSteps(expression) > compilingStepsMax) return Infinity;
-  /** The open groups, the innermost last, each with its total size and the size of its last atom. */
+  /** A stack of the unclosed groups. Each item has the group's total size and the size of its last atom. */
   const open = [{ total: 0, atom: 0 }];
   let at = 0;
   while (at < expression.length) {
@@ -52,20 +52,20 @@ function append(group: Group, size: number): void {
 }
 
 function repeat(group: Group, least: string | undefined, most: string | undefined): void {
-  // `{n,m}` expands to `m` atoms, each of which may need one more step to be optional.
+  // `{n,m}` expands to `m` copies of the atom. Each copy may need one more step that makes it optional.
   const times = Math.max(Number(least), Number(most ?? 0));
   const size = (group.atom + 1) * times;
   group.total += size - group.atom;
   group.atom = size;
 }
 
-/** Returns the end of the atom at index `at`: an escape has two characters, and a class ends at its bracket. */
+/** Returns the end index of the atom that starts at `at`: one character, an escape, or a class such as `[a-z]`. */
 function endOfAtom(expression: string, at: number): number {
   if (expression[at] === '\\') return at + 2;
   if (expression[at] !== '[') return at + 1;
   let end = at + 1;
   if (expression[end] === '^') end += 1;
-  // A closing bracket in the first position belongs to the class.
+  // A `]` in the first position is a literal character, and does not close the class.
   end += 1;
   while (end < expression.length && expression[end] !== ']') {
     end += expression[end] === '\\' ? 2 : 1;

@@ -1,8 +1,8 @@
-/** The field names of a Go struct, encoded for reading and writing it as a map or an array. */
+/** The field names of a Go struct, prepared for reading and writing the struct as a msgpack map or array. */
 
 import { encodeText } from './text.ts';
 
-/** A struct's field names. Go writes a map with sorted keys, and an array in order of declaration. */
+/** A struct's field names. In a map, Go sorts the fields by name. In an array, it keeps their declared order. */
 export class StructFields<Name extends string> {
   readonly declared: readonly Name[];
   readonly sorted: readonly Name[];
@@ -12,24 +12,24 @@ export class StructFields<Name extends string> {
 
   constructor(...declared: Name[]) {
     this.declared = declared;
-    // Names are ASCII, so UTF-16 order is byte order.
+    // The names are ASCII, so sorting them as strings gives the same order as sorting their bytes.
     this.sorted = [...declared].sort((a, b) => (a < b ? -1 : 1));
     this.keys = this.sorted.map((name) => encodeKey(name));
     this.#names = new Set(declared);
   }
 
-  /** Whether `text` names one of the fields. Case counts, as in Go. */
+  /** Whether `text` is the name of a field. The comparison is case-sensitive, as in Go. */
   has(text: string): text is Name {
     return this.#names.has(text);
   }
 }
 
-/** Encodes a map key as Go does. It has at most 31 bytes, so its header is one byte. */
+/** Encodes a map key as Go does. `name` must have at most 31 bytes, so that the header fits into one byte. */
 export function encodeKey(name: string): Uint8Array {
   return Uint8Array.of(0xa0 | name.length, ...encodeText(name));
 }
 
-/** Encodes the start of a message: its type byte, the header of a map of at most 15 entries, and the first key. */
+/** Encodes the start of a message: the type byte, the map header (for at most 15 entries), and the first key. */
 export function encodeHead(type: number, entries: number, firstKey: string): Uint8Array {
   return Uint8Array.of(type, 0x80 | entries, ...encodeKey(firstKey));
 }

@@ -1,6 +1,6 @@
 /**
- * Reads a Go struct from a table of its fields. The table is short to write, but slower than a `switch`, so it is
- * meant for rare messages.
+ * Builds a reader for a Go struct from a table of its fields. Such a reader needs less code than a `switch`, but is
+ * slower. Use it only for rare messages.
  */
 
 import { fieldCount, StructFields } from './fields.ts';
@@ -8,10 +8,10 @@ import type { MsgpackReader } from './msgpack-reader.ts';
 
 type Read<T> = (reader: MsgpackReader) => T;
 
-/** The name of a field in Go, its reader, and its value if the message omits the field. */
+/** A field's name in Go, the function that reads it, and the default value if the message omits the field. */
 type Field<T> = readonly [name: string, read: Read<T>, zero: T];
 
-/** List the fields in Go's order of declaration, because Go may send a struct as an array. */
+/** `table` must list the fields in Go's order of declaration, because Go may send a struct as an array. */
 export function goStruct<T extends object>(table: {
   readonly [Key in keyof T]: Field<T[Key]>;
 }): Read<T> {

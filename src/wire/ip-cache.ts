@@ -5,7 +5,7 @@ import { ipFromBytes, ipToBytes } from '../model/address.ts';
 /** Maximum number of cached addresses in each direction. When the cache is full, it is cleared. */
 const textsMax = 65_536;
 
-/** Every alive message contains an address, so the same addresses have to be converted again and again. */
+/** The cache helps because every alive message contains an address, and the same addresses occur repeatedly. */
 export class IpCache {
   readonly #byNumber = new Map<number, string>();
   readonly #bytes = new Map<string, Uint8Array>();

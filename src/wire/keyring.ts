@@ -1,18 +1,13 @@
-/**
- * The encryption keys of a cluster. The first one, the primary key, encrypts; all of them are tried for
- * decryption.
- */
+/** The encryption keys of a cluster. The first (primary) key encrypts. All keys are tried for decryption. */
 
 import { randomFillSync } from 'node:crypto';
 
 import { FolkmootError } from '../model/error.ts';
 
-/** AES-128, -192, -256. */
+/** The key sizes of AES-128, AES-192 and AES-256, in bytes. */
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 export const nonceBytes = 12;
-/**
- * The number of nonces that are generated in one batch. A call for random bytes has the overhead of about 100 nonces.
- */
+/** Nonces are generated in batches of this size, because each call for random bytes costs as much as 100 nonces. */
 const noncesDrawn = 256;
 
 /** The result of a change. `changed` is false if the keyring was already in the requested state. */
@@ -20,15 +15,15 @@ export type KeyringChange =
   | { readonly ok: true; readonly changed: boolean }
   | { readonly ok: false; readonly reason: 'bad-size' | 'not-installed' | 'is-primary' };
 
-/** An ordered set of keys; the first one encrypts. It is changed by the key operations of the cluster. */
+/** An ordered set of keys, of which the first one encrypts. Cluster-wide key operations change this set. */
 export class Keyring {
   #keys: readonly Uint8Array[];
   readonly #nonces = new Uint8Array(noncesDrawn * nonceBytes);
   #nonceAt = 0;
 
   /**
-   * Takes keys of 16, 24 or 32 bytes, the primary first; duplicates are dropped.
-   * @throws FolkmootError `ERR_OPTION` if there is no key, or one of another size.
+   * Takes keys of 16, 24 or 32 bytes. The first key is the primary key. Duplicates are dropped.
+   * @throws FolkmootError `ERR_OPTION` if `keys` is empty, or a key has another size.
    */
   constructor(keys: readonly Uint8Array[]) {
     if (keys.length === 0) throw badKeys('a keyring needs at least one key', 0);
@@ -48,7 +43,7 @@ export class Keyring {
     return this.#keys;
   }
 
-  /** Installs a key as the last one. */
+  /** Adds a key at the end of the list. */
   add(key: Uint8Array): KeyringChange {
     if (!keySizes.has(key.length)) return { ok: false, reason: 'bad-size' };
     if (this.#indexOf(key) >= 0) return { ok: true, changed: false };
@@ -56,7 +51,7 @@ export class Keyring {
     return { ok: true, changed: true };
   }
 
-  /** Makes an installed key the primary. */
+  /** Makes an installed key the primary key. */
   use(key: Uint8Array): KeyringChange {
     const index = this.#indexOf(key);
     if (index < 0) return { ok: false, reason: 'not-installed' };
@@ -65,7 +60,7 @@ export class Keyring {
     return { ok: true, changed: index > 0 };
   }
 
-  /** Removes a key, but never the primary one. Succeeds if the key is not installed. */
+  /** Removes a key. Fails for the primary key. Removing a key that is not installed counts as a success. */
   remove(key: Uint8Array): KeyringChange {
     const index = this.#indexOf(key);
     if (index < 0) return { ok: true, changed: false };

@@ -1,4 +1,4 @@
-/** Reads and writes the label header of packets and streams, which separates clusters on one network. */
+/** Reads and writes the label header of packets and streams. Labels keep clusters on one network apart. */
 
 import { limits } from './limits.ts';
 import { messageTypes } from './message-types.ts';
@@ -8,14 +8,14 @@ import { assertSendable, wireErrors } from './wire-error.ts';
 /** The type byte and the length byte. */
 export const labelHeaderBytes = 2;
 
-/** Encodes a label; an empty one has no bytes. Throws a `RangeError` if it is longer than 255 bytes. */
+/** Encodes a label as UTF-8. Throws a `RangeError` if the label is longer than 255 bytes. */
 export function labelBytes(label: string): Uint8Array {
   const bytes = encodeText(label);
   assertSendable(bytes.length <= limits.labelBytesMax, `a label of ${bytes.length} bytes`);
   return bytes;
 }
 
-/** Writes the label header at the start of `out` and returns its end; for an empty label, writes nothing. */
+/** Writes the label header at the start of `out`, and returns its length. An empty label gets no header. */
 export function writeLabel(out: Uint8Array, label: Uint8Array): number {
   if (label.length === 0) return 0;
   out[0] = messageTypes.label;
@@ -29,19 +29,18 @@ export function labelledBytes(label: Uint8Array): number {
   return label.length === 0 ? 0 : labelHeaderBytes + label.length;
 }
 
-/** Whether the bytes start with a label header. */
 export function hasLabel(bytes: Uint8Array): boolean {
   return bytes[0] === messageTypes.label;
 }
 
-/** The size of the label header at the start of `bytes[0, end)`; `undefined` if its length byte has not arrived. */
+/** The size of the label header in `bytes[0, end)`, or `undefined` if the header's length byte is still missing. */
 export function labelHeaderEnd(bytes: Uint8Array, end: number): number | undefined {
   return end < labelHeaderBytes ? undefined : labelHeaderBytes + (bytes[1] as number);
 }
 
 /**
- * Checks the label at the start of `bytes[0, end)` and returns where the rest begins. Throws a `WireError` if
- * it is not the expected one. As in Go, a node without a label rejects labelled messages.
+ * Checks the label at the start of `bytes[0, end)`, and returns the index after it. Throws a `WireError` if the label
+ * differs from `expected`. As in Serf, a node without a label rejects labelled messages.
  */
 export function readLabel(bytes: Uint8Array, end: number, expected: string): number {
   if (!hasLabel(bytes)) {

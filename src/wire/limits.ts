@@ -1,4 +1,4 @@
-/** All limits of the codec: how much memory and work the bytes of an untrusted sender can cause. */
+/** All limits of the codec. They bound the memory and CPU time that an untrusted sender can make a node use. */
 
 import { catalogueBounds } from '../model/catalogue-message.ts';
 import { compoundPartsMax, metaBytesMax } from '../model/message-bounds.ts';
@@ -7,49 +7,50 @@ const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
 export const limits = {
-  /** Size of a UDP packet, which cannot be larger. memberlist's receive buffer has the same size. */
+  /** Maximum size of a packet. UDP cannot carry more, and memberlist's receive buffer has the same size. */
   packetBytesMax: 64 * kibibyte,
   /**
-   * Total size of a packet after decompression. Go writes packets of 1,400 bytes; LZW compresses up to ~2,000
-   * : 1.
+   * Maximum size of a packet after decompression. Serf sends packets of 1,400 bytes, and LZW can expand data about
+   * 2,000 times.
    */
   packetDecompressedBytesMax: mebibyte,
-  /** Nesting depth of compound and compress messages. Go nests at most compress( compound( … ) ). */
+  /** Maximum nesting depth of compound and compress messages. Serf nests at most a compound inside a compress. */
   packetNestingMax: 8,
-  /** Messages in one packet, including the dropped ones. Go's own queues hold 1,024 of each kind. */
+  /** Maximum number of messages in one packet, including dropped ones. Serf's queues hold 1,024 of each kind. */
   packetPartsMax: 4096,
   compoundPartsMax,
-  /** Size of one part of a compound message; its length is encoded in two bytes. */
+  /** Maximum size of one part of a compound message, because the length field has two bytes. */
   compoundPartBytesMax: 65_535,
-  /** Size of the label; its length is encoded in one byte. */
+  /** Maximum size of the label, because the length field has one byte. */
   labelBytesMax: 255,
-  /** Size of an encrypted stream message; memberlist has the same limit. */
+  /** Maximum size of an encrypted stream message. memberlist has the same limit. */
   streamEncryptedBytesMax: 20 * mebibyte,
-  /** Size of the user state in a push/pull, and of a user message on a stream. */
+  /** Maximum size of the user state in a push/pull message, and of a user message on a stream. */
   streamUserBytesMax: 20 * mebibyte,
-  /** Size of an unencrypted stream message as received, and of any stream message after decompression. */
+  /** Maximum size of an unencrypted stream message as received, and of any stream message after decompression. */
   streamBytesMax: 40 * mebibyte,
-  /** Nodes in one push/pull. */
+  /** Maximum number of nodes in one push/pull message. */
   streamNodesMax: 262_144,
   /**
-   * Minimum number of compressed bytes per node of a push/pull, against decompression bombs. A cluster
-   * without tags, whose names and addresses only count up, has 7.
+   * Minimum number of compressed bytes per node in a push/pull message, to stop decompression bombs. Even a cluster
+   * with no tags and with sequential names and addresses needs 7 bytes per node.
    */
   packedNodeBytesMin: 2,
-  /** Items in all lists and maps of one message; keys and values count separately. Serf's state has the most. */
+  /**
+   * Maximum number of items in all lists and maps of one message. A map entry counts as two items. The message with the
+   * most items is Serf's state.
+   */
   messageItemsMax: 524_288,
-  /** Length of a regular expression in a query filter. Go sends queries of at most 1,024 bytes. */
+  /** Maximum length of a regular expression in a query filter. Serf sends queries of at most 1,024 bytes. */
   filterExpressionLengthMax: 1024,
   /**
-   * Steps of the compiled program of a filter's expression; larger ones match nothing. A program of this size
-   * takes tens of milliseconds on a tag of 512 bytes; typical expressions have fewer than a hundred steps.
+   * Maximum number of steps in a filter's compiled regular expression. A larger expression matches nothing. At this
+   * size, matching a tag of 512 bytes takes tens of milliseconds. Typical expressions have under 100 steps.
    */
   filterProgramMax: 2000,
-  /**
-   * Length of the tag value that a filter is matched against; longer ones are truncated.
-   */
+  /** Maximum length of the tag value that a filter is matched against. Longer values are truncated. */
   filterSubjectLengthMax: metaBytesMax,
-  /** Compiled expressions kept in the cache. */
+  /** Maximum number of compiled regular expressions in the cache. */
   filterCacheMax: 64,
   catalogueNameBytesMax: catalogueBounds.nameBytesMax,
   catalogueBodyBytesMax: catalogueBounds.recordBytesMax,
@@ -57,23 +58,20 @@ export const limits = {
   recordItemsMax: catalogueBounds.recordItemsMax,
   checkNameBytesMax: 1024,
   checkKindBytesMax: 64,
-  /** Size of the output of one check. */
+  /** Maximum size of the output of one health check. */
   checkOutputBytesMax: 4096,
-  /** Entries in one owner's delta. */
+  /** Maximum number of entries in one delta (a list of one member's service changes). */
   catalogueEntriesMax: catalogueBounds.servicesMax + catalogueBounds.tombstonesMax,
-  /** Entries of all owners in one message. */
+  /** Maximum number of entries in one message, summed over all deltas. */
   catalogueMessageEntriesMax: catalogueBounds.messageEntriesMax,
-  /** Owners in one message, whether as deltas or as heads. */
+  /** Maximum number of service owners (members) in one message. */
   catalogueOwnersMax: catalogueBounds.messageOwnersMax,
-  /** Size of the hashes of a digest: 16 hashes of 8 bytes. */
+  /** The exact size of a catalogue digest: 16 hashes of 8 bytes each. */
   catalogueDigestBytes: 128,
-  /** Items of an array that encodes a struct; fields that later versions append are skipped. */
+  /** Maximum number of fields in an encoded struct. Unknown fields from newer versions count, but are skipped. */
   catalogueFieldsMax: 64,
-  /** Size of the buffer that an encoder reuses; a larger one is released after use. */
+  /** Maximum size of a buffer that an encoder keeps for reuse. A larger buffer is released after use. */
   scratchBytesMax: 64 * kibibyte,
-  /**
-   * Size of the memory blocks that encoded messages share. A block stays in memory as long as any of its
-   * messages.
-   */
+  /** Size of the memory blocks that encoded messages share. A block is freed only when all its messages are freed. */
   messageBlockBytes: 4 * kibibyte,
 } as const;

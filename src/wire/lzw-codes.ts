@@ -1,9 +1,9 @@
 /** The special codes and limits of LZW with 8-bit literals. */
 
 export const lzw = {
-  /** Empties the table. */
+  /** The code that resets the string table. */
   clear: 256,
-  /** Ends the data. */
+  /** The code that marks the end of the data. */
   end: 257,
   widthMin: 9,
   widthMax: 12,

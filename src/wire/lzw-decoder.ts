@@ -9,15 +9,15 @@ const noEnd = new WireError('compression', 'the compressed data has no end');
 const initialBytes = 1024;
 /** Strings up to this length are copied in a loop. For longer strings, `copyWithin` is faster. */
 const copyByHandMax = 64;
-// All decoders share one table, because they never run concurrently, and a decoder reads only entries that it
-// has written since the last clear code.
+// All decoders share one table. This is safe because decoders never run concurrently, and each reads only the entries
+// that it has written since the last clear code.
 const startsScratch = new Uint32Array(lzw.codesMax);
 const lengthsScratch = new Uint16Array(lzw.codesMax);
 
 /**
  * Decompresses `packed[start, end)` to at most `bytesMax` bytes. Throws a `WireError` for an invalid code or a missing
- * end code, as Go does. Bytes after the end code are ignored. The caller may recycle the result's memory with
- * `leaveSpace`.
+ * end code, as Go does. Bytes after the end code are ignored. The caller may pass the result to `leaveSpace`, so that
+ * its memory is reused.
  */
 export function decodeLzw(
   packed: Uint8Array,
@@ -53,8 +53,9 @@ function unpack(
 }
 
 /**
- * The table of strings. Each entry is the previous code's string plus the next byte. These bytes are adjacent in the
- * output, so an entry stores only their position, and the decoder follows no chain of prefixes.
+ * Keeps the LZW string table. Each entry is the previous code's string plus the next byte. Those bytes are already
+ * adjacent in the output, so an entry stores only their position and length. The decoder therefore never has to follow
+ * a chain of prefixes.
  */
 class LzwDecoder {
   /** Width of the next code in bits. */
@@ -64,12 +65,9 @@ class LzwDecoder {
   readonly #lengths = lengthsScratch;
   #bytes: Uint8Array;
   #used = 0;
-  /** The highest valid next code; `lzw.end` right after a clear code. */
+  /** The highest value that the next code may have. Right after a clear code, this is `lzw.end`. */
   #high: number = lzw.end;
-  /**
-   * Position of the previous code's string in the output. Its length is 0 if the next code does not add an
-   * entry.
-   */
+  /** Where the previous code's string is in the output. `#lastLength` is 0 if the next code adds no table entry. */
   #lastStart = 0;
   #lastLength = 0;
 
@@ -96,7 +94,7 @@ class LzwDecoder {
   #append(code: number): void {
     const start = this.#used;
     const lastLength = this.#lastLength;
-    // Add the new table entry before looking up the code, because the code may refer to that very entry. In that case
+    // Add the new table entry before looking up the code, because the code may refer to this new entry. In that case,
     // the entry's last byte equals its first byte.
     if (lastLength > 0) {
       this.#starts[this.#high] = this.#lastStart;
@@ -127,7 +125,7 @@ class LzwDecoder {
       from += length - 1;
       to = end - 1;
     }
-    // Copy byte by byte and forwards, because the last byte of the entry may be the first one written here.
+    // Copy forwards, byte by byte, because the entry's last byte may be the first byte that this copy writes.
     while (to < end) bytes[to++] = bytes[from++] as number;
     this.#used = end;
     return length;
@@ -136,7 +134,7 @@ class LzwDecoder {
   #widen(): void {
     if (this.width < lzw.widthMax) this.width += 1;
     else {
-      // All codes are used up: no entries are added until the next clear code.
+      // All codes are in use, so no entries are added until the next clear code.
       this.#high -= 1;
       this.#lastLength = 0;
     }

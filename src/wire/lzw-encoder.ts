@@ -1,22 +1,19 @@
-/** Compresses with LZW, bit for bit as Go's `compress/lzw` does: LSB first, 8-bit literals. */
+/** Compresses with LZW. The output is identical to that of Go's `compress/lzw`: LSB first, 8-bit literals. */
 
 import { lzw } from './lzw-codes.ts';
 
-/** Twice the number of codes, so that a hash lookup soon finds an empty slot. */
+/** Maximum number of hash table slots. It is twice the number of codes, so that lookups soon find an empty slot. */
 const slotsMax = 8192;
 /**
- * The hash table of known strings. A slot has 20 bits of key (code of the prefix, next byte) and 12 bits of
- * code; 0 is an empty slot. All encoders share one table, because they never run concurrently. A short
- * message uses, and clears, only a part of it.
+ * The hash table of known strings. Each slot holds a 20-bit key (the prefix's code and the next byte) and a 12-bit
+ * code. An empty slot is 0. All encoders share one table, because they never run concurrently. For a short message,
+ * only a part of the table is used and cleared.
  */
 const slotsScratch = new Uint32Array(slotsMax);
-/** Room for the most that one step writes: a code, a clear code, the end code and the remaining bits. */
+/** Maximum number of bytes that one step writes: a code, a clear code, the end code and the remaining bits. */
 const stepBytesMax = 8;
 
-/**
- * Compresses `bytes`, or returns `undefined` as soon as the result would have `packedBytesMax` bytes or more.
- * Never throws.
- */
+/** Compresses `bytes`. Returns `undefined` as soon as the output reaches `packedBytesMax` bytes. Never throws. */
 export function encodeLzw(bytes: Uint8Array, packedBytesMax: number): Uint8Array | undefined {
   return new LzwEncoder(bytes, packedBytesMax).run();
 }
@@ -25,7 +22,7 @@ class LzwEncoder {
   readonly #bytes: Uint8Array;
   readonly #packedBytesMax: number;
   readonly #slots: Uint32Array;
-  /** The mask that maps a key to a slot. It is the number of slots in use, which is a power of two, minus one. */
+  /** The bit mask that maps a key to a slot. The number of slots in use is a power of two; the mask is one less. */
   readonly #slotMask: number;
   #packed: Uint8Array;
   #used = 0;
@@ -37,7 +34,7 @@ class LzwEncoder {
   constructor(bytes: Uint8Array, packedBytesMax: number) {
     this.#bytes = bytes;
     this.#packedBytesMax = packedBytesMax;
-    // At most one string is added to the table per byte.
+    // A short input needs few slots, because each input byte adds at most one string to the table.
     const slots = Math.min(slotsMax, 2 << (32 - Math.clz32(bytes.length)));
     this.#slotMask = slots - 1;
     this.#slots = slotsScratch.fill(0, 0, slots);
@@ -72,7 +69,7 @@ class LzwEncoder {
   /** The empty slot at which the last failed lookup ended. */
   #free = 0;
 
-  /** The code of the string that the key (prefix code, next byte) stands for; 0 if it is not in the table. */
+  /** Returns the code of the string with this key (prefix code and next byte), or 0 if the table lacks it. */
   #find(key: number): number {
     const slots = this.#slots;
     let at = ((key >>> 12) ^ key) & this.#slotMask;
@@ -86,10 +83,7 @@ class LzwEncoder {
     return 0;
   }
 
-  /**
-   * Counts a new code. Returns `false` if all codes are used up, after writing a clear code and emptying the
-   * table.
-   */
+  /** Allocates the next code. If none is left, writes a clear code, empties the table, and returns `false`. */
   #advance(): boolean {
     this.#high += 1;
     if (this.#high === 1 << this.#width) this.#width += 1;

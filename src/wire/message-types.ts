@@ -37,7 +37,7 @@ export const serfTypes = {
   refusalReport: 201,
 } as const;
 
-/** The kinds of catalogue messages: the byte after Serf's type byte. */
+/** The kinds of catalogue messages. The kind is the byte after Serf's type byte. */
 export const catalogueTypes = {
   deltas: 0,
   digest: 1,
@@ -53,7 +53,7 @@ const keyQueryNames: ReadonlySet<string> = new Set([
   '_serf_remove-key',
 ]);
 
-/** Whether a query with this name carries a key. Without a payload, such a query crashes every Go process. */
+/** Whether a query with this name carries an encryption key. With no payload, it crashes every Serf agent. */
 export function isKeyQuery(name: string): boolean {
   return keyQueryNames.has(name);
 }

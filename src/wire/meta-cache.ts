@@ -1,4 +1,4 @@
-/** Caches decoded node meta, so that nodes with equal tags share one copy. */
+/** Caches decoded node metadata (memberlist's "meta"), so that nodes with equal tags share one copy. */
 
 import type { Tags } from '../model/member.ts';
 import { metaBytesMax } from '../model/message-bounds.ts';
@@ -7,7 +7,7 @@ import { decodeTags } from './tags.ts';
 /** Maximum number of cached entries. When the cache is full, it is cleared. */
 const metasMax = 4096;
 
-/** Node meta and the tags that it encodes. */
+/** A node's metadata bytes, and the tags that they encode. */
 export interface NodeMeta {
   readonly bytes: Uint8Array;
   readonly tags: Tags;
@@ -19,7 +19,7 @@ export class MetaCache {
 
   read(meta: Uint8Array | null): NodeMeta {
     const bytes = meta ?? new Uint8Array(0);
-    // Longer meta, which no well-behaved node sends, is not cached.
+    // Oversized metadata is not cached. No correct node sends it.
     if (bytes.length > metaBytesMax) return { bytes, tags: decodeTags(meta) };
     const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     const kept = this.#kept.get(key);

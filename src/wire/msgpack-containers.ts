@@ -3,7 +3,7 @@
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 
-/** Reads a list. Memory grows with the items that are really present, never with the announced length. */
+/** Reads a list. Memory is allocated as items are read, so a false length in the header costs nothing. */
 export function readList<T>(reader: MsgpackReader, read: (reader: MsgpackReader) => T): T[] | null {
   const length = reader.list();
   if (length < 0) return null;

@@ -1,6 +1,6 @@
 /**
- * Reads msgpack values by their expected type, without loss. It is as lenient as Go's newer codec: it accepts raw and
- * bin for both bytes and strings, integers in any encoding, and nil as the zero value.
+ * Reads msgpack values of an expected type, without losing information. The reader is as lenient as Go's newer codec.
+ * It accepts the types raw and bin for both bytes and strings, integers in any encoding, and nil as the zero value.
  */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
@@ -11,14 +11,14 @@ import { decodeText } from './text.ts';
 import { wireErrors } from './wire-error.ts';
 
 const nilTag = 0xc0;
-/** Byte strings up to this length are copied in a loop, longer ones by `set`. */
+/** Byte strings up to this length are copied in a loop. Longer ones are copied with `Uint8Array.set`. */
 const copyByHandMax = 64;
 const uint32Size = 2 ** 32;
 
 /**
- * A cursor over untrusted bytes. Throws a `WireError` if the next value is not of the requested type.
- * Allocates memory only for data that is present, never by an announced length. Unless documented otherwise,
- * returned values share no memory with the input.
+ * A cursor over untrusted bytes. Throws a `WireError` if the next value is not of the requested type. Allocates memory
+ * only for data that is present, and never trusts a length in a header. Unless documented otherwise, returned values
+ * share no memory with the input.
  */
 export class MsgpackReader {
   readonly #bytes: Uint8Array;
@@ -28,8 +28,8 @@ export class MsgpackReader {
   #items: number;
 
   /**
-   * `itemsMax` limits the items of all lists and maps together, because an item of one byte may take a
-   * hundred bytes in memory.
+   * `itemsMax` is the maximum total number of items in all lists and maps. It is needed because an item of one encoded
+   * byte may take a hundred bytes in memory.
    */
   constructor(
     bytes: Uint8Array,
@@ -43,14 +43,14 @@ export class MsgpackReader {
     this.#items = itemsMax;
   }
 
-  /** Index of the next value, which is also the end of the last one read. */
+  /** The index at which the next value starts. */
   get position(): number {
     return this.#position;
   }
 
   /**
-   * Reads the header of a struct. Returns `n` for a map of n fields, `-n - 1` for an array of n; nil counts
-   * as an empty map.
+   * Reads the header of a struct with n fields. Returns `n` if the struct is encoded as a map, and `-n - 1` if it is
+   * encoded as an array. Nil counts as an empty map.
    */
   struct(): number {
     const tag = this.#take();
@@ -65,8 +65,8 @@ export class MsgpackReader {
   }
 
   /**
-   * Reads the name of a struct's next field. Returns `undefined` for an unknown field, whose value the caller must
-   * {@link skip}. `shape` is the result of {@link struct}, and `index` is the number of fields read so far.
+   * Reads the name of a struct's next field. Returns `undefined` for an unknown field; the caller must then {@link
+   * skip} its value. `shape` is the result of {@link struct}. `index` is the number of fields read so far.
    */
   field<Name extends string>(
     fields: StructFields<Name>,
@@ -74,8 +74,7 @@ export class MsgpackReader {
     index: number,
   ): Name | undefined {
     if (shape < 0) return fields.declared[index];
-    // Go writes the keys in sorted order and rarely omits one, so the next key is nearly always the one at
-    // this index.
+    // Try the key at `index` first, because Go writes the keys in sorted order and rarely omits one.
     if (this.#isKey(fields.keys[index])) return fields.sorted[index];
     for (let other = 0; other < fields.keys.length; other += 1) {
       if (this.#isKey(fields.keys[other])) return fields.sorted[other];
@@ -99,7 +98,7 @@ export class MsgpackReader {
     return decodeText(this.#bytes, start, this.#advance(length));
   }
 
-  /** Reads a byte string; nil is `null`. */
+  /** Reads a byte string. Returns `null` for nil. */
   bytesOrNull(): Bytes | null {
     const tag = this.#take();
     if (isList(tag)) return this.#bytesOfList(tag);
@@ -109,12 +108,12 @@ export class MsgpackReader {
     return copyBytes(this.#bytes, start, this.#advance(length));
   }
 
-  /** Reads a byte string; nil is an empty one. */
+  /** Reads a byte string. Returns an empty array for nil. */
   byteString(): Bytes {
     return this.bytesOrNull() ?? new Uint8Array(0);
   }
 
-  /** Reads a byte string as a view of the input, for callers that process it immediately. */
+  /** Reads a byte string without copying it. The result shares the input's memory, so use it immediately. */
   bytesView(): Bytes {
     if (isList(this.#peek())) return this.byteString();
     const length = this.#rawLength(this.#take());
@@ -136,13 +135,13 @@ export class MsgpackReader {
     return value;
   }
 
-  /** Reads a signed 64-bit integer. Unsigned ones above its range wrap around, as in Go. */
+  /** Reads a signed 64-bit integer. A larger unsigned value wraps around to a negative one, as in Go. */
   int64(): Uint64 {
     const value = this.#integer();
     return typeof value === 'number' ? value : byValue(BigInt.asIntN(64, value));
   }
 
-  /** Reads a signed integer that should be small: a state, a count, a port. */
+  /** Reads a signed integer that is expected to be small, such as a state, a count or a port. */
   int(): number {
     const value = this.#integer();
     if (typeof value === 'bigint') throw wireErrors.malformed;
@@ -168,10 +167,7 @@ export class MsgpackReader {
     return tag === 0xca ? view.getFloat32(0) : view.getFloat64(0);
   }
 
-  /**
-   * Reads the header of a list and returns its length, -1 for nil. A map counts as a list of its keys and
-   * values.
-   */
+  /** Reads a list header. Returns the length, or -1 for nil. A map is read as a list of its keys and values. */
   list(): number {
     const tag = this.#take();
     if (tag === nilTag) return -1;
@@ -179,7 +175,7 @@ export class MsgpackReader {
     throw wireErrors.malformed;
   }
 
-  /** Reads the header of an array of at most `max` items. Unlike {@link list}, refuses nil and maps. */
+  /** Reads the header of an array of at most `max` items. Unlike {@link list}, this method rejects nil and maps. */
   array(max: number): number {
     const tag = this.#take();
     const isArray = (tag >= 0x90 && tag < 0xa0) || tag === 0xdc || tag === 0xdd;
@@ -188,7 +184,7 @@ export class MsgpackReader {
     return length;
   }
 
-  /** Reads a string, not nil, of at most `max` bytes. Rejects a longer one before decoding it. */
+  /** Reads a string of at most `max` bytes. Rejects nil, and rejects a longer string before decoding it. */
   textAtMost(max: number): string {
     const length = this.#rawLength(this.#take());
     if (length < 0 || length > max) throw wireErrors.malformed;
@@ -196,7 +192,7 @@ export class MsgpackReader {
     return decodeText(this.#bytes, start, this.#advance(length));
   }
 
-  /** Reads a byte string of at most `max` bytes; nil is `null`. Rejects a longer one before copying it. */
+  /** Reads a byte string of at most `max` bytes, or `null` for nil. Rejects a longer string before copying it. */
   bytesAtMost(max: number): Bytes | null {
     const length = this.#rawLength(this.#take());
     if (length > max) throw wireErrors.malformed;
@@ -205,7 +201,7 @@ export class MsgpackReader {
     return copyBytes(this.#bytes, start, this.#advance(length));
   }
 
-  /** Reads an unsigned integer, not nil, in the range of JavaScript's safe integers. */
+  /** Reads an unsigned integer up to `Number.MAX_SAFE_INTEGER`. Rejects nil. */
   safeUint(): number {
     if (this.#peek() === nilTag) throw wireErrors.malformed;
     const value = this.uint64();
@@ -213,7 +209,7 @@ export class MsgpackReader {
     return value;
   }
 
-  /** Reads the header of a map and returns the number of its entries, -1 for nil. */
+  /** Reads a map header. Returns the number of entries, or -1 for nil. */
   map(): number {
     const tag = this.#take();
     if (tag === nilTag) return -1;
@@ -222,7 +218,7 @@ export class MsgpackReader {
     throw wireErrors.malformed;
   }
 
-  /** Whether the next value is nil; skips it if so. */
+  /** If the next value is nil, skips it and returns `true`. */
   isNil(): boolean {
     if (this.#peek() !== nilTag) return false;
     this.#position += 1;
@@ -269,7 +265,7 @@ export class MsgpackReader {
     }
   }
 
-  /** The length of a raw or bin value, -1 for nil. */
+  /** Reads the length of a value of the msgpack type raw or bin. Returns -1 for nil. */
   #rawLength(tag: number): number {
     if (tag >= 0xa0 && tag < 0xc0) return tag & 0x1f;
     if (tag === nilTag) return -1;
@@ -292,7 +288,7 @@ export class MsgpackReader {
     return items;
   }
 
-  /** Reads a list of small integers as bytes, which Go accepts for a byte field. */
+  /** Reads a list of small integers as a byte string, because Go accepts that encoding for a byte field. */
   #bytesOfList(tag: number): Bytes {
     const length = this.#counted(this.#listLength(tag));
     const items: number[] = [];
@@ -340,7 +336,7 @@ export class MsgpackReader {
   }
 }
 
-/** Copies `bytes[start, end)`, so that the copy does not keep the input in memory. */
+/** Copies `bytes[start, end)`. Unlike a view, a copy does not keep the whole input in memory. */
 export function copyBytes(bytes: Uint8Array, start: number, end: number): Bytes {
   const length = end - start;
   const copy = new Uint8Array(length);
@@ -353,7 +349,7 @@ export function copyBytes(bytes: Uint8Array, start: number, end: number): Bytes 
   return copy;
 }
 
-/** Converts to a number if the value is a safe integer. */
+/** Converts a bigint to a number if it is a safe integer. Other values stay bigints. */
 function byValue(value: bigint): Uint64 {
   const safe = value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER;
   return safe ? Number(value) : value;

@@ -1,13 +1,13 @@
 /**
- * Finds the end of a msgpack value without decoding it. The scan can be resumed as more bytes arrive, and
- * reads each byte once.
+ * Finds the end of a msgpack value without decoding it. The scan can continue when more bytes arrive, and never reads a
+ * byte twice.
  */
 
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Scans one value of any type. Instead of a stack it keeps the number of values still to come, so neither
- * nesting depth nor an announced length costs memory.
+ * Scans one value of any type. The scanner needs no stack, because it only counts the values that are still to come. So
+ * neither deep nesting nor a large length in a header costs memory.
  */
 export class MsgpackScanner {
   #position: number;
@@ -45,13 +45,12 @@ export class MsgpackScanner {
   }
 }
 
-// Size of the length field after each of the tags c0…df.
+// The size of the length field that follows each msgpack type tag from 0xc0 to 0xdf.
 const lengthBytesOf = [
   0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
 ] as const;
 
-// Size of the data after each of the tags c0…df, if it is fixed: floats, integers, and fixext including its
-// type.
+// The fixed data size after each tag from 0xc0 to 0xdf: floats, integers, and fixext with its type byte.
 const fixedBytesOf = [
   0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 0, 0, 0, 0, 0, 0, 0,
 ] as const;

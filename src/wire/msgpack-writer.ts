@@ -1,4 +1,4 @@
-/** Writes msgpack byte for byte as Go does, in the old format that every version of Serf reads. */
+/** Writes msgpack with exactly the same bytes as Go, in the old msgpack format that every Serf version reads. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import { limits } from './limits.ts';
@@ -13,7 +13,7 @@ import { assertSendable } from './wire-error.ts';
 export type Dialect = 'old' | 'new';
 
 const initialBytes = 1024;
-/** Up to this size, V8 stores the contents of a typed array inside the object. */
+/** V8 stores the contents of a typed array up to this size inside the object, so allocating it is cheap. */
 const inPlaceBytesMax = 64;
 const blockBytes = limits.messageBlockBytes;
 const rawHeaderBytesMax = 5;
@@ -21,7 +21,7 @@ const numberBytesMax = 9;
 const uint32Size = 2 ** 32;
 const floatView = new DataView(new ArrayBuffer(8));
 
-/** A reusable buffer that grows as needed: {@link finish} returns a copy of its contents and starts again. */
+/** A reusable buffer that grows as needed. {@link finish} returns a copy of the contents and empties the buffer. */
 export class MsgpackWriter {
   readonly #isOld: boolean;
   readonly #isRpc: boolean;
@@ -30,10 +30,7 @@ export class MsgpackWriter {
   #block = new ArrayBuffer(0);
   #taken = blockBytes;
 
-  /**
-   * `rpc` is the format of Serf's RPC port, where strings may have a short header and byte strings are not
-   * encoded like text.
-   */
+  /** `rpc` selects the format of Serf's RPC port. It allows the `str 8` header, and writes byte strings as bin. */
   constructor(dialect: Dialect | 'rpc' = 'old') {
     this.#isOld = dialect !== 'new';
     this.#isRpc = dialect === 'rpc';
@@ -53,8 +50,9 @@ export class MsgpackWriter {
   }
 
   /**
-   * Like {@link finish}, for messages that are sent soon or wait in a bounded queue. These messages share a block of
-   * memory, because allocating more than 64 bytes takes V8 as long as writing a message.
+   * Like {@link finish}, but the result may share a block of memory with other messages. That is faster, because V8
+   * takes as long to allocate more than 64 bytes as to write a message. Use it only for messages that are sent soon or
+   * wait in a bounded queue.
    */
   finishMessage(): Bytes {
     const length = this.#position;
@@ -71,7 +69,7 @@ export class MsgpackWriter {
     return bytes;
   }
 
-  /** Writes bytes without a header: type bytes, encoded keys, payloads whose length is already written. */
+  /** Writes bytes without a header. Use it for type bytes, encoded keys, and payloads whose length is written. */
   plain(bytes: Uint8Array): void {
     const length = bytes.length;
     this.#reserve(length);
@@ -87,7 +85,7 @@ export class MsgpackWriter {
     this.#put(value);
   }
 
-  /** Writes a string as raw, because older versions of Serf drop a message that contains a bin value. */
+  /** Writes a string as the msgpack type raw, because older Serf versions drop messages that contain the type bin. */
   text(text: string): void {
     const length = text.length;
     this.#reserve(rawHeaderBytesMax + length);
@@ -105,7 +103,7 @@ export class MsgpackWriter {
     this.#position = start + length;
   }
 
-  /** Writes a byte string as bin in the `rpc` dialect, and as raw otherwise. `null` becomes nil. */
+  /** Writes a byte string as the msgpack type raw, or as bin in the `rpc` dialect. `null` becomes nil. */
   bytes(value: Uint8Array | null): void {
     if (value === null) {
       this.byte(0xc0);
@@ -124,7 +122,7 @@ export class MsgpackWriter {
     this.#unsigned(value);
   }
 
-  /** Writes an unsigned 64-bit integer; never as a float, which Go refuses. */
+  /** Writes an unsigned 64-bit integer. Even large values are never written as floats, because Go rejects those. */
   uint64(value: Uint64): void {
     this.#reserve(numberBytesMax);
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) {
@@ -159,7 +157,6 @@ export class MsgpackWriter {
     }
   }
 
-  /** Writes a boolean. */
   bool(value: boolean): void {
     this.byte(value ? 0xc3 : 0xc2);
   }
@@ -206,14 +203,14 @@ export class MsgpackWriter {
     return length < 0x10000 ? 3 : 5;
   }
 
-  /** The caller has to reserve the space. */
+  /** The caller must call `#reserve` first. */
   #binHeader(length: number): void {
     if (length < 0x100) this.#putTagged(0xc4, length, 1);
     else if (length < 0x10000) this.#putTagged(0xc5, length, 2);
     else this.#putTagged(0xc6, length, 4);
   }
 
-  /** The caller has to reserve the space. */
+  /** The caller must call `#reserve` first. */
   #rawHeader(length: number): void {
     if (length < 32) this.#put(0xa0 | length);
     else if (this.#isRpc && length < 0x100) this.#putTagged(0xd9, length, 1);

@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes UDP packets. The layers, from the outside in, are the label, encryption and the checksum. Inside
- * them, compressed and compound messages can nest in any order.
+ * these layers, compressed messages and compound messages can be nested in any order.
  */
 
 import { crc32 } from 'node:zlib';
@@ -25,15 +25,15 @@ export interface SealPacketOptions {
   readonly security: Security;
   /** Whether to compress the message if that makes it shorter. */
   readonly compression: boolean;
-  /** Whether to add a CRC-32; only for peers known to support protocol 5. */
+  /** Whether to add a CRC-32 checksum. Set it only for peers that are known to support memberlist's protocol 5. */
   readonly checksum: boolean;
-  /** A fixed nonce of 12 bytes, for tests; random by default. */
+  /** A fixed nonce of 12 bytes, for tests. By default, the nonce is random. */
   readonly nonce?: Uint8Array;
   /** The default is 1, which Serf uses. */
   readonly encryptionVersion?: EncryptionVersion;
 }
 
-/** The messages of a packet, in order, and the reasons for dropping parts of it. */
+/** The messages of a packet in order, and the reason for each part that was dropped. */
 export interface OpenedPacket {
   readonly messages: readonly PacketMessage[];
   readonly drops: readonly DropReason[];
@@ -41,7 +41,7 @@ export interface OpenedPacket {
 
 const checksumBytes = 5;
 
-/** Compresses, encrypts and labels an encoded message for a packet. Throws a `RangeError` if it is empty. */
+/** Turns an encoded message into a packet: compresses, encrypts and labels it. Throws `RangeError` if it is empty. */
 export function sealPacket(message: Uint8Array, options: SealPacketOptions): Uint8Array {
   assertSendable(message.length > 0, 'an empty packet');
   const security = outgoing(options.security);
@@ -122,7 +122,7 @@ function readChecksum(bytes: Uint8Array, start: number): number {
   return bodyStart;
 }
 
-/** Unpacks nested compound and compress messages, within the limits of one packet. */
+/** Unpacks nested `compound` and `compress` messages, and enforces the limits for one packet. */
 class Unfolding implements OpenedPacket {
   readonly messages: PacketMessage[] = [];
   readonly drops: DropReason[] = [];
@@ -131,7 +131,7 @@ class Unfolding implements OpenedPacket {
 
   unfold(bytes: Uint8Array, start: number, end: number, nesting: number): void {
     if (this.#parts >= limits.packetPartsMax) {
-      // Reported once; the rest of the packet is ignored.
+      // Report the excess only once, and ignore the rest of the packet.
       if (this.#parts === limits.packetPartsMax) this.drops.push('too-large');
       this.#parts = limits.packetPartsMax + 1;
       return;
@@ -155,7 +155,7 @@ class Unfolding implements OpenedPacket {
       const inner = decompress(bytes, { start, end, bytesMax: this.#budget });
       this.#budget -= inner.length;
       this.unfold(inner, 0, inner.length, nesting + 1);
-      // Decoded messages share no memory with `inner`.
+      // The buffer `inner` can be reused, because the decoded messages share no memory with it.
       leaveSpace(inner);
       return;
     }

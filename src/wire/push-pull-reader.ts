@@ -1,4 +1,4 @@
-/** Reads the parts of a push/pull and of a user message on a stream. */
+/** Reads the headers and node entries of push/pull messages, and the header of a user message on a stream. */
 
 import type { Bytes, NodeEntry } from '../model/message.ts';
 import { fieldCount, StructFields } from './fields.ts';
@@ -12,7 +12,7 @@ import { portMax } from '../model/default-ports.ts';
 const uint32Max = 0xffffffff;
 const none: Bytes = new Uint8Array(0);
 
-// The fields of each struct in order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
 const nodeFields = new StructFields('Name', 'Addr', 'Port', 'Meta', 'Incarnation', 'State', 'Vsn');
 const readHeaderFields = goStruct<PushPullHeader>({
   nodeCount: ['Nodes', readInt, 0],
@@ -28,8 +28,8 @@ export interface PushPullHeader {
 }
 
 /**
- * Reads the header of a push/pull. Throws a `WireError` if a count is above its limit or negative. A negative count
- * would crash a Go process.
+ * Reads the header of a push/pull message. Throws a `WireError` if a count is too large or negative. A negative count
+ * would crash a Serf agent.
  */
 export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
   const header = readHeaderFields(reader);

@@ -28,7 +28,7 @@ const uint8Max = 0xff;
 const uint32Max = 0xffffffff;
 const none: Bytes = new Uint8Array(0);
 
-// The fields of each struct in order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
 const queryFields = new StructFields(
   'LTime',
   'ID',
@@ -70,7 +70,7 @@ const readKeyResponseFields = goStruct<Omit<KeyResponse, 'kind'>>({
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** Also throws a `WireError` for queries that would crash a Go process, so that they are not forwarded. */
+/** Reads a query. Throws a `WireError` if the query would crash a Serf agent, so that it is never forwarded. */
 export function readQuery(reader: MsgpackReader): Query {
   const query: Mutable<Query> = {
     kind: 'query',
@@ -90,7 +90,7 @@ export function readQuery(reader: MsgpackReader): Query {
   for (let index = 0; index < fieldCount(shape); index += 1) {
     readQueryField(reader, shape, index, query);
   }
-  // Both cases crash a Go process, so forwarding them would take down other members.
+  // An empty filter and a key query without a payload both crash Serf agents, so they must not be forwarded.
   if (query.filters?.some((filter) => filter.length === 0) === true) throw wireErrors.malformed;
   if (isKeyQuery(query.name) && (query.payload?.length ?? 0) === 0) throw wireErrors.malformed;
   return query;

@@ -1,5 +1,6 @@
 /**
- * Reads and writes refusal reports, a Folkmoot extension to Serf's messages. A report is a type byte and one struct.
+ * Reads and writes refusal reports. This Folkmoot extension to Serf's messages says that a node has refused
+ * connections. A report is a type byte and one struct.
  */
 
 import type { RefusalReport } from '../model/refusal-report.ts';
@@ -18,7 +19,7 @@ const report = struct<Omit<RefusalReport, 'kind'>>({
   refusals: uintUpTo(0xff),
 });
 
-/** Reads the part after the type byte. Throws a `WireError` if it is invalid. */
+/** Reads a report, starting after the type byte. Throws a `WireError` if the report is invalid. */
 export function readRefusalReport(reader: MsgpackReader): RefusalReport {
   return { kind: 'refusal-report', ...report.read(reader) };
 }

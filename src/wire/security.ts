@@ -5,19 +5,19 @@ import type { Keyring } from './keyring.ts';
 import { labelBytes, labelledBytes } from './label.ts';
 
 /**
- * The stages of turning on a key or a label in a running cluster. In both stages, the node accepts messages with and
- * without it. In stage `accepted` the node still sends without it, and in stage `sent` it sends with it.
+ * The stages of turning on encryption or a label in a running cluster. In both stages, the node accepts messages with
+ * and without the feature. The node starts to use the feature for its own messages in stage `sent`.
  */
 export type Stage = 'accepted' | 'sent';
 
 export interface Security {
-  /** Without a keyring, messages are not encrypted, and encrypted ones are rejected. */
+  /** If there is no keyring, the node sends unencrypted messages and rejects encrypted ones. */
   readonly keyring: Keyring | undefined;
   /** The cluster's label, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** Without a stage, the key is required. */
+  /** Set while encryption is being turned on. If it is unset, a node with a keyring accepts only encrypted messages. */
   readonly keyStage?: Stage | undefined;
-  /** Without a stage, the label is required. */
+  /** Set while the label is being turned on. If it is unset, all messages must have the label. */
   readonly labelStage?: Stage | undefined;
 }
 
@@ -31,12 +31,12 @@ export function outgoing(security: Security): Security {
   };
 }
 
-/** The label to expect in a received message. During a stage, that depends on whether the message has a label. */
+/** The label to expect in a received message. While the label is being turned on, a message may have none. */
 export function expectedLabel({ label, labelStage }: Security, isLabelled: boolean): string {
   return isLabelled || labelStage === undefined ? label : '';
 }
 
-/** The bytes that the label and encryption (version 1) add to a packet. */
+/** The number of bytes that the label and encryption (version 1) add to a packet. */
 export function packetOverhead(security: Security): number {
   const encryption = security.keyring === undefined ? 0 : envelopeBytes;
   return labelledBytes(labelBytes(security.label)) + encryption;

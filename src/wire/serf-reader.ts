@@ -26,12 +26,12 @@ import { readState } from './serf-state-reader.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Nesting depth of relay messages. Go relays only query responses, but a relay inside a relay is read to
- * check what it would forward.
+ * Maximum nesting depth of relay messages. Serf itself relays only query responses. A nested relay message is still
+ * read, to check that its content is safe to forward.
  */
 const relayNestingMax = 2;
 
-// The fields of each struct in order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
 const leaveFields = new StructFields('LTime', 'Node', 'Prune');
 const joinFields = new StructFields('LTime', 'Node');
 const eventFields = new StructFields('LTime', 'Name', 'Payload', 'CC');
@@ -50,8 +50,8 @@ const readRelayHeader = goStruct({
 });
 
 /**
- * Reads one Serf message, type byte first. Like Go, ignores bytes after it. Throws a `WireError` if it is
- * invalid, and for messages that crash a Go process, so that they are not forwarded.
+ * Reads one Serf message, starting with its type byte. Bytes after the message are ignored, as in Serf. Throws a
+ * `WireError` if the message is invalid or would crash a Serf agent, so that it is never forwarded.
  */
 export function readSerfMessage(bytes: Uint8Array, relayNesting = 0): SerfMessage {
   if (bytes.length === 0) throw wireErrors.empty;
@@ -163,8 +163,8 @@ function readRelay(reader: MsgpackReader, bytes: Uint8Array, nesting: number): R
 }
 
 /**
- * Throws a `WireError` for a relayed message that could crash the Go process that receives it. Only queries and relays
- * can do that, so other messages are not read.
+ * Throws a `WireError` if a relayed message could crash the Serf agent that receives it. Only queries and relay
+ * messages can cause a crash, so other messages are not decoded.
  */
 function refuseDangerousCargo(message: Bytes, nesting: number): void {
   if (message.length === 0) throw wireErrors.empty;

@@ -1,4 +1,4 @@
-/** Reads Serf's state, which memberlist's push/pull carries as user state. */
+/** Reads Serf's state, which memberlist carries in the "user state" field of a push/pull message. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { EventSlot, SerfState } from '../model/serf-message.ts';
@@ -6,7 +6,7 @@ import { fieldCount, StructFields } from './fields.ts';
 import { readList, readMap, readText, readTime } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 
-// The fields of each struct in order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
 const stateFields = new StructFields(
   'LTime',
   'StatusLTimes',

@@ -1,4 +1,4 @@
-/** Writes Serf's messages as Go does: type byte, then a map with sorted keys. */
+/** Writes Serf's messages as Serf itself does: a type byte, then a map with sorted keys. */
 
 import type {
   ConflictMember,
@@ -66,8 +66,8 @@ const zoneKey = encodeKey('Zone');
 const scratch = { old: new MsgpackWriter('old'), new: new MsgpackWriter('new') };
 
 /**
- * Encodes a Serf message, type byte first. Throws a `RangeError` for values that their field cannot hold, and
- * for messages that would crash a Go process: a query with an empty filter, or a key query without a payload.
+ * Encodes a Serf message, starting with its type byte. Throws a `RangeError` if a value does not fit its field, or if
+ * the message would crash a Serf agent: a query with an empty filter, or a key query without a payload.
  */
 export function encodeSerfMessage(message: SerfMessage, dialect: Dialect = 'old'): Uint8Array {
   const writer = scratch[dialect];

@@ -1,7 +1,4 @@
-/**
- * Encodes service instances as the bodies of catalogue entries. The id is part of the entry and not of the
- * body.
- */
+/** Encodes a service instance as the body of a catalogue entry. The id is stored in the entry, outside the body. */
 
 import { portMax } from '../model/default-ports.ts';
 import type { Bytes } from '../model/message.ts';
@@ -61,8 +58,8 @@ function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
 }
 
 /**
- * The encoding for "no port". Versions before 0.3.0 would connect to port 0, but they reject this number and skip the
- * record.
+ * The number that encodes "no port". Versions before 0.3.0 reject this number and skip the record. Port 0 is not used
+ * for this, because those versions would try to connect to it.
  */
 const noPort = portMax + 1;
 
@@ -75,8 +72,8 @@ const port: Shape<number> = {
 };
 
 /**
- * The modes by their encoded number. An unknown mode, from a later version, counts as `maintenance`, so that
- * the service gets no traffic.
+ * The service modes, indexed by their encoded number. An unknown mode (from a newer Folkmoot) is read as `maintenance`,
+ * so that the service gets no traffic.
  */
 const modes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
 
@@ -140,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a record. A service that fitted into `bytesMax` at registration still fits after any change of state. If the
- * reason for being out of service does not fit, the reason is dropped and only the mode shows the state.
+ * Encodes a record. If the record would exceed `bytesMax`, the reasons for maintenance are dropped, and only the mode
+ * shows the state. So a service that fitted at registration still fits after any change of state.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */

@@ -11,8 +11,8 @@ import type { PushPullHeader } from './push-pull-reader.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Reads one message, whose length follows from its content. Call {@link read} repeatedly as the same buffer
- * fills up; it does not scan a byte twice.
+ * Reads one message. It has no length prefix, so its end is found by scanning. Call {@link read} again whenever more
+ * bytes arrive in the same buffer. No byte is scanned twice.
  */
 export class StreamBody {
   /** Index of the next msgpack value that was not decoded yet. */
@@ -22,13 +22,13 @@ export class StreamBody {
   #scanner: MsgpackScanner;
   #header: PushPullHeader | undefined;
   #userBytes: number | undefined;
-  /** Index of the first node of a push/pull, and the number of nodes that have arrived. */
+  /** Where the node entries of a push/pull message start, and how many of them have arrived. */
   #nodesAt = 0;
   #nodesSeen = 0;
 
   /**
-   * `nodesMax` limits the nodes of a push/pull. The caller lowers it for a highly compressed message, to stop
-   * decompression bombs.
+   * `nodesMax` is the maximum number of nodes in a push/pull message. The caller lowers it for a highly compressed
+   * message, to stop decompression bombs.
    */
   constructor(start: number, nodesMax: number = limits.streamNodesMax) {
     this.#start = start;
@@ -84,8 +84,8 @@ export class StreamBody {
   }
 
   /**
-   * Decodes the nodes only after all of them have arrived. A decoded node can take a hundred times more memory than its
-   * bytes, and the limit for unfinished streams counts only bytes.
+   * Decodes the node entries, which is done only after all of them have arrived. Decoding earlier would bypass the
+   * memory limit for unfinished streams: that limit counts bytes, and a decoded node can be a hundred times larger.
    */
   #nodes(bytes: Uint8Array, count: number): NodeEntry[] {
     const nodes: NodeEntry[] = [];
@@ -119,8 +119,8 @@ export class StreamBody {
   }
 
   /**
-   * The last `length` bytes of the message, if they have arrived. Not copied, because they may be many
-   * megabytes and are processed immediately.
+   * Returns the last `length` bytes of the message, if they have arrived. The bytes are not copied, because they may be
+   * many megabytes and the caller processes them immediately.
    */
   #rest(bytes: Uint8Array, end: number, length: number): Uint8Array | undefined {
     if (this.#at + length > end) return undefined;

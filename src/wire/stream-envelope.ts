@@ -3,10 +3,10 @@
 import { messageTypes } from './message-types.ts';
 import { labelBytes } from './label.ts';
 
-/** A type byte and a 32-bit length. */
+/** The size of the header: a type byte and a 32-bit length. */
 export const envelopeHeaderBytes = 5;
 
-/** The additional data that an encrypted stream message authenticates: its own header, then the label. */
+/** Builds AES-GCM's additional authenticated data for a stream message: the header, followed by the label. */
 export function streamAssociated(length: number, label: string): Uint8Array {
   const labelPart = labelBytes(label);
   const bytes = new Uint8Array(envelopeHeaderBytes + labelPart.length);
@@ -15,7 +15,7 @@ export function streamAssociated(length: number, label: string): Uint8Array {
   return bytes;
 }
 
-/** Writes the header at `start`; returns its end. */
+/** Writes the header at `start`, and returns the index after it. */
 export function writeEnvelopeHeader(bytes: Uint8Array, start: number, length: number): number {
   bytes[start] = messageTypes.encrypt;
   bytes[start + 1] = length >>> 24;

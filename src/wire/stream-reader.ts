@@ -1,4 +1,4 @@
-/** Reads one message from a stream, however it is split into chunks. */
+/** Reads one message from a stream. The message may be split into chunks in any way. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { StreamMessage } from '../model/message.ts';
@@ -28,7 +28,7 @@ export type StreamRead =
       readonly kind: 'failed';
       readonly reason: DropReason;
       readonly text: string;
-      /** Whether to reply with an error message before closing, as Go does on the accepting side. */
+      /** Whether to send an error message before closing the stream, as Serf does for incoming streams. */
       readonly answer: boolean;
     };
 
@@ -41,7 +41,7 @@ const released: StreamRead = {
   answer: false,
 };
 
-/** The part of the message that is being read. Each stage can tell when its part is complete. */
+/** The part of the message that the reader is currently waiting for. */
 type Stage =
   | { readonly kind: 'label' }
   | { readonly kind: 'type' }
@@ -50,22 +50,22 @@ type Stage =
   | { readonly kind: 'body'; readonly body: StreamBody };
 
 /**
- * Reads incrementally: push chunks until it returns a message or an error. Buffers what has arrived (at most
- * {@link limits.streamBytesMax}) and scans each byte only once, however the stream is split.
+ * Reads a message incrementally. Call `push` with each chunk until it returns a message or an error. The reader buffers
+ * at most {@link limits.streamBytesMax} bytes, and scans each byte only once.
  */
 export class StreamReader {
   readonly #security: Security;
   readonly #isDialer: boolean;
-  /** The label of the request, which an encrypted reply authenticates too. */
+  /** The label of the request. An encrypted reply includes this label in its authenticated data. */
   #label: string;
   #stage: Stage;
   #bytes: Uint8Array = none;
   #used = 0;
   /** Index at which the current stage begins. */
   #start = 0;
-  /** Whether the bytes come from an encrypted or compressed envelope, so that no more can follow. */
+  /** Whether `#bytes` is the result of decryption or decompression. If so, no more bytes can be added. */
   #isWhole = false;
-  /** The buffer of the decompressed message, while the message may be in use. */
+  /** The buffer of the decompressed message. It is kept until `release`, because the message may point into it. */
   #unfolded: Uint8Array | undefined;
   #result: StreamRead = more;
 
@@ -84,15 +84,15 @@ export class StreamReader {
   }
 
   /**
-   * Adds a chunk. Returns `more` until a whole message has arrived; bytes after it are ignored. Never throws.
-   * The payload or user state of a message is a view of the bytes read, not a copy.
+   * Adds a chunk. Returns `more` until a whole message has arrived. Ignores any later bytes, and never throws. The
+   * message's payload or user state is not a copy: it shares memory with the bytes that were read.
    */
   push(chunk: Uint8Array): StreamRead {
     return this.#attempt(() => {
       this.#append(chunk);
       const message = this.#read();
       if (message !== undefined) return { kind: 'message', message };
-      // An envelope holds a whole message; later bytes of the stream do not belong to it.
+      // Decrypted or decompressed data must contain a whole message, because later chunks cannot extend it.
       if (this.#isWhole) throw wireErrors.truncated;
       return more;
     });
@@ -109,8 +109,8 @@ export class StreamReader {
   }
 
   /**
-   * Releases the message's memory for the next decompression. No part of the message may be used afterwards. Garbage
-   * collection alone would be too slow if an attacker sent many messages.
+   * Releases the message's memory for the next decompression. No part of the message may be used afterwards. This
+   * method exists because garbage collection alone would be too slow if an attacker sent many messages.
    */
   release(): void {
     if (this.#result.kind === 'message') this.#result = released;
@@ -134,8 +134,8 @@ export class StreamReader {
   }
 
   /**
-   * Whether Go would send an error reply: it does for errors in encryption and compression, but not for a
-   * wrong label or an invalid message body.
+   * Whether Serf would send an error reply. Serf does so for errors in encryption and compression, but not for a wrong
+   * label or an invalid message body.
    */
   #isAnswered(): boolean {
     if (this.#isDialer || this.#used === 0) return false;
@@ -151,7 +151,7 @@ export class StreamReader {
     }
   }
 
-  /** Reads one stage and moves on to the next; returns `false` if it is not complete yet. */
+  /** Reads the current part of the message and moves to the next stage. Returns `false` if bytes are missing. */
   #readStage(kind: Exclude<Stage['kind'], 'body'>): boolean {
     switch (kind) {
       case 'label':
@@ -205,7 +205,7 @@ export class StreamReader {
     return true;
   }
 
-  /** The stage for a decrypted message, which is either compressed or not. */
+  /** Chooses the next stage for plaintext: `compressed` if the message is compressed, and `body` otherwise. */
   #plainStage(): Stage {
     if (this.#bytes[this.#start] !== messageTypes.compress) {
       return { kind: 'body', body: new StreamBody(this.#start) };
@@ -238,8 +238,8 @@ export class StreamReader {
   }
 
   /**
-   * Uses the first chunk without copying and then doubles the buffer, so that the cost hardly depends on the
-   * chunk size.
+   * Appends a chunk. The first chunk is not copied. After that, the buffer doubles when it is full, so that small
+   * chunks cost little extra.
    */
   #append(chunk: Uint8Array): void {
     const needed = this.#used + chunk.length;

@@ -27,7 +27,7 @@ export interface SealStreamOptions {
    * label in both directions.
    */
   readonly isDialer: boolean;
-  /** A fixed nonce of 12 bytes, for tests; random by default. */
+  /** A fixed nonce of 12 bytes, for tests. By default, the nonce is random. */
   readonly nonce?: Uint8Array;
   /** The default is 1, which Serf uses. */
   readonly encryptionVersion?: EncryptionVersion;
@@ -38,7 +38,7 @@ export function sealStream(message: StreamMessage, options: SealStreamOptions): 
   return sealStreamBytes(encodeStreamMessage(message), options);
 }
 
-/** Like {@link sealStream}, for a message that is already encoded, type byte first. */
+/** Like {@link sealStream}, but takes an encoded message that starts with its type byte. */
 export function sealStreamBytes(message: Uint8Array, options: SealStreamOptions): Uint8Array {
   const { compression, isDialer } = options;
   const security = outgoing(options.security);

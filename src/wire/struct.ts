@@ -1,7 +1,7 @@
 /**
  * Encodes the structs of Folkmoot's own messages as msgpack arrays, with one item per field in a fixed order. Later
- * versions may append fields, but never remove, reorder or retype them. An older reader therefore skips unknown fields,
- * and a newer reader treats missing fields as absent.
+ * versions may append fields, but must never remove or reorder fields or change their type. An older reader can
+ * therefore skip unknown fields, and a newer reader treats missing fields as absent.
  */
 
 import { limits } from './limits.ts';
@@ -10,9 +10,8 @@ import type { MsgpackWriter } from './msgpack-writer.ts';
 import { assertSendable, WireError, wireErrors } from './wire-error.ts';
 
 /**
- * Reads a struct: checks that it has at least `required` fields, lets `read` read up to `known` of them, and
- * skips the others. Meant for messages that arrive by the thousand; {@link struct} is shorter to write, but
- * takes twice as long.
+ * Reads a struct that must have at least `required` fields. The callback `read` reads up to `known` fields, and any
+ * further fields are skipped. Use this for frequent messages: {@link struct} needs less code, but takes twice as long.
  */
 export function readStruct<T>(
   reader: MsgpackReader,
@@ -29,7 +28,7 @@ export function readStruct<T>(
 
 /** How to read and write values of one type. */
 export interface Shape<T> {
-  /** Throws a `WireError` if the bytes are not such a value. */
+  /** Throws a `WireError` if the bytes are not a valid value of this type. */
   readonly read: (reader: MsgpackReader) => T;
   /** Throws a `RangeError` for a value that {@link read} would reject. */
   readonly write: (writer: MsgpackWriter, value: T) => void;
@@ -83,7 +82,7 @@ export function struct<T extends object>(fields: {
   };
 }
 
-/** A list of at most `max` items; `what` names the items in the error for a longer one. */
+/** A list of at most `max` items. `what` names the items in the error message for a list that is too long. */
 export function list<T>(item: Shape<T>, max: number, what: string): Shape<readonly T[]> {
   return {
     read: (reader) => {
@@ -107,7 +106,7 @@ export const flag: Shape<boolean> = {
   },
 };
 
-/** An integer from 0 to `max`, which has at most 32 bits. */
+/** An integer from 0 to `max`. `max` must fit into 32 bits. */
 export function uintUpTo(max: number): Shape<number> {
   return {
     read: (reader) => reader.uint(max),

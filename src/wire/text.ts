@@ -1,7 +1,7 @@
 /**
- * Converts Go strings, which are usually UTF-8 but may hold any bytes. Invalid bytes become the lone surrogates
- * U+DC80…U+DCFF (Python's "surrogateescape", PEP 383) and are restored on writing. A name from the network thus keeps
- * its exact bytes.
+ * Converts between JavaScript strings and Go strings, which are usually UTF-8 but may hold any bytes. Invalid bytes are
+ * decoded as the lone surrogates U+DC80…U+DCFF (Python's "surrogateescape", PEP 383), and encoding restores them. A
+ * name from the network therefore keeps its exact bytes.
  */
 
 const escapeFirst = 0xdc80;
@@ -49,7 +49,7 @@ export function textBytes(text: string): number {
   return length;
 }
 
-/** Writes a text at `start` and returns the end. There have to be {@link textBytes} bytes of room. */
+/** Writes a text at `start`, and returns its end index. `bytes` must have room for {@link textBytes} bytes. */
 export function writeText(text: string, bytes: Uint8Array, start: number): number {
   let to = start;
   for (let at = 0; at < text.length; at += 1) {
@@ -71,7 +71,7 @@ export function writeText(text: string, bytes: Uint8Array, start: number): numbe
   return to;
 }
 
-/** Replaces escaped invalid bytes by U+FFFD, which is how Go's regular expressions see them. */
+/** Replaces each escaped invalid byte with U+FFFD, because Go's regular expressions treat invalid bytes so. */
 export function replaceInvalid(text: string): string {
   // Valid surrogate pairs match the first alternative, so the second one matches only lone surrogates.
   return text.replaceAll(/[\ud800-\udbff][\udc00-\udfff]|[\ud800-\udfff]/g, (units) =>
@@ -103,12 +103,12 @@ function writeThree(point: number, bytes: Uint8Array, to: number): number {
 
 function decodeWide(bytes: Uint8Array, start: number, end: number): string {
   const text = utf8Slice.call(bytes, start, end);
-  // Node.js decodes invalid bytes as U+FFFD. If the sender wrote a real U+FFFD, the second decoding is merely
-  // slower.
+  // Node.js decodes invalid bytes as U+FFFD, so that character triggers a second, exact decoding. If the sender wrote a
+  // real U+FFFD, this only costs time.
   return text.includes('\ufffd') ? decodeEscaping(bytes, start, end) : text;
 }
 
-/** UTF-16 units passed to one call of `fromCharCode`, whose number of arguments is limited. */
+/** Maximum number of UTF-16 code units per call of `fromCharCode`, because the number of arguments is limited. */
 const unitsMax = 4096;
 
 function decodeEscaping(bytes: Uint8Array, start: number, end: number): string {

@@ -1,19 +1,19 @@
 /**
- * Reuses the memory of decompressed messages. Many small messages that decompress to large ones would
- * otherwise fill the memory faster than it is garbage-collected.
+ * Reuses the memory of decompressed messages. Without reuse, many small messages that decompress to large ones would
+ * fill the memory faster than the garbage collector frees it.
  */
 
-/** A weak reference, so that memory that is not reused soon is garbage-collected. */
+/** The reference is weak, so that the garbage collector frees the buffer if it is not reused soon. */
 let spare: WeakRef<Uint8Array> | undefined;
 
-/** Takes the most recently recycled buffer, if it still exists. The buffer may have any size and contains old bytes. */
+/** Takes the recycled buffer, if there still is one. The buffer may have any size, and contains old bytes. */
 export function takeSpace(): Uint8Array | undefined {
   const space = spare?.deref();
   spare = undefined;
   return space;
 }
 
-/** Recycles the memory of `message`, which must not be used afterwards. */
+/** Offers the memory of `message` for reuse. `message` must not be used afterwards. */
 export function leaveSpace(message: Uint8Array): void {
   const space = new Uint8Array(message.buffer);
   if (space.length > (spare?.deref()?.length ?? 0)) spare = new WeakRef(space);

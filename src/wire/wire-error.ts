@@ -1,8 +1,8 @@
-/** The error that the codec throws internally for invalid bytes; the codec's public functions catch it. */
+/** The error that the codec throws internally for invalid bytes. The codec's public functions catch it. */
 
 import type { DropReason } from '../core/codec.ts';
 
-/** An invalid message from the network. Never leaves `wire/`. */
+/** Signals an invalid message from the network. This error is always caught inside `wire/`. */
 export class WireError extends Error {
   override readonly name = 'WireError';
   readonly reason: DropReason;
@@ -14,8 +14,8 @@ export class WireError extends Error {
 }
 
 /**
- * Errors that invalid packets can cause at any rate are created once, because capturing a stack trace costs
- * more than reading a valid packet.
+ * These errors are created only once, because invalid packets can trigger them at a high rate. Capturing a stack trace
+ * costs more than reading a valid packet.
  */
 export const wireErrors = {
   empty: new WireError('empty', 'nothing inside'),
