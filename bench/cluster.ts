@@ -95,7 +95,13 @@ export async function withCluster<T>(
       for (const place of places) {
         const flags = flagsAt(place);
         agents.push(
-          await launch({ ...options, ...version, kind: kindAt(kind, place), name: `n${place}`, flags }),
+          await launch({
+            ...options,
+            ...version,
+            kind: kindAt(kind, place),
+            name: `n${place}`,
+            flags,
+          }),
         );
       }
       watchers.push(...(await Promise.all(agents.map(observe))));

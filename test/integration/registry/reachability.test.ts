@@ -7,14 +7,18 @@ import { at, embed } from '../node/embedded.ts';
 
 it('a member is silent only while it counts as alive and does not answer', async () => {
   // Without tethers and with rare probes, nothing else notices that the member has stopped.
-  const options = { profile: { probeIntervalMs: 600_000, probeTimeoutMs: 1_000 }, limits: { tethers: false } };
+  const options = {
+    profile: { probeIntervalMs: 600_000, probeTimeoutMs: 1_000 },
+    limits: { tethers: false },
+  };
   await using caller = await embed('caller', options);
   await using server = await embed('server', options);
   await caller.join([at(server)]);
   const { reachability } = await createRegistry(caller);
   if (reachability === undefined) throw new Error('a registry on gossip has no reachability');
   expect(reachability.quietMs).toBe(300);
-  for (const name of ['server', 'caller', 'unknown']) expect(await reachability.isSilent(name)).toBe(false);
+  for (const name of ['server', 'caller', 'unknown'])
+    expect(await reachability.isSilent(name)).toBe(false);
 
   await server.shutdown();
   await expect.poll(() => reachability.isSilent('server'), { timeout: 20_000 }).toBe(true);
