@@ -1,6 +1,6 @@
 /**
- * The interface that each kind of server (Consul, etcd, ZooKeeper) implements. This folder also holds the logic that
- * all of them share: the view, stale entries, reconnecting, renewing and registering again.
+ * The interface that Folkmoot implements for each kind of server (Consul, etcd, ZooKeeper). This folder also holds the
+ * logic that all backends share: the view, stale entries, reconnecting, renewing and registering again.
  */
 
 import type { CheckOutput, ServiceRecord } from '../model/service.ts';
@@ -8,18 +8,18 @@ import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 /** A service instance in the form that is written to a server and read from it. */
 export interface Entry {
   /**
-   * The name of the registry that offers the instance. For an entry of other software, this is the server's node name
-   * or the instance's address.
+   * The name of the registry that offers the instance. If other software wrote the entry, this is the node name that
+   * the server reports, or the instance's address.
    */
   readonly node: string;
-  /** The record's address is never empty. */
+  /** The service record. Its address is never empty. */
   readonly record: ServiceRecord;
   /**
    * When the owning registry was opened, in milliseconds since the Unix epoch. 0 means that other software wrote the
    * entry.
    */
   readonly epoch: number;
-  /** Orders the changes of one entry. */
+  /** A number that orders the changes of this entry. */
   readonly version: number;
   /**
    * Whether the owning process is alive, according to its lease, session or TTL. Always true on servers that delete the
@@ -28,7 +28,7 @@ export interface Entry {
   readonly isAlive: boolean;
   /** How long the entry lasts without a renewal. Missing if the owner did not store its TTL. */
   readonly ttlMs?: number;
-  /** The latest outputs of the instance's checks that the server has. */
+  /** The latest health check outputs that the server has for this instance. */
   readonly outputs: readonly CheckOutput[];
 }
 
@@ -41,18 +41,18 @@ export interface Sink {
   all(entries: Entries): void;
   /** Replaces all entries of one service. */
   service(name: string, entries: Entries): void;
-  /** Reports the names of all services. The entries of any other service are removed. */
+  /** Reports the names of all existing services. Entries of services that are not in `names` are removed. */
   services(names: ReadonlySet<string>): void;
   /** Replaces one entry; `undefined` removes it. */
   entry(key: string, entry: Entry | undefined): void;
   /**
-   * Reports that the first complete read has finished. Each call of `follow` must call this once. After a lost
-   * connection, the view stays stale until then.
+   * Reports that the first complete read has finished. `Backend.follow` must call this method once in each run. After a
+   * lost connection, the view stays stale until this call.
    */
   current(): void;
   /**
    * Reports that the server has lost its data while the connection stayed open. Call this before you report the missing
-   * entries. The view then keeps them for a while, so that their owners can register them again.
+   * entries. The view then keeps those entries for a while, so that their owners can register them again.
    */
   restarted(): void;
   /** Reports an entry that is skipped because it cannot be read. */
@@ -73,33 +73,34 @@ export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
  * A method rejects with `ERR_BACKEND` if the server refuses the request. Any other error is temporary.
  *
  * If `follow` or `renew` fails, the connection counts as lost. All requests are then aborted, and both methods are
- * called again after a delay. If `put` or `remove` fails temporarily, it is retried at the next renewal.
+ * called again after a delay. If `put` or `remove` fails temporarily, that call is retried at the next renewal.
  */
 export interface Backend {
   /** The server's product name, such as `Consul`, for messages. */
   readonly product: string;
-  /** The longest interval between calls of `renew`, and between calls of `audit`. It is a third of the lease or TTL. */
+  /** Maximum interval between calls of `renew`, and between calls of `audit`. It is a third of the lease or TTL. */
   readonly renewMs: number;
   /** Returns this machine's address, which is the default address of its services. */
   ownAddress(signal: AbortSignal): Promise<string>;
   /**
-   * Reads all entries, reports them to `sink`, and then reports changes until the signal is aborted. It is called again
-   * after each lost connection, and may either resume or read everything again.
+   * Reads all entries, reports them to `sink`, and then reports changes until the signal is aborted. This method is
+   * called again after each lost connection. It may then either resume or read everything again.
    */
   follow(sink: Sink, signal: AbortSignal): Promise<void>;
-  /** Creates or replaces an entry of this registry. Without renewals, the entry must expire or be marked as dead. */
+  /** Creates or replaces an entry of this registry. If renewals stop, the entry must expire or be marked as dead. */
   put(entry: Entry, signal: AbortSignal): Promise<void>;
-  /** Deletes an entry of this registry or of an earlier process. A missing entry is not an error. */
+  /** Deletes an entry that this registry or an earlier process wrote. A missing entry is not an error. */
   remove(entry: Entry, signal: AbortSignal): Promise<void>;
   /**
-   * Renews the lease of entries that were written before. Returns the entries that the server has lost, so that they
-   * are written again. With no entries, it only checks that the server answers.
+   * Renews the lease of entries that were written before. Returns the entries that the server has lost, so that the
+   * caller writes them again. If `entries` is empty, this method only checks that the server answers.
    */
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /**
-   * Compares this registry's entries on the server with `wanted`, in all layouts and regardless of the `services`
-   * option. Deletes unwanted entries. Returns the entries that are missing or differ, so that they are written again.
-   * Ignores entries that a newer process with the same name has written. May run concurrently with `put` and `remove`.
+   * Compares this registry's entries on the server with `wanted`, and deletes unwanted entries. Returns the entries
+   * that are missing or differ, so that the caller writes them again. Covers all storage formats, whatever the
+   * `services` option says. Ignores entries that a newer process with the same name has written. May run concurrently
+   * with `put` and `remove`.
    */
   audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]>;
   /** Releases sockets and the lease. */

@@ -17,7 +17,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 /** `cause` is the error of the last attempt, or `undefined` if the first attempt is still pending. */
 export function connectionError(server: string, timeoutMs: number, cause: unknown): FolkmootError {
   const reason = reasonOf(cause ?? 'no answer');
-  // Other reasons come from the server itself and need no further advice.
+  // If no pattern matches, the reason comes from the server itself and needs no further advice.
   const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? '';
   const message = `No connection to ${server} within ${timeoutMs} ms: ${reason}. ${remedy}`.trim();
   return new FolkmootError('ERR_BACKEND_CONNECTION', message, { server, reason }, { cause });

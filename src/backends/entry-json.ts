@@ -1,6 +1,6 @@
 /**
  * Converts entries to and from JSON, for etcd and ZooKeeper. docs/BACKENDS.md describes the format. Other software may
- * write it too, and may omit most fields.
+ * write this format too, and may omit most fields.
  */
 
 import type {
@@ -30,7 +30,7 @@ export interface StoredEntry extends Omit<
   readonly node: string;
   readonly epoch: number;
   readonly ttlMs?: number;
-  /** `null` for a service without a port. Versions before 0.3.0 skip `null`, but would try to connect to port 0. */
+  /** `null` means no port. Versions before 0.3.0 skip such an entry, whereas they would connect to port 0. */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
   readonly checks: readonly (CheckSummary & CheckOutput)[];
@@ -57,7 +57,7 @@ export function toStored({ node, epoch, ttlMs, record, outputs }: Entry): Stored
   return { ...place, ...rest, meta: Object.fromEntries(meta), checks, ...tagged, ...ttlOf(ttlMs) };
 }
 
-/** Returns `undefined` unless the value has a service name, an address and a port. */
+/** Parses a stored entry. Returns `undefined` if the service name, the address or the port is missing. */
 export function fromStored(value: unknown, version: number): Entry | undefined {
   const stored = objectOf(value);
   const { service, address, node, id, epoch, weight, zone, mode } = stored;
@@ -96,7 +96,7 @@ export function ttlOf(ttlMs: unknown): Pick<Entry, 'ttlMs'> {
 /** The reason to log when {@link fromStored} returns `undefined`. */
 export const noInstanceReason = 'it is not JSON with a service, an address and a port';
 
-/** Whether the stored JSON was written by a newer process with the same name as the entry's owner. */
+/** Whether `text` was written by a process that has the same name as the entry's owner, but started later. */
 export function isOfNewerProcess(text: string, { node, epoch }: Entry): boolean {
   const stored = fromStored(parseJson(text), 0);
   return stored?.node === node && stored.epoch > epoch;

@@ -10,24 +10,24 @@ import type { Entries, Entry } from './backend.ts';
 export interface Stored {
   readonly key: string;
   readonly entry: Entry;
-  /** Stays the same object until the record changes. */
+  /** The service as the registry shows it. The same object is reused until the record changes. */
   readonly known: KnownService;
-  /** Whether the server has lost the entry. The store then keeps it until `release`. */
+  /** Whether the server has lost this entry, and the store is only holding (keeping) it until `release`. */
   readonly isHeld: boolean;
-  /** The dead or outdated entry that the server has instead of the held entry, if there is one. */
+  /** While the entry is held: the dead or outdated version of it that the server has, if any. */
   readonly instead?: Entry | undefined;
 }
 
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
-  /** Keyed by {@link nameKey}, because Consul ignores the letter case of service names. */
+  /** The keys of each service's entries. Names pass through {@link nameKey}, because Consul ignores their case. */
   readonly #byService = new Map<string, Set<string>>();
   /** The keys of the entries, grouped by the TTL that their owners have stored. */
   readonly #byTtl = new Map<number, Set<string>>();
   readonly #isHolding: () => boolean;
 
-  /** While `isHolding` returns true, entries that vanish or die are kept until `release`. */
+  /** While `isHolding` returns true, entries that vanish or are marked as dead are kept until `release`. */
   constructor(isHolding: () => boolean) {
     this.#isHolding = isHolding;
   }
@@ -40,7 +40,7 @@ export class EntryStore {
     return new Set(this.#byNode.keys());
   }
 
-  /** `Infinity` if no entry has a TTL. */
+  /** The shortest TTL of any entry, or `Infinity` if no entry has a TTL. */
   get shortestTtlMs(): number {
     return [...this.#byTtl.keys()].reduce((a, b) => Math.min(a, b), Infinity);
   }
@@ -84,7 +84,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Stops holding entries, so that the store matches the server again. */
+  /** Stops keeping the entries that the server has lost, so that the store matches the server again. */
   release(): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const { key, isHeld, instead } of this.#byKey.values()) {
@@ -117,8 +117,8 @@ export class EntryStore {
   }
 
   /**
-   * Returns whether the entry is now held. Entries of other software are never held, because only Folkmoot is known to
-   * write lost entries again.
+   * Keeps a lost entry if that is allowed, and returns whether it did. Entries of other software are never kept,
+   * because only Folkmoot is known to write lost entries again.
    */
   #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
     const { key, entry, isHeld } = stored;
@@ -141,13 +141,13 @@ export class EntryStore {
 }
 
 /**
- * Whether `entry` would remove an instance against its owner's will, because it is marked as dead or comes from a
- * backup.
+ * Whether `entry` would take an instance out of service although its owner did not ask for that. This happens if the
+ * entry is marked as dead or comes from a backup.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A restored server restarts at low versions. So only the first older entry counts as a backup, and any further
-  // change counts as the owner's.
+  // A server that was restored from a backup continues from its older, lower versions. So only the first older entry is
+  // treated as coming from the backup. Any further change is treated as the owner's.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }
@@ -158,8 +158,8 @@ function isHealthy(record: ServiceRecord): boolean {
 
 function knownOf({ record, version, epoch }: Entry, before: Stored | undefined): KnownService {
   if (before !== undefined && isSameRecord(before.known.record, record)) return before.known;
-  // A changed record always gets a higher version. The server's own version can fall, for example when a check is
-  // removed in Consul.
+  // Always give a changed record a higher version than before. The server's version cannot be used as it is, because it
+  // can fall, for example when a check is removed in Consul.
   const isLater = before === undefined || before.entry.epoch !== epoch;
   const least = isLater ? version : before.known.version + 1;
   return { id: record.id, version: Math.max(version, least), time: 0, record };

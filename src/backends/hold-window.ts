@@ -1,7 +1,7 @@
 /**
- * Decides when a reader keeps entries that have vanished from the server. A server that was down or paused expires the
- * leases of live owners. Entries that vanish during or soon after such an outage are held until their owners have had
- * time to write them again.
+ * Decides when a registry keeps entries that have vanished from the server. After a server was down or paused, it
+ * expires leases even though their owners are alive. So there is a "hold window" during and shortly after an outage.
+ * Entries that vanish in this window are kept until their owners have had time to write them again.
  */
 
 import type { Clock } from '../registry/clock.ts';
@@ -10,13 +10,13 @@ export interface HoldWindowOptions {
   readonly clock: Clock;
   /** The time that owners get to write their entries again. */
   readonly holdMs: number;
-  /** Called when the window closes. Entries that are still held are then really gone. */
+  /** Called when the hold window closes. Entries that are still missing from the server then count as deleted. */
   closed(this: void): void;
 }
 
 export class HoldWindow {
   readonly #options: HoldWindowOptions;
-  /** The time from which the server counts as silent. Each answer moves it forward. */
+  /** The server counts as unresponsive after this time. Each answer from the server moves the time forward. */
   #silentAt = Infinity;
   #isLost = false;
   #cancel: (() => void) | undefined;
@@ -32,11 +32,11 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // A lease can expire after two missed renewals, so the window must open before that.
+    // Open the hold window after 1.5 intervals, because a lease can expire after two missed renewals.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
-  /** Records a lost connection. The window stays open until `holdMs` after {@link back}. */
+  /** Records a lost connection. The hold window stays open until `holdMs` after the call of {@link back}. */
   lost(): void {
     this.#isLost = true;
   }
@@ -47,13 +47,13 @@ export class HoldWindow {
     this.open();
   }
 
-  /** Opens the window for `holdMs` from now. */
+  /** Opens the hold window for the next `holdMs`. */
   open(): void {
     const { clock, holdMs, closed } = this.#options;
     this.end();
     this.#cancel = clock.after(holdMs, () => {
       this.#cancel = undefined;
-      // If the server is still away, the window stays open, and the server's next answer restarts the timer.
+      // If the server is still unavailable, the window stays open. The server's next answer restarts the timer.
       if (!this.#isAway) closed();
     });
   }
@@ -63,7 +63,10 @@ export class HoldWindow {
     this.#cancel = undefined;
   }
 
-  /** Reads the clock instead of using a timer. A server that resumes may report deletions before a timer would fire. */
+  /**
+   * Whether the server is unavailable. This reads the clock instead of using a timer, because a server that resumes may
+   * report deletions before a timer would fire.
+   */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;
   }

@@ -34,9 +34,8 @@ export interface HttpRequest {
   readonly path: string;
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The JSON body. */
   readonly body?: string;
-  /** How long the server may hold the request, as in a blocking query. */
+  /** Maximum time that the server may wait before it responds, as in a blocking query. */
   readonly waitMs?: number;
 }
 
@@ -48,10 +47,9 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** Blocking requests have their own agents, so that they cannot delay other requests. */
+  /** Blocking requests have their own connection pools, so that they cannot delay other requests. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
-  /** The streaming responses that are open. */
   readonly #streams = new Set<IncomingMessage>();
   #at = 0;
   /** The local address of the most recent connection. */
@@ -67,7 +65,7 @@ export class HttpServers {
     return this.#options.urls[this.#at] as URL; // `#at` is always within the list, which is not empty.
   }
 
-  /** Returns the response if `isServed` accepts it. Otherwise throws, and switches to the next server. */
+  /** Returns the response if `isServed` accepts it. Otherwise switches to the next server and throws. */
   async send(
     request: HttpRequest,
     signal: AbortSignal,
@@ -130,7 +128,7 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Streams from the previous server are closed, because no request would notice if that server hangs.
+    // Close the streams from the previous server, because no more requests go there to detect that it hangs.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 
@@ -141,7 +139,7 @@ export class HttpServers {
     take: Take<T>,
   ): Promise<T> {
     const timeoutMs = (this.#options.timeoutMs ?? requestTimeoutMs) + (request.waitMs ?? 0);
-    // `AbortSignal.any` would leak memory for each request, because `signal` lives as long as the session.
+    // Do not use `AbortSignal.any`. It would leak memory on each request, because `signal` is long-lived.
     const ended = new AbortController();
     const end = (): void => ended.abort(signal.reason);
     signal.throwIfAborted();
@@ -253,14 +251,14 @@ export class TooLargeError extends Error {
   }
 }
 
-/** Parses a response body. If it is not JSON, such as a proxy's error page, the error quotes its first line. */
+/** Parses a JSON response body. For other text, such as a proxy's error page, throws an error with the first line. */
 export function jsonOf(text: string): unknown {
   const value = parseJson(text);
   if (value === undefined) throw new Error(`an answer is not JSON: ${firstLine(text)}`);
   return value;
 }
 
-/** Returns the first line of a response body, shortened and without control characters, for messages. */
+/** Returns the first line of a response body for use in messages, shortened and without control characters. */
 export function firstLine(text: string): string {
   return (text.trim().slice(0, 300).split('\n')[0] ?? '').replaceAll(/\p{Cc}/gu, ' ').trim();
 }

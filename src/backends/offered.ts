@@ -1,6 +1,6 @@
 /**
- * Decides which instances are published for gRPC and Curator clients. These clients know nothing of checks, modes or
- * weights.
+ * Decides which instances are published for gRPC and Curator clients. Only usable instances are published, because
+ * these clients know nothing of checks, modes or weights.
  */
 
 import type { ServiceRecord } from '../model/service.ts';

@@ -1,7 +1,7 @@
 /**
- * Writes the services of this registry to the server. Each service has at most one request in flight, and its latest
- * state wins. Failed writes and lost entries are written again as soon as the server answers. A periodic audit repairs
- * other differences, for example after a restore from a backup.
+ * Writes this registry's services to the server. Each service has at most one request in flight, and its latest state
+ * wins. If a write fails or the server loses an entry, the entry is written again as soon as the server answers. A
+ * periodic audit repairs other differences, for example after a restore from a backup.
  */
 
 import type { CommandResult } from '../core/output.ts';
@@ -32,11 +32,11 @@ interface Own {
   readonly id: string;
   /** The record that the server should have. `null` means that the entry should be deleted. */
   record: ServiceRecord | null;
-  /** Increases with each change of `record`. */
+  /** A counter that increases with each change of `record`. */
   version: number;
-  /** The version that the server has. 0 means that the server is not known to have any version. */
+  /** The `version` that the server has, or 0 if the server may not have the entry. */
   written: number;
-  /** The entry that was last written. Renewals and the deletion need it. */
+  /** The entry that was last written. It is needed to renew or delete the entry. */
   entry: Entry | undefined;
   /** Whether the entry was read back from the server since it was last written. */
   isSeen: boolean;
@@ -70,14 +70,14 @@ export class OwnEntries {
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
-      // If there was an earlier record, the registrar restores it with another `put`.
+      // If the service had an earlier record, the caller (the registrar) restores that record with another `put`.
       if (before === null) this.#forget(own);
       return { ok: false, error: error.toRecord() };
     }
   }
 
   /**
-   * Renews the lease, and marks the entries that the server has lost as unwritten.
+   * Renews the lease. Entries that the server has lost are marked, so that they are written again.
    *
    * @throws if the connection is lost.
    */
@@ -86,7 +86,7 @@ export class OwnEntries {
     this.#unwrite(await this.#options.backend.renew(entries, signal));
   }
 
-  /** Writes all unwritten entries. Failures are logged. */
+  /** Writes all entries that the server does not have in their latest version. Failures are logged. */
   async flush(): Promise<void> {
     await Promise.all([...this.#byId.values()].map((own) => this.#writeLater(own)));
   }
@@ -109,10 +109,7 @@ export class OwnEntries {
     }
   }
 
-  /**
-   * Deletes the entries of earlier processes with the same name. An entry that cannot be deleted expires with its
-   * lease.
-   */
+  /** Deletes the entries of earlier processes with the same name. If a deletion fails, the entry expires anyway. */
   async removeFormerLife(): Promise<void> {
     const { session, node } = this.#options;
     const signal = session();
@@ -127,14 +124,14 @@ export class OwnEntries {
     }
   }
 
-  /** Returns the last written entry of each offered service that passes `isWritten`. */
+  /** Returns the last written entry of each of this registry's services for which `isWritten` returns true. */
   #entries(isWritten: (own: Own) => boolean): readonly Entry[] {
     return [...this.#byId.values()]
       .filter((own) => own.record !== null && !own.isTaken && isWritten(own))
       .flatMap(({ entry }) => entry ?? []);
   }
 
-  /** Marks entries as not written, unless they were replaced meanwhile. */
+  /** Marks entries to be written again. Skips any entry that this registry has replaced in the meantime. */
   #unwrite(entries: readonly Entry[]): readonly Own[] {
     return entries.flatMap((entry) => {
       const own = this.#byId.get(entry.record.id);
@@ -227,7 +224,7 @@ export class OwnEntries {
         await this.#writeOne(own, signal);
         own.written = version;
       } catch (error) {
-        // The write is retried at the next renewal, which also detects a lost connection.
+        // After a temporary error, the next renewal retries the write. That renewal also detects a lost connection.
         if (!FolkmootError.is(error)) return this.#noteFailure(own, signal, error);
         if (own.version === version) throw error;
       }
@@ -249,14 +246,14 @@ export class OwnEntries {
       if (own.entry !== undefined && !own.isTaken) await backend.remove(own.entry, signal);
       return;
     }
-    // Servers store no node records. The result of the node's checks is part of each service's record instead.
+    // The record of the node itself is not written. Each service's record includes the result of the node's checks.
     if (record.service === nodeRecordService) return;
     const lease = { isAlive: true, ttlMs: 3 * backend.renewMs };
     const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
     own.isSeen = false;
     own.entry = entry;
     await backend.put(entry, signal);
-    // The old entry is removed after the write, so that readers never see the service missing.
+    // Remove an earlier process's entry only after the write, so that the service is never missing.
     await this.#removeFormer(record, signal);
   }
 
@@ -266,7 +263,7 @@ export class OwnEntries {
    */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
-    // Without a port, several living processes can offer a service at one address.
+    // Skip services without a port, because several running processes can offer those at the same address.
     if (port === 0) return;
     await this.#removeLeft(({ record: other, node }) => {
       const isReplaced = node === this.#options.node && other.id === id;
@@ -276,8 +273,8 @@ export class OwnEntries {
   }
 
   /**
-   * Never throws, so that the registration succeeds. The old entry may belong to another user, and it expires with its
-   * lease anyway.
+   * Deletes the matching entries of earlier processes. Errors are only logged, so that the registration still succeeds.
+   * A deletion can fail if the entry belongs to another user, but the entry expires with its lease anyway.
    */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;

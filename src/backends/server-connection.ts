@@ -1,6 +1,6 @@
 /**
- * Connects a registry to its server. It owns the view, the link, the writer of this registry's entries, and the health
- * checks.
+ * Connects a registry to its server. This class owns the view of the server's entries, the reconnect loop, the writer
+ * of this registry's entries, and the health checks.
  */
 
 import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
@@ -19,7 +19,7 @@ import type { ResolvedServerOptions } from './server-options.ts';
 import { ServerView } from './server-view.ts';
 import { throttledLog } from './throttled-log.ts';
 
-/** Time and randomness, which tests replace. */
+/** The sources of time and randomness. Tests replace them. */
 export interface ServerTools {
   readonly clock: Clock;
   readonly random: Random;
@@ -34,12 +34,12 @@ export class ServerConnection {
   readonly #link: ServerLink;
   readonly #own: OwnEntries;
   readonly #registrarOptions: RegistrarOptions;
-  /** Created for the first service, because a registry that only reads needs no checks. */
+  /** Runs the health checks. It is created with the first service, because a read-only registry needs no checks. */
   #registrar: Promise<Registrar> | undefined;
   #address: string;
   #isClosed = false;
 
-  /** `checks` has the callbacks that the registrar needs from the registry. */
+  /** `checks` has the registry's callbacks for the registrar, which runs the health checks. */
   constructor(
     backend: Backend,
     options: ResolvedServerOptions,
@@ -86,7 +86,7 @@ export class ServerConnection {
     return this.#address;
   }
 
-  /** Sends a request to the registrar, which runs in this thread. */
+  /** Sends a request to the registrar, which manages this registry's services and checks in this thread. */
   readonly ask: AskRegistrar = async (what, request, prepare) => {
     if (this.#isClosed) {
       const message = `Cannot ${what}: the registry is closed.`;
@@ -99,7 +99,7 @@ export class ServerConnection {
     throw FolkmootError.from(reply.error);
   };
 
-  /** Passes the result of a function check to the registrar. */
+  /** Passes on the result of a health check that runs a user's function. */
   async ran(result: CheckRunResult): Promise<void> {
     (await this.#registrar)?.ran(result);
   }
@@ -123,7 +123,7 @@ export class ServerConnection {
     }
   }
 
-  /** After closing, the view still has the last known state. */
+  /** Closes the connection. The view keeps the last known state. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await (await this.#registrar)?.close();
@@ -137,7 +137,7 @@ export class ServerConnection {
     return (encoded === null ? undefined : decodeCheckOutputs(encoded)) ?? [];
   }
 
-  /** Returns the first failure, if there is any. */
+  /** Writes all these services. Returns the first failure, if there is one. */
   async #put(services: Parameters<RegistrarOptions['put']>[0]): Promise<CommandResult> {
     const results = await Promise.all(services.map(({ id, body }) => this.#own.put(id, body)));
     const done = { kind: 'put-services', version: 0, complete: true } as const;
@@ -145,7 +145,7 @@ export class ServerConnection {
   }
 }
 
-/** Loads the health checks on demand, because they are half of the code that a backend needs. */
+/** Loads the code for health checks on demand, because it is half of all the code that a backend needs. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

@@ -1,7 +1,7 @@
 /**
- * Keeps the connection to a server by running one session after another. Each session reads all entries, follows their
- * changes, and renews and audits this registry's entries. Sessions are separated by an exponential back-off with
- * jitter.
+ * Keeps a registry connected to its server. A session lasts from connecting until the first failure. Each session reads
+ * all entries and follows their changes. It also renews and audits this registry's own entries. The next session starts
+ * after an exponential back-off with jitter.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -17,14 +17,14 @@ import { connectionError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from './server-view.ts';
 
-/** The shortest and the longest delay between two sessions. */
+/** Minimum and maximum delay before reconnecting. */
 const reconnectMsMin = 100;
 const reconnectMsMax = 10_000;
 
-/** The shortest interval between renewals, however short the TTL of another owner is. */
+/** Minimum interval between renewals. It applies even if another registry's entries have a very short TTL. */
 const paceMsMin = 333;
 
-/** A session that lasts this long resets the back-off. */
+/** If a connection session lasts this long, the back-off is reset. */
 export const steadyMs = 10_000;
 
 export interface ServerLinkOptions {
@@ -110,19 +110,19 @@ export class ServerLink {
       // Every attempt is logged, because the reason can change, for example from a timeout to a wrong password.
       if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
-      // The delay must stay short: after a server restart, readers hold this registry's entries for only one TTL.
+      // Keep the delay short, because after a server restart other registries keep missing entries for only one TTL.
       const maxMs = Math.min(reconnectMsMax, backend.renewMs);
       const delayMs = backOffMs(failures + 1, { firstMs: reconnectMsMin, maxMs }, random);
       await pause(delayMs, signal).catch(ignore);
     }
   }
 
-  /** Returns why the session ended. */
+  /** Runs one connection session, and returns the reason why it ended. */
   async #runSession(own: OwnEntries, current: () => void): Promise<unknown> {
     const { backend, view } = this.#options;
     const session = new AbortController();
     const { signal } = session;
-    // Each pending request adds a listener, so the default limit would cause warnings.
+    // Remove the limit on listeners, because each pending request adds one and Node.js would print warnings.
     setMaxListeners(0, signal);
     this.#session = session;
     try {
@@ -145,15 +145,15 @@ export class ServerLink {
   }
 
   /**
-   * The interval between renewals. It follows the shortest TTL of any owner, because renewals also detect a paused
-   * server, which expires the shortest leases first.
+   * The interval between renewals. It is based on the shortest TTL of any entry on the server. The reason is that
+   * renewals also detect a paused server, and such a server expires the shortest leases first.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;
     return Math.min(backend.renewMs, Math.max(paceMsMin, view.shortestTtlMs / 3));
   }
 
-  /** Renews at a steady interval. It never waits for writes, because a slow write must not let the lease expire. */
+  /** Renews the lease at a steady interval. It never waits for writes, so a slow write cannot let the lease expire. */
   async #renew(own: OwnEntries, signal: AbortSignal): Promise<never> {
     const { view, pause } = this.#options;
     await pause(this.#paceMs, signal);

@@ -22,8 +22,9 @@ export interface ServerRegistryOptions extends Pick<
   'zone' | 'limits' | 'minHealthy'
 > {
   /**
-   * The name of this process, which its instances show as `node`. It must be unique among running processes. A process
-   * that restarts with the same name replaces its earlier services. Default: the host name and a random suffix.
+   * The name of this process. Its service instances show this name as `node`. It must be unique among running
+   * processes. A process that restarts with the same name replaces its earlier services. Default: the host name and a
+   * random suffix.
    */
   readonly name?: string;
   /** The address at which other machines reach this machine. Default: detected from the connection to the server. */
@@ -37,8 +38,8 @@ export interface ServerRegistryOptions extends Pick<
   /** The timeout for the first connection, in milliseconds. Default 10,000. */
   readonly connectTimeoutMs?: number;
   /**
-   * A pino logger, an object with `debug`, `info`, `warn` and `error` methods, or `false` for no logging. Default:
-   * warnings go to standard error.
+   * The logger. Pass a pino logger, any object with `debug`, `info`, `warn` and `error` methods, or `false` for no
+   * logging. Default: warnings go to standard error.
    */
   readonly logger?: NodeLogger | false;
 }
@@ -108,8 +109,8 @@ function parseAddress(address: unknown): string {
 }
 
 /**
- * Returns each service name both URL-encoded and as it is. Folkmoot encodes names in keys and paths, but other software
- * may not.
+ * Returns each service name in two forms: URL-encoded and unchanged. Both are needed, because Folkmoot encodes names in
+ * keys and paths, but other software may not.
  */
 export function pathNamesOf(services: readonly string[]): readonly string[] {
   return [...new Set(services.flatMap((name) => [encodeURIComponent(name), name]))];
@@ -124,8 +125,8 @@ function parseServices(services: unknown): readonly string[] {
 }
 
 /**
- * The timeout for a request to the server. Entries are renewed after a third of their TTL. A timeout of another third
- * leaves the last third for trying the next server. With less than 2 s, a busy server would count as dead.
+ * The timeout for a request to the server: a third of the TTL. A renewal starts after the first third, so the last
+ * third remains for trying the next server. The minimum is 2 s, so that a busy server does not count as dead.
  */
 export function requestTimeoutMsOf(ttlMs: number): number {
   return Math.max(2_000, Math.floor(ttlMs / 3));

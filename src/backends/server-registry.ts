@@ -24,7 +24,7 @@ const systemTools: ServerTools = {
   pause: (ms, signal) => pauseFor(ms, undefined, signal === undefined ? {} : { signal }),
 };
 
-/** Servers have no network coordinates, so `near` gives a random order. */
+/** An empty map, because servers have no network coordinates. The option `near` therefore gives a random order. */
 const nowhere: CoordinateView = new Map();
 
 /**

@@ -37,7 +37,7 @@ export function serverSource({ product, view, ask, self }: ServerSourceOptions):
   };
 }
 
-/** These statistics apply only to gossip. */
+/** These statistics apply only to gossip, so they are 0 for a registry on a server. */
 const noGossip = {
   bytes: 0,
   tombstones: 0,

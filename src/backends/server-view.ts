@@ -21,7 +21,7 @@ import type { HoldWindowOptions } from './hold-window.ts';
 export interface ServerViewOptions extends Omit<HoldWindowOptions, 'closed'> {
   /** The name of this registry. */
   readonly self: string;
-  /** When this registry was opened. */
+  /** When this registry was opened, in milliseconds since the Unix epoch. */
   readonly epoch: number;
   readonly log: NodeLogger;
   /** Called when the server's entries under this registry's name have changed. */
@@ -35,12 +35,12 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #options: ServerViewOptions;
   readonly #window: HoldWindow;
   readonly #store = new EntryStore(() => this.#window.isOpen);
-  /** This registry's own services, by id. They are shown in their local state, whatever the server has. */
+  /** This registry's own services, by id. The view shows their local state, even if the server has another. */
   readonly #own = new Map<string, KnownService>();
   readonly #byKey = new WeakMap<KnownService, KnownService>();
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
-  /** The current freeze state. `#freeze` emits it only after the instances have been updated to match. */
+  /** Whether the view is frozen (disconnected). `#freeze` emits a new state only after the instances match it. */
   #state: Freeze = steady;
   #freezes = 0;
   #unreadable = 0;
@@ -65,7 +65,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     };
   }
 
-  /** The numbers of owners and entries on the server, and how often an unreadable entry was skipped. */
+  /** The number of service owners, the number of entries, and how often an unreadable entry was skipped. */
   get sizes(): Readonly<Record<'owners' | 'services' | 'recordsUnreadable', number>> {
     const { nodes, size } = this.#store;
     return { owners: nodes.size, services: size, recordsUnreadable: this.#unreadable };
@@ -116,7 +116,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#refresh([this.#options.self]);
   }
 
-  /** Freezes the view because the connection is lost. `text` explains the reason to the user. */
+  /** Marks all entries as stale (a freeze), because the connection is lost. `text` tells the user the reason. */
   lost(text: string): void {
     if (this.#state.isFrozen) return;
     const members = [...this.#store.nodes].filter((node) => node !== this.#options.self);
@@ -126,7 +126,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#enter({ isFrozen: true, reason: 'disconnected', text, since, members });
   }
 
-  /** Ends a freeze, because the view matches the server again. */
+  /** Ends the stale state (the freeze), because the view matches the server again. */
   current(): void {
     if (!this.#state.isFrozen) return;
     this.#window.back();
@@ -145,7 +145,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return entries;
   }
 
-  /** Returns the entries that were written by processes older than this one and that match `isFormer`. */
+  /** Returns the entries that match `isFormer` and whose process started before this one. */
   leftBy(isFormer: (entry: Entry) => boolean): readonly Stored[] {
     const { epoch } = this.#options;
     return [...this.#store.all].filter(
@@ -161,7 +161,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return this.#listed(node).get(id)?.entry;
   }
 
-  /** Stops following changes; the last known state can still be read. Idempotent. */
+  /** Stops following changes. The last known state can still be read. Calling this twice is safe. */
   end(): void {
     this.#window.end();
     this.#changed.complete();
@@ -208,8 +208,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   /**
    * Returns a node's entries by id. A service can be on the server twice, for example at two Consul agents after a
-   * failover. The newer entry then wins. If the id of an entry from other software is taken, the entry is listed under
-   * its server key.
+   * failover. The newer entry then wins. An entry from other software may have an id that is already in use. Such an
+   * entry is listed under its key on the server instead.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
@@ -217,7 +217,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     const others: Stored[] = [];
     for (const stored of this.#store.of(node)) {
       const { entry, known } = stored;
-      // This registry's own entries come from `#own` instead.
+      // Skip this registry's own entries, because the view takes them from `#own`.
       if (node === self && entry.epoch === epoch) continue;
       const other = listed.get(known.id);
       if (entry.epoch === 0) others.push(stored);
@@ -232,7 +232,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return listed;
   }
 
-  /** Returns a copy of the service with its server key as the id. The copy is cached, so its identity is stable. */
+  /** Returns a copy of the service with its server key as the id. Repeated calls return the same cached object. */
   #renamed({ key, known }: Stored): KnownService {
     const renamed = this.#byKey.get(known) ?? {
       ...known,

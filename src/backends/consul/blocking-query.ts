@@ -1,11 +1,11 @@
 /**
- * Watches a Consul endpoint with blocking queries. It follows the rules in Consul's documentation: start again if the
- * index goes backwards, never block with index 0, and limit the rate if the data changes constantly.
+ * Watches a Consul endpoint with blocking queries, following the rules in Consul's documentation. It starts again if
+ * the index goes backwards, never blocks with index 0, and limits the rate if the data changes constantly.
  */
 
 import type { ConsulAnswer } from './consul-client.ts';
 
-/** This many responses may arrive in a burst. After that, the rate is limited to one per `pacedMs`. */
+/** Maximum number of responses in a burst. After that, the rate is limited to one response per `pacedMs`. */
 export const answersAtOnceMax = 10;
 export const pacedMs = 1_000;
 
@@ -18,11 +18,11 @@ export interface BlockingQuery {
   pause(this: void, ms: number): Promise<void>;
 }
 
-/** Runs until a request fails, or the pause is aborted. */
+/** Repeats the query until a request fails or `pause` is aborted. */
 export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
   let last = 0;
-  /** The rate limiter's state: the time at which all responses so far would have arrived at one per `pacedMs`. */
+  /** The rate limiter's state. Each response moves this time forward by `pacedMs`. */
   let dueAt = now();
   for (;;) {
     const answer = await ask(index);

@@ -1,7 +1,7 @@
 /**
- * Registers services directly in Consul's catalog, under a Folkmoot node that is a member of Consul's gossip pool. No
- * agent knows these services, and they are healthy as long as the member is alive. Reading is left to {@link
- * ConsulBackend}.
+ * Registers services directly in Consul's catalog. They belong to a Folkmoot node that is a member of Consul's gossip
+ * pool. No Consul agent knows these services. They count as healthy while the node is alive. All reading is delegated
+ * to {@link ConsulBackend}.
  */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
@@ -22,11 +22,11 @@ export interface CatalogOwner {
   readonly ip: string;
   /** Services with an earlier epoch are from a process that has ended. 0 if other processes share the member. */
   readonly ownedSince: number;
-  /** Whether the member is still in the pool. A write after its leave would put the member back into the catalog. */
+  /** Whether the member is still in the gossip pool. A write after it has left would add it to the catalog again. */
   isAlive(this: void): boolean;
 }
 
-/** How long a write waits for the member to appear in the catalog. After that, the write fails and is retried later. */
+/** Maximum time that a write waits for the member to appear in the catalog. A write that times out is retried. */
 const arrivalMs = 3_000;
 
 export class CatalogBackend implements Backend {
@@ -36,8 +36,8 @@ export class CatalogBackend implements Backend {
   readonly #reader: ConsulBackend;
   readonly #owner: CatalogOwner;
   /**
-   * The pending deregistration of stray services. Consul has no conditional deregistration, so new registrations wait
-   * for it.
+   * The running deregistration of unwanted services. New registrations wait for it, because Consul has no conditional
+   * deregistration and could remove them too.
    */
   #sweep: Promise<unknown> = Promise.resolve();
 
@@ -77,13 +77,14 @@ export class CatalogBackend implements Backend {
     await this.#write('deregister', { ServiceID: plainServiceId(entry) }, signal);
   }
 
-  /** There is no lease to renew. */
+  /** Only checks that Consul answers, because these services have no lease to renew. */
   renew(_entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     return this.#reader.renew([], signal);
   }
 
   /**
-   * No agent's anti-entropy repairs these services. The catalog also drops them if the node is briefly seen as left.
+   * This audit is needed because no Consul agent repairs these services (anti-entropy). The catalog also drops them if
+   * Consul briefly believes that the node has left.
    */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     const { name, isAlive } = this.#owner;
@@ -104,8 +105,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * Omits the process's TTL check, because the node's `serfHealth` check replaces it. The id needs no escaping, because
-   * it never appears in a URL path.
+   * Builds a registration without the process's TTL check, because the node's `serfHealth` check replaces that check.
+   * The id needs no escaping, because it never appears in a URL path.
    */
   #registrationOf(entry: Entry): ConsulRegistration {
     const { id, body, results } = toConsul(entry, this.renewMs, plainServiceId(entry));
@@ -115,7 +116,7 @@ export class CatalogBackend implements Backend {
 
   /**
    * Returns the checks of the member and its services. Waits briefly until Consul's leader has added the member to the
-   * catalog. A service that is registered earlier would create a catalog node that nothing ever removes.
+   * catalog. Registering a service before that would create a catalog node that is never removed.
    */
   async #checksOfNode(signal: AbortSignal): Promise<readonly ServiceCheck[]> {
     const { name, isAlive } = this.#owner;

@@ -1,4 +1,4 @@
-/** The queries that one session uses to read the services of a datacenter. */
+/** The queries that read the services of a Consul datacenter during one connection session. */
 
 import type { Entry, Sink } from '../backend.ts';
 import { isPort } from '../entry-json.ts';
@@ -10,10 +10,10 @@ import type { ConsulAnswer, ConsulClient, ConsulRequest } from './consul-client.
 import { fromConsul, keyOf } from './consul-layout.ts';
 import type { ConsulInstance } from './consul-layout.ts';
 
-/** How long Consul may hold a blocking query. Proxies often close a connection that is silent for a minute. */
+/** Maximum time that Consul may hold a blocking query. It is under a minute, because many proxies time out then. */
 export const waitMs = 50_000;
 
-/** These HTTP statuses mean that the service name in the path is at fault, not the agent or the token. */
+/** These HTTP statuses mean that the problem is the service name in the path, not the agent or the token. */
 const aboutName: ReadonlySet<number> = new Set([301, 307, 308, 400, 404, 414, 431]);
 
 export interface CatalogQueryOptions {
@@ -26,7 +26,7 @@ export interface CatalogQueryOptions {
 
 type Query = Pick<ConsulRequest, 'path' | 'query'>;
 
-/** Consul rejects the name of one service. Other services may still be readable. */
+/** Signals that Consul has rejected the name of one service. Other services may still be readable. */
 class NameError extends Error {}
 
 export class CatalogQueries {
@@ -63,9 +63,7 @@ export class CatalogQueries {
     }
   }
 
-  /**
-   * Reads a service once, and reports its instances if `isWanted` is still true. Returns the nodes that have instances.
-   */
+  /** Reads a service once, and reports its instances if `isWanted` is still true. Returns the nodes that run them. */
   async readService(
     name: string,
     signal: AbortSignal,
@@ -83,8 +81,8 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // Consul adds up to 1/16 of the wait as jitter. Other reads claim a wait of 1 ms, which keeps them off the
-    // connections that renewals use.
+    // Consul adds up to 1/16 of the wait time as jitter. Non-blocking reads set a wait of 1 ms, so that they use the
+    // connections for blocking queries and cannot delay renewals.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

@@ -23,9 +23,9 @@ export interface ConsulOptions extends ServerRegistryOptions {
   /** An ACL token. It needs `service:write` to register services, and `service:read` and `node:read` to read them. */
   readonly token?: string;
   /**
-   * A node that was created with the `consul` option and that owns the services instead of the agent. The services have
-   * no TTL and live as long as the node. The registry closes when the node leaves. `name` defaults to the node's name.
-   * Default: none.
+   * A node that owns the services instead of the Consul agent. It must have been created with the `consul` option. The
+   * services then have no TTL and live as long as the node. The registry closes when the node leaves. `name` defaults
+   * to the node's name. Default: none.
    */
   readonly node?: FolkmootNode;
   /**
@@ -34,8 +34,8 @@ export interface ConsulOptions extends ServerRegistryOptions {
    */
   readonly datacenter?: string;
   /**
-   * The maximum number of connections for watching services. Each service gets its own connection until there are more
-   * services than this. Default 8.
+   * The maximum number of connections for watching services. Up to this many services each get their own connection,
+   * and more services share the connections. Default 8.
    */
   readonly connectionsMax?: number;
 }
@@ -97,7 +97,7 @@ function isInPool(state: FolkmootNode['state']): boolean {
   return state === 'alive' || state === 'restarting';
 }
 
-/** Closes the registry when the node starts to leave, so that its services are deregistered first. */
+/** Closes the registry when the node starts to leave, so that the services are deregistered before the node is gone. */
 async function closeWith(node: FolkmootNode, registry: Registry, log: NodeLogger): Promise<void> {
   try {
     await firstValueFrom(node.state$.pipe(filter((state) => !isInPool(state))));

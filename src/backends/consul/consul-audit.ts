@@ -56,7 +56,7 @@ export function wrongEntries(
   });
 }
 
-/** Returns 0 if the service does not belong to `node`. */
+/** Returns the start time (epoch) of the registry that wrote the service, or 0 if its name is not `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;
@@ -79,7 +79,7 @@ function isSameService({ body }: ConsulRegistration, found: Service): boolean {
   );
 }
 
-/** Ignores checks that an operator has added, for example with `consul maint`. */
+/** Whether Consul has the expected checks. Checks that an operator added, as with `consul maint`, are ignored. */
 function areSameChecks({ id, body }: ConsulRegistration, found: readonly ServiceCheck[]): boolean {
   const wanted = new Map(body.Checks.map((check) => [check.CheckID, check]));
   const isWritten = ({ CheckID, Type }: ServiceCheck): boolean =>

@@ -1,6 +1,6 @@
 /**
- * The backend for Consul. It registers services at an agent. Each service gets one TTL check that the process renews,
- * and one more check for each of its health checks.
+ * The backend for Consul. It registers services with a Consul agent. Each service gets one TTL check, which the process
+ * renews. Each of the service's health checks becomes one more Consul check.
  */
 
 import { setTimeout as pauseFor } from 'node:timers/promises';
@@ -34,11 +34,11 @@ export class ConsulBackend implements Backend {
   readonly #options: ConsulBackendOptions;
   /** The registrations that the agent is known to have, by Consul's service id. */
   readonly #registered = new Map<string, ConsulRegistration>();
-  /** False until the first write. Until then there is nothing to audit. */
+  /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
   #hasWritten = false;
   /**
-   * The pending deregistration of stray services. Consul has no conditional deregistration, so new registrations wait
-   * for it.
+   * The running deregistration of unwanted services. New registrations wait for it, because Consul has no conditional
+   * deregistration and could remove them too.
    */
   #sweep: Promise<unknown> = Promise.resolve();
 
@@ -49,8 +49,8 @@ export class ConsulBackend implements Backend {
   }
 
   /**
-   * With a local agent, this is the agent's advertised address. With a remote agent, it is the local address of the
-   * connection.
+   * Returns this machine's address. If the agent is local, that is the agent's advertised address. Otherwise it is the
+   * local address of the connection to the agent.
    */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
@@ -84,12 +84,12 @@ export class ConsulBackend implements Backend {
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
-      // If the request fails, the agent's state is unknown.
+      // Forget the registration first, because the agent's state is unknown if the request fails.
       this.#registered.delete(id);
       const query = { 'replace-existing-checks': 'true' };
       const path = ['agent', 'service', 'register'];
       await this.#client.ask({ method: 'PUT', path, query, body }, signal);
-      // The agent restores the old status of a check that it already knew, so all results are reported again.
+      // Report all results again, because the agent restores the old status of any check that it already knew.
       await this.#report(registration, undefined, signal);
     }
     this.#registered.set(id, registration);
@@ -120,10 +120,10 @@ export class ConsulBackend implements Backend {
     return gone.flat();
   }
 
-  /** Audits the agent only. The agent's own anti-entropy keeps the catalog in sync. */
+  /** Compares only with the agent, not with the catalog. Consul's anti-entropy keeps the catalog in sync. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // The filter only makes the response smaller. It uses the plain end of the name, which needs no escaping.
+    // The filter only shrinks the response, so it can use just the last part of the name, which needs no escaping.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };

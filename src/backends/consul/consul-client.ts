@@ -14,7 +14,7 @@ export interface ConsulClientOptions {
 
 export interface ConsulRequest {
   readonly method?: 'GET' | 'PUT';
-  /** The path segments. They are URL-encoded later, and must still pass {@link isRoutable}. */
+  /** The path segments, not yet URL-encoded. Each must pass {@link isRoutable}, even though it is encoded later. */
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly body?: object;
@@ -24,12 +24,15 @@ export interface ConsulRequest {
 
 export interface ConsulAnswer {
   readonly status: number;
-  /** `X-Consul-Index`; 0 if there is none. */
+  /** The value of the header `X-Consul-Index`, or 0 if the header is missing. */
   readonly index: number;
   readonly text: string;
 }
 
-/** Few connections, because all processes on a machine share Consul's limit of 200 per client address. */
+/**
+ * Maximum number of connections for non-blocking requests. It is low, because all processes on a machine share Consul's
+ * limit of 200 connections per client address.
+ */
 const promptConnectionsMax = 4;
 
 export class ConsulClient {
@@ -58,8 +61,8 @@ export class ConsulClient {
   }
 
   /**
-   * Returns the response, even a refusal. Throws if the agent is temporarily unable to serve: with status 429 (too many
-   * requests or connections) or 5xx (no reachable leader).
+   * Returns the response, even if Consul refuses the request. Throws if the agent is temporarily unable to serve. That
+   * is the case with status 429 (too many requests or connections) and 5xx (no reachable leader).
    */
   async send(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
     const { method = 'GET', path, query, body, waitMs } = request;
@@ -136,9 +139,7 @@ function remedyOf(status: number): string {
   return 'Check the service definition, and that the URL points to the Consul HTTP API.';
 }
 
-/**
- * @throws FolkmootError `ERR_BACKEND` for a service name that Consul would accept, but that nobody could then look up.
- */
+/** @throws FolkmootError `ERR_BACKEND` for a service name that Consul can register but cannot look up. */
 export function demandRoutable(service: string): void {
   if (isRoutable(service)) return;
   const reason = `Consul cannot look up a service named ${JSON.stringify(service)}`;

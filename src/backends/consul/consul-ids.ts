@@ -1,6 +1,6 @@
 /**
- * The ids of services and checks in Consul. They appear in request paths, and URL encoding does not protect them there,
- * because Consul's router looks at the decoded path.
+ * The ids of services and checks in Consul. Ids appear in request paths, so some characters need escaping. URL encoding
+ * is not enough, because Consul's router looks at the decoded path.
  */
 
 import type { Entry } from '../backend.ts';
@@ -24,7 +24,7 @@ export function plainServiceId({ node, record }: Pick<Entry, 'node' | 'record'>)
   return `${node}/${record.id}`;
 }
 
-/** The id of a service at an agent. It is escaped if it would not be safe in a request path. */
+/** The id of a service at a Consul agent. The id is escaped if it would not be safe in a request path. */
 export function serviceId(entry: Pick<Entry, 'node' | 'record'>): string {
   const plain = plainServiceId(entry);
   if (isRoutable(aliveCheckId(plain)) && !plain.endsWith(mark)) return plain;
@@ -61,7 +61,7 @@ export function maintenanceCheckId(service: string): string {
   return `_service_maintenance:${service}`;
 }
 
-/** Replaces each UTF-16 unit with `~` and four hex digits, except for letters, digits, `_` and `-`. */
+/** Replaces each UTF-16 code unit with `~` and four hex digits. Letters, digits, `_` and `-` stay unchanged. */
 function escaped(text: string): string {
   // oxlint-disable-next-line unicorn/prefer-code-point -- Surrogates are escaped one by one.
   return text.replaceAll(

@@ -71,7 +71,7 @@ export interface ConsulRegistration {
   readonly results: ReadonlyMap<string, { readonly Status: CheckStatus; readonly Output: string }>;
 }
 
-/** The TTL of a check result is ten years, so it never expires. Only the `process` check needs renewals. */
+/** The TTL of the checks that carry health check results: ten years, so they never need a renewal. */
 const verdictTtl = '87600h';
 
 /** The shortest delay that Consul allows for deregistering a critical service. */
@@ -154,7 +154,7 @@ function metaOf({ node, epoch, ttlMs, record }: Entry): Readonly<Record<string, 
   });
 }
 
-/** The key of an instance, which is unique within a datacenter. */
+/** Returns a key for an instance that is unique within a datacenter. */
 export function keyOf({ Node, Service }: ConsulInstance): string {
   return `${Node.Node}/${Service.ID}`;
 }
@@ -214,8 +214,8 @@ function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Serv
 }
 
 /**
- * Reads the reasons for maintenance. Folkmoot stores them after the mode in the check's notes. For other software, the
- * whole notes are the reason.
+ * Reads the reasons for maintenance from the notes of the maintenance checks. Folkmoot writes the mode first and the
+ * reasons after it. If other software wrote the check, the whole text is the reason.
  */
 function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
   const reasons = checks
@@ -242,8 +242,8 @@ function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
 }
 
 /**
- * Gives each check a unique name, because Consul allows duplicate names. `ownId` is the Consul id of the service if
- * Folkmoot registered it.
+ * Gives each check a unique name, because Consul allows duplicate names. `ownId` is the service's id in Consul. It is
+ * set only if Folkmoot registered the service.
  */
 function named(
   checks: readonly ConsulCheck[],

@@ -1,6 +1,6 @@
 /**
- * Fits a service's metadata and Folkmoot's own `folkmoot-*` keys into Consul's limits: 64 pairs, plain keys, and values
- * of up to 512 bytes.
+ * Fits a service's metadata and Folkmoot's own `folkmoot-*` keys into Consul's limits. Consul allows 64 pairs, keys
+ * with only letters, digits, `_` and `-`, and values of up to 512 bytes.
  */
 
 import { objectOf, parseJson } from '../entry-json.ts';
@@ -9,12 +9,12 @@ type Pair = readonly [string, string];
 
 const prefix = 'folkmoot-';
 
-/** These limits are Consul's. The prefixes are reserved by Consul and by Folkmoot. */
+/** Consul's limits for metadata. User keys must not start with the reserved prefixes `consul-` and `folkmoot-`. */
 const plainKey = /^(?!consul-|folkmoot-)[A-Za-z0-9_-]{1,128}$/;
 const valueBytesMax = 512;
 const pairsMax = 64;
 
-/** `own` has Folkmoot's own pairs, with keys that lack the `folkmoot-` prefix. */
+/** Builds Consul's metadata from the user's pairs and Folkmoot's `own` pairs, which get the prefix `folkmoot-`. */
 export function writeMeta(
   meta: ReadonlyMap<string, string>,
   own: Readonly<Record<string, string>>,

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the notes of a Consul check. They hold the user's text, and a last line of JSON with the fields that
- * Consul lacks.
+ * Reads and writes the `Notes` field of a Consul check. The field holds the user's text, followed by one line of JSON
+ * with the properties that Consul lacks.
  */
 
 import { objectOf, parseJson } from '../entry-json.ts';

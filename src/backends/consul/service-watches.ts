@@ -1,6 +1,7 @@
 /**
- * Watches the services of a datacenter. One blocking query watches the list of names, and each service gets a blocking
- * query of its own. If there are more services than connections, a {@link SharedWatch} takes over all of them.
+ * Watches the services of a datacenter. One blocking query watches the list of service names. Each service also gets
+ * its own blocking query. If there are more services than connections, one {@link SharedWatch} watches all services
+ * instead.
  */
 
 import { CatalogQueries } from './catalog-queries.ts';
@@ -13,17 +14,17 @@ export interface ServiceWatchOptions extends CatalogQueryOptions {
   /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
   readonly connectionsMax: number;
-  /** Called when any query fails. The view would be incomplete without that query, so the session ends. */
+  /** Called when any query fails. The connection session then ends, because the view would be incomplete. */
   failed(this: void, error: unknown): void;
 }
 
 export class ServiceWatches {
   readonly #options: ServiceWatchOptions;
   readonly #queries: CatalogQueries;
-  /** The abort controller of each service's blocking query. Empty once the shared watch has taken over. */
+  /** The abort controller of each service's blocking query. The map is empty while a `SharedWatch` is in use. */
   readonly #stops = new Map<string, AbortController>();
   #shared: SharedWatch | undefined;
-  /** The services from the first list of names that have not been read yet. */
+  /** The services that must still be read before the initial read is complete. */
   #unread: Set<string> | undefined;
   #isCurrent = false;
   #skipped: ReadonlySet<string> = new Set();
@@ -37,8 +38,8 @@ export class ServiceWatches {
     const { services, connectionsMax, signal, failed } = this.#options;
     signal.addEventListener('abort', () => this.#stopBut(new Set()));
     if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // The list of services is watched even if the names are known. Its index changes with every registration, which the
-    // shared watch needs to know.
+    // Watch the list of services even if the names are given. The list's index changes with every registration, and
+    // `SharedWatch` relies on that signal.
     const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
     this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }
@@ -60,7 +61,7 @@ export class ServiceWatches {
     this.#read([...this.#unread].filter((name) => !names.has(name)));
   }
 
-  /** Returns the names that Consul can look up. Each of the other names is reported as unreadable once. */
+  /** Returns the names that Consul can look up. Reports every other name as unreadable, but only once. */
   #readable(all: readonly string[]): ReadonlySet<string> {
     const skipped = new Set(all.filter((name) => !isRoutable(name)));
     for (const name of skipped) {

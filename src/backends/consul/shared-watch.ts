@@ -1,7 +1,7 @@
 /**
- * Watches more services than there are connections. One blocking query watches all checks, and a service is read as
- * soon as one of its checks changes. Other changes, such as a new port, cannot be traced to a service. After any
- * registration, all services are therefore read in turn, at a limited rate.
+ * Watches services when there are too many to give each a connection. One blocking query watches all checks. A service
+ * is read as soon as one of its checks changes. For other changes, such as a new port, Consul does not say which
+ * service changed. So after any registration, all services are read one by one, at a limited rate.
  */
 
 import { TooLargeError } from '../http-servers.ts';
@@ -10,7 +10,7 @@ import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
-/** The interval between reads when all services are read in turn. */
+/** The delay between two reads when all services are read one by one. */
 const turnMs = 20;
 
 /** Maximum length of the list of names in a filter, because the filter is part of a URL. */
@@ -19,7 +19,7 @@ const filterLengthMax = 2_000;
 export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'pause'> {
   readonly queries: CatalogQueries;
   readonly signal: AbortSignal;
-  /** The `services` option. With it, the query for the checks can be filtered. */
+  /** The `services` option. If it is set, the query for the checks is filtered to these services. */
   readonly services: readonly string[] | undefined;
   /** Maximum number of concurrent reads. */
   readonly readsMax: number;
@@ -35,7 +35,7 @@ interface Check {
   readonly ModifyIndex: number;
 }
 
-/** For each service and each node, a string that changes whenever one of its checks changes. */
+/** For each service and each node, a fingerprint: a string that changes when any of its checks changes. */
 type Fingerprints = Readonly<Record<'services' | 'nodes', ReadonlyMap<string, string>>>;
 
 export class SharedWatch {
@@ -43,9 +43,7 @@ export class SharedWatch {
   /** Maps each followed service to the nodes that have its instances. The value is `undefined` until the first read. */
   #nodes = new Map<string, ReadonlySet<string> | undefined>();
   #fingerprints: Fingerprints | undefined;
-  /**
-   * `#due` has the services to read now, `#waiting` those that wait for their turn, and `#reading` those being read.
-   */
+  /** Service names by state: to be read now (`#due`), to be read later (`#waiting`), or being read (`#reading`). */
   readonly #due = new Set<string>();
   readonly #waiting = new Set<string>();
   readonly #reading = new Set<string>();
@@ -54,7 +52,7 @@ export class SharedWatch {
   constructor(options: SharedWatchOptions) {
     this.#options = options;
     this.#followChecks().catch(options.failed);
-    // Some changes, such as a node's new address, trigger neither blocking query. A periodic read finds them.
+    // Also read everything periodically, because some changes, such as a node's new address, wake no blocking query.
     this.#sweepEvery(waitMs).catch(options.failed);
   }
 
@@ -102,7 +100,7 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // The checks must be read first. Otherwise a change between the two reads would go unnoticed.
+    // Read the checks before any service. Otherwise a change between those two reads would go unnoticed.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;
@@ -142,8 +140,8 @@ export class SharedWatch {
 }
 
 /**
- * Builds a filter for the checks of these services, and of nodes, whose service name is empty. Returns `undefined` if a
- * name would need escaping.
+ * Builds a filter that matches the checks of these services and all node checks (which have an empty service name).
+ * Returns `undefined` if a name would need escaping.
  */
 function filterOf(services: readonly string[] | undefined): string | undefined {
   const names = services?.join('|') ?? '';

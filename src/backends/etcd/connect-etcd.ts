@@ -17,8 +17,8 @@ export interface EtcdOptions extends ServerRegistryOptions {
   /** The client URL of an etcd member, or an array of URLs. Default `'http://127.0.0.1:2379'`. */
   readonly url?: string | readonly string[];
   /**
-   * The user name, to be given with `password`. The user must be allowed to read and write all keys under both
-   * prefixes.
+   * The user name. It requires `password`. The user must be allowed to read and write all keys under `prefix` and
+   * `grpcPrefix`.
    */
   readonly user?: string;
   readonly password?: string;

@@ -1,4 +1,4 @@
-/** The backend for etcd. All entries of a registry share one lease, and vanish when it expires. */
+/** The backend for etcd. All entries of a registry share one lease, so they vanish when the lease expires. */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
@@ -11,10 +11,10 @@ import { endpointKey, endpointValue, serviceKey, serviceValue } from './etcd-lay
 import { EtcdReader } from './etcd-reader.ts';
 import type { EtcdReaderOptions } from './etcd-reader.ts';
 
-/** etcd's default limit for the number of operations in one transaction. */
+/** Maximum number of operations in one transaction. This is etcd's default limit. */
 const operationsMax = 128;
 
-/** How long to wait for etcd to revoke the lease when the registry closes. */
+/** Maximum time to wait for etcd to revoke the lease when the registry closes. */
 const closeMsMax = 1_000;
 
 export interface EtcdBackendOptions extends EtcdReaderOptions {
@@ -45,7 +45,7 @@ export class EtcdBackend implements Backend {
   readonly #client: EtcdClient;
   readonly #options: EtcdBackendOptions;
   readonly #reader: EtcdReader;
-  /** Keyed by service id. */
+  /** The keys that were written for each service, by service id. */
   readonly #written = new Map<string, Written>();
   #lease: Promise<string> | undefined;
 
@@ -57,8 +57,8 @@ export class EtcdBackend implements Backend {
   }
 
   /**
-   * With a local etcd member, this is the host in that member's peer URL. With a remote member, it is the local address
-   * of the connection.
+   * Returns this machine's address. If the etcd member is local, that is the host in the member's peer URL. Otherwise
+   * it is the local address of the connection to etcd.
    */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
@@ -78,7 +78,7 @@ export class EtcdBackend implements Backend {
     if (!isPut) throw new Error('a new lease expired immediately');
   }
 
-  /** Returns false if the lease has expired. The next attempt then gets a new lease. */
+  /** Writes an entry. Returns false if the lease has expired. The next attempt then gets a new lease. */
   async #put(entry: Entry, signal: AbortSignal): Promise<boolean> {
     const { prefixes } = this.#options;
     const { id } = entry.record;
@@ -99,7 +99,7 @@ export class EtcdBackend implements Backend {
     this.#written.set(id, { keys: keys.add(key), lease });
     const answer = await this.#client.send('kv/txn', { success }, signal);
     if (isUnknownLease(answer)) {
-      // The other entries have expired with the lease too. The next renewal notices that.
+      // All other entries have expired with the lease too. The next renewal reports them as lost.
       if (this.#lease === pending) this.#lease = undefined;
       return false;
     }
@@ -108,7 +108,7 @@ export class EtcdBackend implements Backend {
     return true;
   }
 
-  /** Deletes the entry unless it was replaced since it was written or read. */
+  /** Deletes the entry, but only if no other process has replaced it since this registry wrote or read it. */
   async remove(entry: Entry, signal: AbortSignal): Promise<void> {
     const key = serviceKey(this.#options.prefixes, entry);
     const written = this.#written.get(entry.record.id);
@@ -168,14 +168,13 @@ export class EtcdBackend implements Backend {
   async close(): Promise<void> {
     const lease = await this.#lease?.catch(() => undefined);
     if (lease !== undefined) {
-      // If etcd does not answer, the lease expires by itself.
+      // An error is ignored, because the lease expires by itself anyway.
       const signal = AbortSignal.timeout(closeMsMax);
       await this.#client.ask('lease/revoke', { ID: lease }, signal).catch(() => undefined);
     }
     this.#client.close();
   }
 
-  /** Reads the current values of these keys. */
   async #read(keys: readonly string[], signal: AbortSignal): Promise<Map<string, KeyValue>> {
     const found = new Map<string, KeyValue>();
     for (let at = 0; at < keys.length; at += operationsMax) {
@@ -189,7 +188,7 @@ export class EtcdBackend implements Backend {
     return found;
   }
 
-  /** Deletes leased keys that belong to no service. A key that was written again in the meantime is kept. */
+  /** Deletes the keys on this registry's lease that belong to no service. Skips keys that changed since the read. */
   async #deleteStrays(leased: readonly KeyValue[], signal: AbortSignal): Promise<void> {
     const written = [...this.#written.values()].flatMap(({ keys }) => [...keys]);
     const wanted = new Set(written.flatMap((key) => this.#bothKeys(key)));
@@ -210,7 +209,7 @@ export class EtcdBackend implements Backend {
     return lease;
   }
 
-  /** Deletes an instance from both layouts. */
+  /** Returns the operations that delete an instance's full record and its gRPC endpoint. */
   #deletions(key: string): readonly object[] {
     return this.#bothKeys(key).map(deletionOf);
   }

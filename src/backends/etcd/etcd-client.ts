@@ -1,6 +1,6 @@
 /**
- * Sends requests to etcd's HTTP gateway, which mirrors its gRPC API in JSON. Bytes are base64, and 64-bit integers are
- * strings.
+ * Sends requests to etcd's HTTP gateway, which offers etcd's gRPC API as JSON. In that JSON, bytes are base64, and
+ * 64-bit integers are strings.
  */
 
 import type { Login } from '../access-options.ts';
@@ -14,7 +14,6 @@ export interface EtcdClientOptions {
   readonly urls: readonly URL[];
   readonly tls: CheckTls | undefined;
   readonly login: Login | undefined;
-  /** The timeout of a request. */
   readonly timeoutMs: number;
 }
 
@@ -44,8 +43,8 @@ const codes = { notFound: 5, unauthenticated: 16 };
 const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
 
 /**
- * Extra time for a login. etcd hashes passwords slowly, and after an outage all clients log in at once. A client that
- * times out and retries only makes the queue longer.
+ * Extra time that is added to the timeout of a login. Logins can be slow, because etcd hashes passwords slowly and all
+ * clients log in at once after an outage. A timeout and a retry would only make etcd's queue longer.
  */
 const loginMs = 3_000;
 
@@ -56,8 +55,8 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, shared by concurrent requests. It is dropped whenever the connection is lost. A cluster that lost
-   * its data would block requests with the old token until it reached that token's revision again.
+   * The login token, which concurrent requests share. It is dropped whenever the connection is lost, because etcd may
+   * have lost its data. etcd would then block requests with the old token until it reached that token's revision again.
    */
   #token: Promise<string> | undefined;
 
@@ -92,7 +91,7 @@ export class EtcdClient {
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
-    // The users have changed again since the new login. That is a temporary error, not a refusal.
+    // etcd's user list has changed again since the new login. Treat that as a temporary error, not as a refusal.
     if (isOldToken(again)) throw new Error(`${method}: ${reasonIn(again)}`);
     return again;
   }
@@ -149,8 +148,8 @@ export class EtcdClient {
     const method = 'auth/authenticate';
     const request = requestOf(method, JSON.stringify({ name, password }), {}, undefined);
     const answer = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);
-    // Continue without a token, as etcd's own clients do. Access control can then be turned on and off while programs
-    // run.
+    // Continue without a token, as etcd's own clients do, so that access control can be turned on and off while
+    // programs run.
     if (answer.text.includes('authentication is not enabled')) return '';
     if (answer.status >= 300) throw refusal(method, answer);
     return String(objectOf(parseJson(answer.text))['token']);
@@ -170,7 +169,7 @@ function requestOf(
 type Answer = Pick<ServerAnswer, 'status' | 'text'>;
 
 interface Fault {
-  /** The gRPC status code. It is missing if the response did not come from etcd, but from a proxy for example. */
+  /** The gRPC status code. It is missing if the response came from something other than etcd, such as a proxy. */
   readonly code: unknown;
   readonly message: string;
 }
@@ -184,8 +183,8 @@ function firstMessage(text: string): string {
 }
 
 /**
- * Returns the error in a response, if there is one. Streaming methods (watches and renewals) nest the error and may
- * send it with status 200. Before etcd 3.6, the nested code is named `grpc_code`.
+ * Returns the error in a response, if there is one. Streaming methods (watches and renewals) wrap the error in an
+ * `error` object, and may send it with status 200. Before etcd 3.6, the code in that object is named `grpc_code`.
  */
 function faultOf({ status, text }: Answer): Fault | undefined {
   if (status < 300 && !text.startsWith('{"error"')) return undefined;
@@ -208,7 +207,7 @@ function isServed(answer: Answer): boolean {
  */
 const outdatedLogin = /revision in header is old|revision of auth store is old|user name is empty/;
 
-/** A token becomes invalid when it expires, when its server restarts, or when users or roles change. */
+/** Whether etcd rejected the token. That happens if it expires, its server restarts, or users or roles change. */
 function isOldToken(answer: Answer): boolean {
   const { code, message = '' } = faultOf(answer) ?? {};
   return code === codes.unauthenticated || outdatedLogin.test(message);

@@ -1,6 +1,6 @@
 /**
- * Defines how services are stored in etcd. Every instance has a key with its full record. Instances that accept
- * requests have a second key for gRPC clients. docs/BACKENDS.md describes both layouts.
+ * Defines how services are stored in etcd. There are two layouts (formats). Every instance has a key with its full
+ * record. Instances that accept requests have a second key for gRPC clients. docs/BACKENDS.md describes both.
  */
 
 import type { Entry } from '../backend.ts';
@@ -16,13 +16,13 @@ import {
 import { isOffered } from '../offered.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 
-/** The key prefixes of both layouts. Each ends with a slash. */
+/** The key prefixes of the full records and of the gRPC endpoints. Each ends with a slash. */
 export interface EtcdPrefixes {
   readonly services: string;
   readonly grpc: string;
 }
 
-/** Marks the gRPC endpoints that Folkmoot wrote. Readers skip these and use the full record instead. */
+/** Marks the gRPC endpoints that Folkmoot wrote. Folkmoot skips them when reading, and uses the full record. */
 const mark = 'folkmoot';
 
 export function serviceKey(
@@ -45,8 +45,8 @@ export function serviceValue(entry: Entry): string {
 }
 
 /**
- * The value that gRPC clients read. Returns `undefined` if the instance accepts no requests, because these clients
- * cannot see its health.
+ * The value that gRPC clients read. Returns `undefined` if the instance should get no requests, because gRPC clients
+ * cannot see health and would use any instance that is listed.
  */
 export function endpointValue({ record }: Entry): string | undefined {
   if (!isOffered(record)) return undefined;
@@ -56,8 +56,8 @@ export function endpointValue({ record }: Entry): string | undefined {
 }
 
 /**
- * Reads a key of either layout. Returns `undefined` if the value is not a service, and `null` if it duplicates a key of
- * the other layout.
+ * Reads a full record or a gRPC endpoint. Returns `undefined` if the value is not a service. Returns `null` for an
+ * endpoint that Folkmoot wrote, because its full record exists too.
  */
 export function readEntry(
   prefixes: EtcdPrefixes,

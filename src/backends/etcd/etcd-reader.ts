@@ -15,8 +15,8 @@ import type { EtcdPrefixes } from './etcd-layout.ts';
 const pageKeysMax = 500;
 
 /**
- * Maximum number of watches, because each needs a connection. With more services, one watch per layout covers all of
- * them.
+ * Maximum number of watches, because each needs a connection. If more would be needed, one watch covers all full
+ * records, and another covers all gRPC endpoints.
  */
 const watchesMax = 8;
 
@@ -46,7 +46,7 @@ export class EtcdReader {
     below.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
     const layouts = [prefixes.services, prefixes.grpc];
     this.#followed = layouts.flatMap((prefix) => below.map((name) => prefix + name));
-    // The prefix `a/` sorts before `a/b/`, but its range ends later.
+    // Find the prefix whose range ends last. It may not sort last: `a/` sorts before `a/b/`, but ends later.
     const last = below.find((name) => below.at(-1)?.startsWith(name));
     this.#watched =
       this.#followed.length <= watchesMax
@@ -54,7 +54,7 @@ export class EtcdReader {
         : layouts.map((prefix) => rangeOf(`${prefix}${below[0]}`, `${prefix}${last}`));
   }
 
-  /** Resolves if etcd has a leader. Any read works as a probe, unless it is `serializable`. */
+  /** Resolves if etcd has a leader. Any read that is not `serializable` needs a leader, so a small read is enough. */
   async probe(signal: AbortSignal): Promise<void> {
     const range = { key: this.#watched[0]?.key, keys_only: true };
     await this.#client.ask('kv/range', range, signal);
@@ -93,7 +93,7 @@ export class EtcdReader {
     signal: AbortSignal,
   ): Promise<void> {
     for await (const answer of this.#client.watch(watch, signal)) {
-      // The next session reads everything again.
+      // No changes are missed, because the next connection session reads everything again.
       if (answer.canceled === true) throw cancellation(answer);
       if (answer.created === true) created();
       for (const { type, kv } of answer.events ?? []) {
@@ -104,7 +104,7 @@ export class EtcdReader {
     }
   }
 
-  /** Reads a range in pages, at revision `asOf`. If `asOf` is 0, the first page decides the revision. */
+  /** Reads a range in pages, at the revision `asOf`. If `asOf` is 0, all pages use the revision of the first page. */
   async *#pages(range: Range, asOf: number, signal: AbortSignal): AsyncGenerator<RangeAnswer> {
     let { key } = range;
     let revision = asOf;

@@ -1,5 +1,5 @@
 /**
- * Registers services through an agent's RPC port. The agent outlives this process, so each service gets a TTL check
+ * Registers services through an agent's RPC port. The agent may outlive this process, so each service gets a TTL check
  * that this process renews. The agent deregisters the service when that check expires.
  */
 
@@ -30,17 +30,17 @@ export class AgentOffers implements CopyTarget {
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
   #renewing: Promise<void> | undefined;
-  /** Resolves when all pending replacements of orphaned copies have finished. */
+  /** Resolves when all pending replacements have finished. Each replaces a copy that a dead mirror left behind. */
   #replaced: Promise<unknown> = Promise.resolve();
   /** Whether the agent is older than 0.3.0, and therefore rejects the {@link wideFields}. */
   #isNarrow = false;
 
-  /** `client` must reconnect by itself. Disposing of this object closes it. */
+  /** `client` must reconnect automatically. Disposing of this object closes `client`. */
   constructor(client: RpcClient, ttlMs: number) {
     this.#client = client;
     this.#ttlMs = ttlMs;
     this.#timer = setInterval(() => {
-      // Never rejects.
+      // `#renewAll` never rejects, so the promise needs no error handler.
       this.#renewing ??= this.#renewAll().finally(() => {
         this.#renewing = undefined;
       });
@@ -70,7 +70,7 @@ export class AgentOffers implements CopyTarget {
     try {
       await Promise.all([...this.#inputs.keys()].map((id) => this.#deregister(id)));
     } catch {
-      // Any remaining services expire by their TTL.
+      // Ignore the error, because any remaining services expire by their TTL.
     }
     await this.#client.close();
   }
@@ -84,7 +84,7 @@ export class AgentOffers implements CopyTarget {
       await this.#deregister(orphan);
       return this.#put(id, input);
     }
-    // If this fails, the old copy expires by its TTL.
+    // Ignore an error, because the old copy expires by its TTL anyway.
     return this.#deregister(orphan).catch(() => undefined);
   }
 
@@ -100,8 +100,8 @@ export class AgentOffers implements CopyTarget {
   }
 
   /**
-   * Registers a service. If the agent already has it, because the response to an earlier request was lost, the service
-   * is updated instead.
+   * Registers a service, or updates it if the agent already has it. That happens if the response to an earlier request
+   * was lost.
    */
   async #put(id: string, input: ServiceInput): Promise<void> {
     try {
@@ -116,7 +116,7 @@ export class AgentOffers implements CopyTarget {
     }
   }
 
-  /** Sends a service. For an older agent, the fields that it rejects are left out. */
+  /** Sends a service definition. For an agent older than 0.3.0, omits the fields that it would reject. */
   async #send(command: ExtensionName, service: object): Promise<void> {
     if (!this.#isNarrow) {
       try {
@@ -147,7 +147,7 @@ export class AgentOffers implements CopyTarget {
       await this.#client.ask('folkmoot-deregister', { id });
     } catch (error) {
       if (!isRefused(error)) throw error;
-      // The agent no longer has the service.
+      // A refusal means that the agent no longer has the service, which is the goal.
     }
   }
 
@@ -156,7 +156,7 @@ export class AgentOffers implements CopyTarget {
       try {
         await this.#client.ask('folkmoot-report', { id, check: lifeCheck, status: 'passing' });
       } catch (error) {
-        // Without a connection, the next renewal tries again.
+        // The connection is lost, so stop here. The next renewal tries again.
         if (!isRefused(error)) return;
         await this.#registerAgain(id);
       }
@@ -185,7 +185,6 @@ export class AgentOffers implements CopyTarget {
   }
 }
 
-/** Whether the agent has refused the request. */
 function isRefused(error: unknown): error is FolkmootError {
   return FolkmootError.is(error) && error.code === 'ERR_RPC';
 }

@@ -1,6 +1,6 @@
 /**
- * Elects the active mirror of a group: the mirror that has run longest. Each mirror registers itself as a service on
- * the target, so that the others can see it.
+ * Elects the active mirror of a group, which is the one that has run longest. A mirror is a process that copies
+ * services to a target registry. Each mirror registers itself there as a service, so that the others can see it.
  */
 
 import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
@@ -14,7 +14,7 @@ export interface MirrorCandidate {
   readonly since: number;
 }
 
-/** A mirror listens on no port, but agents before 0.3.0 require one. Port 1 is reserved and unused. */
+/** A dummy port. A mirror listens on no port, but agents before 0.3.0 require one. Port 1 is reserved and unused. */
 const noPort = 1;
 
 export function candidateInput({ name, group, since }: MirrorCandidate): ServiceInput {

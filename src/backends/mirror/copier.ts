@@ -1,6 +1,4 @@
-/**
- * Keeps the copies on the target in sync with the wanted copies. The latest state wins, and failed writes are retried.
- */
+/** Writes a mirror's copies of services to the target registry. The latest state wins. Failed writes are retried. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -13,7 +11,7 @@ import type { OfferedCopy, CopyTarget } from './offers.ts';
 /** Maximum number of copies that are written concurrently. */
 const writesMax = 16;
 
-/** Check results are reported again after this time even if nothing has changed, because a TTL cannot be infinite. */
+/** Interval at which unchanged check results are reported again, because a check's TTL cannot be infinite. */
 const reportAgainMs = 24 * 60 * 60 * 1_000;
 
 interface Kept {
@@ -23,8 +21,8 @@ interface Kept {
   /** When all checks of the copy were last reported. */
   readonly reportedAt: number;
   /**
-   * Set from the start of a write until it succeeds: the copy as written, or `null` for a deregistration. The target
-   * may have applied a write that failed, so `input` no longer says what the target has.
+   * The write that has started but not yet succeeded: the new copy, or `null` for a deregistration. While it is set,
+   * the target's state may differ from `input`, because the target may have applied a write that seemed to fail.
    */
   readonly pending?: ServiceInput | null;
 }
@@ -55,8 +53,8 @@ export class Copier {
   }
 
   /**
-   * Writes the wanted copies, and resolves when each has been tried. Call it again to retry failed writes. `orphans`
-   * maps an endpoint to the id of a dead mirror's copy, which the new copy replaces.
+   * Writes the wanted copies, and resolves when each write has been tried. Call this again to retry failed writes.
+   * `orphans` maps an endpoint to the id of a copy that a dead mirror left behind. The new copy replaces that one.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
@@ -96,11 +94,11 @@ export class Copier {
     }
   }
 
-  /** Resolves to the reason if the write fails. */
+  /** Writes or deregisters one copy. Resolves to the reason for a failure, or to `undefined` on success. */
   async #writeOne(id: string): Promise<string | undefined> {
     const input = this.#wanted.get(id);
     try {
-      // A deregistration that has begun is finished first, even if the copy is wanted again.
+      // Finish a deregistration that has already started, even if the copy is wanted again.
       if (input === undefined || this.#kept.get(id)?.pending === null) await this.#deregister(id);
       if (input !== undefined) await this.#put(id, input);
       return undefined;
@@ -156,7 +154,7 @@ async function change(
 ): Promise<void> {
   if (pending !== undefined || !isDeepStrictEqual(definitionOf(before), definitionOf(input))) {
     const { service: _service, id: _id, ...fields } = input;
-    // `null` resets a field that the copy no longer has.
+    // Send `null` for each field that the copy no longer has, to reset that field.
     const lost = Object.keys({ ...before, ...pending }).filter((name) => !(name in input));
     await offer.update({ ...Object.fromEntries(lost.map((name) => [name, null])), ...fields });
   }

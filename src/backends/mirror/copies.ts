@@ -1,4 +1,4 @@
-/** Pure functions that decide which copies a mirror keeps on its target. */
+/** Pure functions that decide which services a mirror copies to its target registry. */
 
 import { createHash } from 'node:crypto';
 
@@ -13,8 +13,8 @@ import { candidateNames } from './candidates.ts';
 const idPrefix = 'mirror-';
 
 /**
- * Returns the wanted copies, by id. Copies are never copied again, and an instance that is registered directly on the
- * target needs no copy. Two mirrors in opposite directions therefore do not interfere.
+ * Returns the copies that the target should have, by id. Two kinds of instances are not copied: those that are copies
+ * themselves, and those that are registered directly on the target. So two mirrors can run in opposite directions.
  */
 export function wantedCopies(
   source: readonly ServiceInstance[],
@@ -32,7 +32,7 @@ export function wantedCopies(
   );
 }
 
-/** The ids of this mirror's copies that another mirror has copied as well. */
+/** Returns the ids of this mirror's copies for which another mirror has a copy of the same instance. */
 export function replacedCopies(
   target: readonly ServiceInstance[],
   mirror: string,
@@ -46,7 +46,7 @@ export function replacedCopies(
 
 /**
  * Returns the ids of the copies that dead mirrors have left on the target, by {@link endpointKey}. These copies would
- * expire eventually, but until then they may use up the room that the new copies need.
+ * expire eventually. Until then, they count towards the target's limits and may block the new copies.
  */
 export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<string, string> {
   const prefixes = candidateNames(target).map((name) => `${idPrefix}${name}/`);
@@ -56,10 +56,10 @@ export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<
   return new Map(orphans.map((copy) => [endpointKey(copy), copy.id]));
 }
 
-/** The longest id that agents before 0.3.0 accept. */
+/** Maximum size of a copy's id, because agents before 0.3.0 accept no longer ids. */
 const idBytesMax = 128;
 
-/** The id contains the original's node and id. If that would be too long, it contains their hash instead. */
+/** Builds a copy's id from the original's node and id. If the result would be too long, uses their hash instead. */
 function copyId(mirror: string, { node, id }: ServiceInstance): string {
   const original = `${node}/${id}`;
   const prefix = `${idPrefix}${mirror}/`;
@@ -94,8 +94,8 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
   };
 }
 
-/** A copy lives on another node, so the checks of the original's node become one extra check of the copy. */
+/** Returns a copy's checks. The copy is on another node, so one extra check stands for the original's node checks. */
 function checksOf(instance: ServiceInstance): readonly CheckSummary[] {
-  // Instances from the RPC port already have that extra check.
+  // Instances that were read from an agent's RPC port already include the extra check for the node.
   return instance.checks.some(isOfNode) ? instance.checks : writtenChecks(instance);
 }

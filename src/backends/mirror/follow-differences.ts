@@ -8,7 +8,7 @@ import { Ledger } from './ledger.ts';
 import type { LastingDifference } from './ledger.ts';
 import type { Side, Snapshot } from './side.ts';
 
-/** A value for each of the two sides. */
+/** A value for each of the two registries (sides). */
 export interface Both<T> {
   readonly from: T;
   readonly to: T;
@@ -20,7 +20,7 @@ export interface Report {
   readonly differences: readonly LastingDifference[];
   /** For each side, the reason why its data may be outdated, or an empty string. */
   readonly outdated: Both<string>;
-  /** False while there are differences that are too recent to report, because they may still disappear. */
+  /** Whether all differences are reported. It is false while some are too recent, and may still disappear. */
   readonly isSettled: boolean;
 }
 

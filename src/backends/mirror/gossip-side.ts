@@ -1,4 +1,4 @@
-/** A gossip cluster's registry as one side of a mirror or comparison. It is reached through an agent's RPC port. */
+/** Uses a gossip cluster as one of the two registries in a mirror or comparison, through an agent's RPC port. */
 
 import { Observable } from 'rxjs';
 
@@ -10,10 +10,10 @@ import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
 
-/** After an agent restarts, the services that it does not know yet are kept for this long. */
+/** How long to keep services that are missing after an agent's restart, while the agent learns them again. */
 const holdMs = 15_000;
 
-/** `connect` must return a client that reconnects by itself. */
+/** `connect` must return a client that reconnects automatically. */
 export async function gossipSide(
   connect: () => Promise<RpcClient>,
   services: readonly string[] | undefined,
@@ -30,9 +30,9 @@ export async function gossipSide(
 }
 
 /**
- * Calls `ask` after each signal, with one request in flight at most. Signals that arrive during a request cause one
- * more request. If the connection is lost or the agent is not ready, the error is ignored, because the agent signals
- * again when it is back.
+ * Calls `ask` after each emission of `signal$`, with at most one request in flight. Emissions during a request cause
+ * one more request. An error is ignored if the connection is lost or the agent is not ready, because `signal$` emits
+ * again when the agent is back.
  */
 function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {

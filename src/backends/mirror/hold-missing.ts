@@ -1,6 +1,6 @@
 /**
- * Keeps an agent's instances for a while after the agent restarts, because the new process has to learn the cluster's
- * services first.
+ * Keeps the instances that an agent reported for a while after that agent restarts, because the new process must first
+ * learn the cluster's services again.
  */
 
 import { Observable } from 'rxjs';

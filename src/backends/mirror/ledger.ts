@@ -3,7 +3,7 @@
 import { endpointKey } from '../../registry/comparison.ts';
 import type { Difference } from '../../registry/comparison.ts';
 
-/** A difference, and when it was first seen, in milliseconds since the Unix epoch. */
+/** A difference between the registries. `since` is when it was first seen, in milliseconds since the Unix epoch. */
 export interface LastingDifference extends Difference {
   readonly since: number;
 }
@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** When the next difference will reach `settleMs`, or `undefined` if no difference is waiting. */
+  /** When the next difference will have lasted `settleMs`, or `undefined` if all already have. */
   readonly nextAt: number | undefined;
 }
 
@@ -19,12 +19,12 @@ export class Ledger {
   readonly #settleMs: number;
   #since: ReadonlyMap<string, number> = new Map();
 
-  /** A change reaches two registries at different times, so differences shorter than `settleMs` are ignored. */
+  /** Differences that last less than `settleMs` are ignored, because a change reaches one registry before the other. */
   constructor(settleMs: number) {
     this.#settleMs = settleMs;
   }
 
-  /** Records the current differences. A difference keeps its start time as long as its endpoint differs in any way. */
+  /** Records the current differences. If an endpoint keeps differing, even in a new way, its start time stays. */
   judge(differences: readonly Difference[], now: number): Judgement {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {

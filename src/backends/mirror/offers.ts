@@ -1,4 +1,4 @@
-/** The interface for registering copies on the target, where they last as long as this process. */
+/** The interface for registering copies of services in the target registry. They last as long as this process. */
 
 import type { Registry, ServiceChange, ServiceInput } from '../../registry/api.ts';
 import type { CheckStatus } from '../../model/service.ts';
@@ -10,16 +10,16 @@ export interface OfferedCopy {
   deregister(): Promise<void>;
 }
 
-/** Services that are registered here vanish if the process dies. Disposal deregisters all of them. */
+/** A target for copies. Its services vanish if this process dies. Disposing of the target deregisters them all. */
 export interface CopyTarget extends AsyncDisposable {
   /**
-   * Ids must be unique among all processes that register on this target. `orphan` is the id of a dead mirror's copy of
-   * the same instance. A target with limited room removes that copy.
+   * Registers a copy. Its id must be unique among all processes that register on this target. `orphan` is the id of a
+   * dead mirror's copy of the same instance. A target that limits the number of services removes that old copy.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
-/** The registry must expire the services of a dead process, as Consul, etcd and ZooKeeper do. */
+/** Uses a registry as a target. It must expire the services of dead processes, as Consul, etcd and ZooKeeper do. */
 export function registryOffers(registry: Registry): CopyTarget {
   return {
     register: (input) => registry.register(input),

@@ -1,4 +1,4 @@
-/** Opens one side of a mirror or comparison from its URL. */
+/** Opens one of the two registries (sides) of a mirror or comparison, given its URL. */
 
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
@@ -12,10 +12,10 @@ import { servers } from './servers.ts';
 import type { Variables, ServerLocation, ServerKind } from './servers.ts';
 
 export interface SideTools {
-  /** Connects to an agent. It is called if the side is `gossip`. */
+  /** Connects to a Folkmoot agent. This is called only if the registry's URL is `gossip`. */
   connectAgent(this: void): Promise<RpcClient>;
   readonly environment: Variables;
-  /** Default: all services. */
+  /** The services to follow. Default: all. */
   readonly services?: readonly string[] | undefined;
   readonly logger: NodeLogger;
 }
@@ -25,7 +25,7 @@ const gossip = 'gossip';
 /** @throws FolkmootError `ERR_OPTION` for an invalid URL, or the error of the failed connection. */
 export async function openSide(text: string, tools: SideTools): Promise<Side> {
   const { logger, environment, connectAgent } = tools;
-  // Mirrors find each other through this service, so it is always followed.
+  // Always follow `mirrorService` too, because mirrors find each other through that service.
   const services = tools.services && [...tools.services, mirrorService];
   if (text === gossip) return gossipSide(connectAgent, services);
   const { scheme = '', rest = '' } = /^(?<scheme>[a-z]+):\/\/(?<rest>.*)$/.exec(text)?.groups ?? {};

@@ -1,4 +1,4 @@
-/** Copies the services of one side to the other, unless another mirror of the same group is already active. */
+/** Copies the services of one registry to another. Only one mirror in each group is active at a time. */
 
 import {
   combineLatest,
@@ -28,7 +28,7 @@ export interface MirrorState {
 
 export interface MirrorOptions extends MirrorCandidate {
   readonly sides: Both<Side>;
-  /** How long copies stay when their mirror dies. */
+  /** How long copies stay registered after their mirror dies. */
   readonly ttlMs: number;
   readonly stop$: Observable<unknown>;
   /** Called after each round of copying. */
@@ -37,8 +37,8 @@ export interface MirrorOptions extends MirrorCandidate {
 }
 
 /**
- * A mirror's own registration has this fraction of the copies' TTL. The next mirror then notices a dead mirror early
- * enough to replace its copies before they expire.
+ * The TTL of a mirror's own registration, as a fraction of the copies' TTL. It is shorter so that a standby mirror
+ * notices a dead mirror in time to replace the copies before they expire.
  */
 const candidateShare = 1 / 3;
 /** The number of times that failed writes are retried within one TTL. */
@@ -71,10 +71,7 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
   await handOver(to, copier, options);
 }
 
-/**
- * If there is another mirror, waits until it has made its own copies, so that no service is missing during the
- * handover.
- */
+/** Waits until the next mirror, if there is one, has made its own copies. So no service is missing in between. */
 async function handOver(to: Side, copier: Copier, { name, group, ttlMs }: MirrorOptions) {
   const left$ = to.snapshot$.pipe(
     filter(({ instances }) => chosenMirror(instances, group) !== name),

@@ -1,4 +1,4 @@
-/** A registry on a server, such as Consul, as one side of a mirror or comparison. */
+/** Uses a server, such as Consul, as one of the two registries in a mirror or comparison. */
 
 import { auditTime, map, merge, startWith } from 'rxjs';
 
@@ -45,7 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // This registry only writes. It follows a single service, because each followed service can cost a connection.
+      // This registry only writes. So it follows just one service, because each followed service can cost a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

@@ -13,7 +13,7 @@ import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 export interface ServerLocation {
-  /** Each host includes its port. */
+  /** The servers, each as `host:port`. */
   readonly hosts: readonly string[];
   readonly isTls: boolean;
   readonly settings: ReadonlyMap<string, string>;
@@ -24,7 +24,7 @@ export interface ServerKind {
   readonly port: number;
   /** The query parameters that the URL may have, besides `tls`. */
   readonly settings: readonly string[];
-  /** Reads secrets from the same environment variables as the server's own command-line tool. */
+  /** Connects to the server. Secrets come from the same environment variables as for its own command-line tool. */
   connect(
     place: ServerLocation,
     options: ServerRegistryOptions,
@@ -67,7 +67,7 @@ export const servers: Readonly<Record<string, ServerKind>> = {
   zookeeper: {
     port: 2181,
     settings: ['path', 'curatorPath'],
-    // ZooKeeper's command-line tool has no such variables, so these names are Folkmoot's own.
+    // ZooKeeper's command-line tool uses no environment variables for secrets, so Folkmoot defines its own names.
     connect: ({ hosts, isTls, settings }, options, environment) => {
       const [path, curatorPath] = [settings.get('path'), settings.get('curatorPath')];
       return connectZooKeeper({
@@ -95,7 +95,7 @@ function loginOf(
   return name === '' ? {} : { user: name, password: password ?? rest };
 }
 
-/** Maximum size of a file of CA certificates. A system's whole bundle has about a quarter of that. */
+/** Maximum size of a file of CA certificates. An operating system's whole CA bundle is about a quarter as large. */
 export const caFileBytesMax = 1024 * 1024;
 
 /** Reads the CA certificate from the file that the environment variable names. */

@@ -1,4 +1,4 @@
-/** One of the two registries that are compared or mirrored, on gossip or on a server. */
+/** A side is one of the two registries that are compared or mirrored. It uses either gossip or a server. */
 
 import type { Observable } from 'rxjs';
 
@@ -16,11 +16,11 @@ export interface Side extends AsyncDisposable {
   /** Emits the current state on subscription, and again after each change. */
   readonly snapshot$: Observable<Snapshot>;
   /**
-   * Opens a separate connection for registering services on this side. `name` must be unique among such connections.
-   * `ttlMs` is how long the services stay if this process dies.
+   * Opens a separate connection for registering services in this registry. `name` must be unique among such
+   * connections. `ttlMs` is how long the services stay registered if this process dies.
    */
   offers(this: void, name: string, ttlMs: number): Promise<CopyTarget>;
 }
 
-/** Changes within this time are emitted as one snapshot. */
+/** Changes that happen within this many ms are combined into one snapshot. */
 export const gatherMs = 100;

@@ -20,8 +20,8 @@ export interface ZooKeeperOptions extends ServerRegistryOptions {
    */
   readonly servers?: string | readonly string[];
   /**
-   * The user name for `digest` authentication, to be given with `password`. Other users can then only read the paths
-   * that this registry creates.
+   * The user name for `digest` authentication. It requires `password`. Other users then get read-only access to the
+   * paths that this registry creates.
    */
   readonly user?: string;
   readonly password?: string;
@@ -80,7 +80,7 @@ export async function connectZooKeeper(options: ZooKeeperOptions = {}): Promise<
   return openServerRegistry(backend, resolved);
 }
 
-/** Returns the private address that a node would advertise, or 127.0.0.1 if the machine has none. */
+/** Returns the private IP address that a gossip node would advertise, or 127.0.0.1 if the machine has none. */
 function ownAddress(): string {
   try {
     return privateAddress({ ip: '0.0.0.0', port: 0 }).ip;

@@ -64,7 +64,7 @@ export class JuteReader {
     return value;
   }
 
-  /** A length of -1 means no bytes. */
+  /** Reads a byte array. A length of -1 is read as an empty array. */
   bytes(): Buffer {
     const length = Math.max(0, this.int());
     const end = this.#at + length;

@@ -1,6 +1,6 @@
 /**
- * Keeps a session with a ZooKeeper cluster. It uses one connection at a time, and moves to the next server when the
- * connection fails.
+ * Keeps a session with a ZooKeeper cluster. The client uses one connection at a time, and moves to the next server when
+ * that connection fails.
  */
 
 import type { Login } from '../access-options.ts';
@@ -22,7 +22,7 @@ export interface ZkClientOptions {
   readonly timeoutMs: number;
 }
 
-/** How long to wait for the server to close the session. */
+/** Maximum time to wait for the server to close the session. */
 const closeMsMax = 1_000;
 
 export class ZkClient {
@@ -58,7 +58,7 @@ export class ZkClient {
   async close(): Promise<void> {
     const connection = this.#connection;
     if (connection?.isOpen !== true) return;
-    // Without an answer, the session expires by itself.
+    // An error is ignored, because the session expires by itself anyway.
     await within(closeMsMax, connection.ask('closeSession')).catch(() => undefined);
     connection.end(new Error('closed'));
   }
@@ -74,7 +74,7 @@ export class ZkClient {
       if (connection === undefined) throw new Error('the server refused a new session');
       this.#session = connection.session;
       this.#connection = connection;
-      // A server that has lost its quorum closes its connections, so try the next server.
+      // If the connection ends, use the next server, because this one may have lost its quorum.
       connection.ended.catch(() => this.#useNext());
       return connection;
     } catch (error) {

@@ -87,7 +87,7 @@ interface Pending {
 export class ZkConnection {
   readonly #socket: Socket;
   readonly #frames = new Frames(frameBytesMax);
-  /** Servers answer in the order of the requests. */
+  /** The requests that wait for a reply, oldest first. ZooKeeper answers requests in order. */
   readonly #pending: Pending[] = [];
   readonly #ended: Promise<never>;
   #fail: (reason: Error) => void = ignore;
@@ -109,7 +109,7 @@ export class ZkConnection {
     socket.on('close', () => this.end(new Error('the server closed the connection')));
   }
 
-  /** Resolves with `undefined` if the session has expired. */
+  /** Opens a connection. Resolves with `undefined` if the session to resume has expired. */
   static async open(
     options: ZkConnectionOptions,
     signal: AbortSignal,
@@ -185,8 +185,8 @@ export class ZkConnection {
   /** Opens a new session or resumes `former`. Returns false if the session has expired. */
   async #begin(former: ZkSession | undefined, timeoutMs: number): Promise<boolean> {
     const { id = 0n, password = Buffer.alloc(16) } = former ?? {};
-    // The last seen transaction id is sent as 0, so that even a restored server accepts the connection. `sync` makes a
-    // lagging server catch up instead.
+    // Send 0 as the last seen transaction id, so that even a server restored from a backup accepts the connection. If
+    // the server lags behind, the later `sync` request makes it catch up.
     const request = new JuteWriter().int(0).long(0n).int(timeoutMs).long(id).bytes(password);
     const answered = new Promise<JuteReader>((resolve) => {
       this.#welcome = resolve;

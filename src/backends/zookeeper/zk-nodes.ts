@@ -17,7 +17,7 @@ export interface ZkNode extends Stat {
 
 const checkAccess = 'Check the user, the password, and the access control lists of the paths.';
 
-/** The permanent errors, each with advice for the user. */
+/** The error codes that a retry cannot fix, each with advice for the user. */
 const remedies: ReadonlyMap<number, string> = new Map([
   [errors.unimplemented, 'The server must be ZooKeeper 3.6 or later.'],
   [errors.badArguments, "Check the paths and the service's name, which cannot be '.' or '..'."],
@@ -29,7 +29,6 @@ const remedies: ReadonlyMap<number, string> = new Map([
   [errors.quotaExceeded, 'Raise the quota of the path.'],
 ]);
 
-/** The paths of a node's children. */
 export async function childrenOf(
   connection: ZkConnection,
   path: string,
@@ -51,7 +50,7 @@ export async function statOf(connection: ZkConnection, path: string): Promise<St
   return reply && readStat(reply);
 }
 
-/** Reads without setting a watch. Returns `undefined` if the node does not exist. */
+/** Sends a read request without setting a watch. Returns `undefined` if the node does not exist. */
 async function askIfThere(
   connection: ZkConnection,
   operation: 'getChildren' | 'getData' | 'exists',

@@ -19,7 +19,7 @@ export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
 
 /** The nodes that the server may have for one of this registry's services. */
 interface Written {
-  /** Paths relative to the base path of each layout. They include paths under earlier names of the service. */
+  /** The node's current path, and its paths under earlier service names. All are relative to the base paths. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
 }
@@ -35,9 +35,9 @@ export class ZooKeeperBackend implements Backend {
   readonly product = 'ZooKeeper';
   readonly #client: ZkClient;
   readonly #options: ZooKeeperBackendOptions;
-  /** Keyed by service id. */
+  /** The nodes that were written for each service, by service id. */
   readonly #written = new Map<string, Written>();
-  /** False until the first write. Until then there is nothing to audit. */
+  /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
   #hasWritten = false;
 
   constructor(client: ZkClient, options: ZooKeeperBackendOptions) {
@@ -70,7 +70,7 @@ export class ZooKeeperBackend implements Backend {
     // Record the path first, because the server may apply the write even if its reply is lost.
     this.#written.set(id, { paths: new Set([...before, path]), session });
     await request('create', async () => {
-      // An id can be registered again under another service name, which changes the path.
+      // Delete the nodes at old paths. The path changes if the id is registered again under another service name.
       for (const former of before) {
         if (former !== path) await this.#delete(connection, former);
       }
@@ -82,7 +82,7 @@ export class ZooKeeperBackend implements Backend {
     this.#written.set(id, { paths: new Set([path]), session });
   }
 
-  /** Deletes the entry unless it was replaced since it was written or read. */
+  /** Deletes the entry, but only if no other process has replaced it since this registry wrote or read it. */
   async remove(entry: Entry, signal: AbortSignal): Promise<void> {
     const connection = await this.#client.connect(signal);
     const path = pathOf(entry);
@@ -100,7 +100,9 @@ export class ZooKeeperBackend implements Backend {
     if (own !== undefined) this.#written.delete(entry.record.id);
   }
 
-  /** Any request renews the session. `sync` also makes the server catch up with the leader. */
+  /**
+   * Sends `sync`, because any request renews the session, and `sync` also makes the server catch up with the leader.
+   */
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const connection = await request('connect', () => this.#client.connect(signal));
     await request('sync', () => connection.ask('sync', (body) => body.text('/')));
@@ -131,7 +133,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes this session's nodes that belong to no service. A node that was written again in the meantime is kept. */
+  /** Deletes this session's ephemeral nodes that belong to no service. Skips nodes that changed since the read. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
@@ -177,7 +179,7 @@ export class ZooKeeperBackend implements Backend {
         await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
-        // ZooKeeper checks the permission first, so it may refuse to create a node that already exists.
+        // The node may exist despite the error, because ZooKeeper checks the permission before it checks existence.
         if (!(await isThere(connection, parent))) throw error;
       }
     }
@@ -199,7 +201,7 @@ export class ZooKeeperBackend implements Backend {
     });
   }
 
-  /** Deletes an instance from both layouts. */
+  /** Deletes both nodes of an instance: the full record and the node for Curator. */
   async #delete(connection: ZkConnection, path: string): Promise<void> {
     const { services, curator } = this.#options.paths;
     await deleteNode(connection, curator + path);
@@ -208,8 +210,8 @@ export class ZooKeeperBackend implements Backend {
 }
 
 /**
- * Newer ZooKeeper versions refuse `exists` for a node that the user may not read. That refusal shows that the node
- * exists.
+ * Whether a node exists. Newer ZooKeeper versions refuse `exists` if the user may not read the node, so that refusal
+ * also means that the node exists.
  */
 async function isThere(connection: ZkConnection, path: string): Promise<boolean> {
   try {

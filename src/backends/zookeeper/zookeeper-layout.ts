@@ -1,26 +1,25 @@
 /**
- * Defines how services are stored in ZooKeeper. Every instance has a node with its full record. Instances that accept
- * requests have a second node in Apache Curator's format. docs/BACKENDS.md describes both layouts.
+ * Defines how services are stored in ZooKeeper. There are two layouts (formats). Every instance has a node with its
+ * full record. Instances that accept requests have a second node for Apache Curator. docs/BACKENDS.md describes both.
  */
 
 import type { Entry } from '../backend.ts';
 import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entry-json.ts';
 import { isOffered } from '../offered.ts';
 
-/** The base paths of both layouts. */
+/** The base paths of the full records and of the nodes for Curator. */
 export interface ZkPaths {
   readonly services: string;
   readonly curator: string;
 }
 
-/** Whether a string is a valid ZooKeeper path. */
 export function isPath(path: string): boolean {
   return /^(?:\/(?!\.{1,2}(?:\/|$))[^/\p{Cc}\uD800-\uF8FF\uFFF0-\u{10FFFF}]+)+$/u.test(path);
 }
 
 /**
- * The path of an instance, relative to either base path. Commas in names are URL-encoded, so a comma can separate node
- * and id.
+ * The path of an instance, relative to either base path. A comma separates the node name from the id. That is
+ * unambiguous, because commas inside names are URL-encoded.
  */
 export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `/${encodeURIComponent(record.service)}/${idOf({ node, record })}`;
@@ -35,8 +34,8 @@ export function serviceData(entry: Entry): string {
 }
 
 /**
- * The data that Curator reads. Returns `undefined` if the instance accepts no requests, because some readers of this
- * layout ignore `enabled`.
+ * The data that Curator reads. Returns `undefined` if the instance should get no requests. Setting `enabled` to false
+ * would not be enough, because some clients ignore that field.
  */
 export function curatorData(entry: Entry): string | undefined {
   const { record, epoch } = entry;
@@ -61,8 +60,8 @@ export function curatorData(entry: Entry): string | undefined {
 }
 
 /**
- * Reads a node of either layout. Returns `undefined` if the data is not a service, and `null` if it duplicates a node
- * of the other layout.
+ * Reads a full record or a Curator node. Returns `undefined` if the data is not a service. Returns `null` for a Curator
+ * node that Folkmoot wrote, because its full record exists too.
  */
 export function readEntry(
   paths: ZkPaths,
@@ -77,7 +76,7 @@ export function readEntry(
 
 function fromCurator(value: unknown, version: number): Entry | undefined {
   const { name, id, address, port, sslPort, payload, enabled } = objectOf(value);
-  // Spring puts its metadata into the payload; Jackson adds the name of the class.
+  // Spring stores its metadata in the payload. Drop the class name that its JSON library (Jackson) adds.
   const all = objectOf(payload);
   const { '@class': _class, ...meta } = objectOf(all['metadata'] ?? all);
   const mode = enabled === false ? 'maintenance' : 'serving';
