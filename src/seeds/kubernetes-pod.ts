@@ -1,8 +1,8 @@
-/** Decides at which address a pod is joined, if at all. */
+/** Decides whether to join a pod, and at which address. */
 
 import { formatAddress, parseIp } from '../model/address.ts';
 
-/** The fields of a Kubernetes pod that matter here. */
+/** The fields of a Kubernetes pod that are needed to choose its address. */
 export interface Pod {
   readonly metadata?: {
     readonly annotations?: Readonly<Record<string, string>>;
@@ -30,7 +30,7 @@ export interface AddressChoice {
   readonly port: number | undefined;
 }
 
-/** go-discover's annotation for a pod's gossip port: a number, or the name of a container's port. */
+/** The pod annotation that go-discover uses for the gossip port. Its value is a port number or a port name. */
 const portAnnotation = 'consul.hashicorp.com/auto-join-port';
 
 /** Returns `ip` or `ip:port`, or `undefined` for a pod that cannot be joined. */
@@ -53,8 +53,8 @@ export function parsePort(text: string): number | undefined {
 
 /**
  * Whether a pod may be running a node. Readiness is ignored, because a pod only becomes ready by joining. A pending pod
- * counts, because its status lags and its sidecars may be running. A finished pod does not count, because its address
- * may now belong to another pod.
+ * is included, because its status may be outdated and its sidecars may already run. A finished pod is excluded, because
+ * its address may now belong to another pod.
  */
 function mayGossip({ metadata, status }: Pod): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';

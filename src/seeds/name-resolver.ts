@@ -1,6 +1,6 @@
 /**
- * Resolves host names and SRV names with look-ups that can be aborted. The system's `getaddrinfo` cannot be aborted.
- * While a DNS server is silent, it keeps the process from exiting, and two such calls block all other look-ups.
+ * Resolves host names and SRV names with look-ups that can be aborted. The system's `getaddrinfo` cannot be aborted. If
+ * a DNS server does not answer, such a call keeps the process alive, and two of them block all other look-ups.
  */
 
 import type { SrvRecord } from 'node:dns';
@@ -24,7 +24,7 @@ export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
 
 const queries = { timeout: 2_000, tries: 2 };
 
-/** After the first answer, how long to wait for the other IP family. Some DNS servers never answer AAAA queries. */
+/** Time to wait for the other IP family after the first answer, because some servers never answer AAAA queries. */
 const otherFamilyMs = 100;
 
 /** Uses the system's resolver, which cannot look up SRV records. */
@@ -42,19 +42,16 @@ export function isAbsence(error: unknown): boolean {
 }
 
 /**
- * On Linux, this reads `/etc/hosts`, and then queries DNS with the search domains of `/etc/resolv.conf`. If DNS answers
- * without an address, it falls back to the system's resolver, which may know other sources. Other systems always use
- * their own resolver, because these files do not tell which DNS servers they use.
+ * Creates a resolver. On Linux, it reads `/etc/hosts`, and then queries DNS with the search domains of
+ * `/etc/resolv.conf`. If DNS returns no address, it asks the system's resolver, which may know other sources. On other
+ * systems it always uses the system's resolver, because there these files do not reliably list the DNS servers.
  */
 export const openResolver: OpenResolver = (signal) => {
   let dns: Resolver | undefined;
   let hosts: Promise<string> | undefined;
   let conf: Promise<string> | undefined;
 
-  /**
-   * Tries the name in each search domain. Returns an empty array if the name exists in none, and throws for other
-   * errors.
-   */
+  /** Tries the name in each search domain. Returns `[]` if no domain has the name. Throws for other errors. */
   const search = async <T>(
     name: string,
     query: (resolver: Resolver, fullName: string) => Promise<readonly T[]>,
@@ -83,7 +80,8 @@ export const openResolver: OpenResolver = (signal) => {
       const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
-        // If the DNS server sent an error, the system's resolver will not hang either, so falling back to it is safe.
+        // If the DNS server answered with an error, it is responsive. So falling back to the system's resolver cannot
+        // hang.
         if (errorCode(error) === undefined || signal?.aborted === true) throw error;
         return [];
       });
@@ -114,7 +112,7 @@ async function bothFamilies(resolver: Resolver, name: string): Promise<readonly 
   return ips;
 }
 
-/** A file that cannot be read counts as empty, as it does for the system. */
+/** Reads a file. An unreadable file counts as empty, as it does for the system's resolver. */
 function textOf(path: string): Promise<string> {
   return readFile(path, 'utf8').catch(() => '');
 }

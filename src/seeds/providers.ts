@@ -14,7 +14,7 @@ const providers = new Map<string, (settings: Settings) => Omit<SeedSource, 'isDy
   ['mdns', mdnsSource],
 ]);
 
-/** Whether a seed names a provider or a command, and not an address. */
+/** Whether a seed names a provider or a command, rather than an address. */
 export function isProviderSeed(text: string): boolean {
   return /^\s*exec=|(?:^|\s)provider\s*=/.test(text);
 }
@@ -64,7 +64,7 @@ function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
         openMdns({ ...plan, nodeName, address }),
       );
       const mdns = await opening.catch((error: unknown) => {
-        // Try to open the sockets again at the next look-up, when the network may be up.
+        // Forget the failed attempt, so that the next look-up opens the sockets again. The network may be up by then.
         opening = undefined;
         throw error;
       });
@@ -76,7 +76,7 @@ function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
   };
 }
 
-/** Parses `key=value` pairs. A value with spaces must be in double quotes, inside which a backslash escapes. */
+/** Parses `key=value` pairs. A value with spaces needs double quotes. Inside quotes, `\` is the escape character. */
 function parseSettings(text: string): Map<string, string> {
   const pair =
     /\s*(?<key>[^\s="]+)\s*=(?:\s*"(?<quoted>(?:[^"\\]|\\.)*)"|(?<bare>[^\s"]*))(?=\s|$)/y;

@@ -1,4 +1,4 @@
-/** Parses `/etc/hosts` and `/etc/resolv.conf`, as far as look-ups need them. */
+/** Parses the parts of `/etc/hosts` and `/etc/resolv.conf` that look-ups need. */
 
 import { parseIp } from '../model/address.ts';
 
@@ -11,7 +11,7 @@ export function hostsEntries(host: string, hosts: string): readonly string[] {
     .filter((ip) => ip !== undefined);
 }
 
-/** The full names to ask DNS for, in the order that resolv.conf(5) gives. */
+/** Returns the fully qualified names to query, in the order that resolv.conf(5) specifies. */
 export function searchNames(name: string, resolvConf: string): readonly string[] {
   if (name.endsWith('.')) return [name];
   let domains: readonly string[] = [];

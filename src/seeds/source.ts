@@ -1,4 +1,4 @@
-/** The interface of a source of seeds, which returns addresses at which other members may be. */
+/** The interface of a seed source. A seed source returns addresses at which other members may be running. */
 
 import type { Address } from '../model/address.ts';
 
@@ -17,7 +17,7 @@ export interface Seeker {
 export interface SeedSource {
   /** The name of the source in the log, `stats()` and the metrics. It must not contain secrets. */
   readonly name: string;
-  /** Whether the source's addresses can be reassigned, so that an address may belong to another cluster. */
+  /** Whether the source's addresses can be reassigned. If so, an address may now belong to another cluster. */
   readonly isDynamic: boolean;
   readonly lookUp: (signal: AbortSignal, seeker: Seeker) => Promise<readonly string[]>;
   readonly close?: () => void;

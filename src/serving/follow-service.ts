@@ -1,4 +1,4 @@
-/** `registry.follow`: follows every other instance of a service until it is gone. */
+/** `registry.follow`: calls a function for each instance of a service that another process offers. */
 
 import type { Observable } from 'rxjs';
 
@@ -16,7 +16,7 @@ import type { Lifetime } from './lifetime.ts';
 export interface FollowedService<Meta> {
   readonly lifetime: Lifetime;
   watch(options: WatchOptions): Observable<ChangeSet<Meta>>;
-  /** Whether this process offers the instance. Instances of other processes on the same shared node count as peers. */
+  /** Whether this process offers the instance. It is `false` for other processes, even if they share this node. */
   isOwn(instance: ServiceInstance<Meta>): boolean;
 }
 
@@ -49,7 +49,7 @@ export function followService<Meta>(
   return followers;
 }
 
-/** A failed member's instance that a freeze keeps (`isStale`) does not count as failed. */
+/** Whether the instance's member has failed. An instance kept during a mass failure (`isStale`) does not count. */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;
 }
@@ -58,7 +58,7 @@ function keyOf({ node, id }: ServiceInstance<unknown>): string {
   return `${encodeURIComponent(node)}/${id}`;
 }
 
-/** Identifies where an instance runs. It includes the epoch, so that a restart at the same address counts as a move. */
+/** Identifies where an instance runs. The epoch changes at each restart, so a restart counts as a new location. */
 function locationOf({ address, port, epoch }: ServiceInstance<unknown>): string {
   return `${address} ${port} ${epoch}`;
 }

@@ -1,4 +1,4 @@
-/** Closes one of Node's servers without losing a request, after all its services have drained. */
+/** Closes a Node.js server without losing a request, after all its services have drained. */
 
 import type { Server } from 'node:net';
 
@@ -18,12 +18,10 @@ export function gracefulCloseOf(server: Server & { [closer]?: GracefulClose }): 
 export class GracefulClose {
   readonly #server: Server;
   readonly #close: Close;
-  /** The services that need the server open. */
+  /** The services that still need the server to stay open. */
   readonly #services = new Set<ServedService>();
 
-  /**
-   * Replaces `server.close()`, so that it first stops the server's services. The server closes with the last service.
-   */
+  /** Wraps `server.close()`, so that it first stops all services of the server and only then closes the server. */
   constructor(server: Server) {
     this.#server = server;
     this.#close = server.close.bind(server);
@@ -43,7 +41,7 @@ export class GracefulClose {
   }
 
   /**
-   * Called when a service has drained. After the last service, it closes the server and waits for running requests.
+   * Called when a service has drained. If it was the last service, closes the server and waits for running requests.
    *
    * @throws FolkmootError `ERR_TIMEOUT` if requests were cut off at the deadline.
    */
@@ -59,13 +57,11 @@ export class GracefulClose {
 
   async #stopAll(onStopped: (() => void) | undefined): Promise<void> {
     await Promise.all(Array.from(this.#services, (service) => service.stopBy(undefined)));
-    // Call it outside of this promise, so that an error in the callback is an uncaught exception, as it is in Node.
+    // Run the callback outside this promise, so that its errors are uncaught exceptions, as with a plain `close()`.
     if (typeof onStopped === 'function') process.nextTick(onStopped);
   }
 
-  /**
-   * Calls the original `close`, but keeps idle connections open, because a request may already be on its way on one.
-   */
+  /** Calls the original `close`, but keeps idle connections open, because a client may just be sending a request. */
   #stopAccepting(onClosed: () => void): void {
     const server: Server & { closeIdleConnections?: () => void } = this.#server;
     if (server.closeIdleConnections === undefined) return void this.#close(onClosed);

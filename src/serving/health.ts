@@ -1,4 +1,4 @@
-/** The answers of a server's health route. */
+/** Computes the responses of a server's health route. */
 
 import { judgeCall, withoutCredentials } from '../model/check-result.ts';
 import type { CheckResult } from '../model/check-result.ts';
@@ -10,8 +10,8 @@ export type Health = CheckResult;
 export type HealthFunction = () => Health | Promise<Health>;
 
 /**
- * The header that marks requests from the server's own health check. They get the real health of the server, even while
- * it is draining or in maintenance.
+ * The header that marks requests from the server's built-in health check. Such requests get the server's real health,
+ * even while the server is draining or in maintenance.
  */
 export const ownCheckHeader = 'x-folkmoot-check';
 
@@ -27,7 +27,7 @@ export interface HealthAnswer {
   readonly status: string;
 }
 
-/** Answers 200 if the server is healthy and neither draining nor in maintenance, and otherwise 503. Never rejects. */
+/** Returns 200 if the server is healthy and in the mode `serving`, and otherwise 503. Never rejects. */
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;
   if (!isOwnCheck && mode !== 'serving') return { code: 503, status: mode };
@@ -37,7 +37,7 @@ export async function healthAnswer(question: HealthQuestion): Promise<HealthAnsw
     case 'passing':
       return { code: 200, status: 'ok' };
     case 'warning':
-      // The server can still be used, so other clients get 200. The server's own check treats 429 as a warning.
+      // Other clients get 200, because the server is still usable. The built-in check gets 429, which means a warning.
       return { code: isOwnCheck ? 429 : 200, status: text || 'warning' };
     case 'critical':
       return { code: 503, status: text || 'not well' };

@@ -12,7 +12,7 @@ import type { Interceptor } from './traffic.ts';
 
 export interface HealthRoute {
   readonly path: string;
-  /** If `false`, only the server's own check gets an answer, so that the application can use the same path. */
+  /** If `false`, the route answers only the built-in check. Other requests for the path go to the application. */
   readonly isPublic: boolean;
   answer(isOwnCheck: boolean): Promise<HealthAnswer>;
 }
@@ -29,7 +29,7 @@ export function healthInterceptor(route: HealthRoute): Interceptor {
     if (url?.split('?', 1)[0] !== route.path) return next();
     const target =
       event === 'stream' ? (args[0] as ServerHttp2Stream) : (args[1] as ServerResponse);
-    // The client may disconnect before the answer is ready.
+    // Ignore errors, because the client may disconnect before the answer is ready.
     target.on('error', () => undefined);
     void route.answer(isOwnCheck).then((answer) => respond(target, answer)); // Never rejects.
     return true;
@@ -43,7 +43,7 @@ export const deadlineInterceptor: Interceptor = (event, args, next) => {
 
 type Request = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
 
-/** Extracts the request from a server event. HTTP/2 requests are read from `stream`, which fires before `request`. */
+/** Extracts the request from a server event. For HTTP/2 it uses the `stream` event, which precedes `request`. */
 function requestOf(event: string, [first, second]: readonly unknown[]): Request | undefined {
   if (second instanceof ServerResponse) {
     return requestEvents.includes(event) ? (first as IncomingMessage) : undefined;

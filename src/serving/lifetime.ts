@@ -1,4 +1,4 @@
-/** Tracks the servers and followers that run on a registry, and stops them in the right order. */
+/** Tracks what `registry.serve` and `registry.follow` have started, and stops it in the right order. */
 
 import { optionError } from '../model/option-error.ts';
 import type { FolkmootNode, StopOptions } from '../node/api.ts';
@@ -13,7 +13,7 @@ export type ServingStatus = 'ready' | 'starting' | 'critical' | 'maintenance' | 
 
 export interface RunningServer {
   readonly status: ServingStatus;
-  /** Drains, closes and deregisters. Cuts this short when `deadline` is aborted. Never rejects. */
+  /** Drains, closes and deregisters the server. Stops waiting when `deadline` is aborted. Never rejects. */
   stopBy(deadline: AbortSignal): Promise<void>;
 }
 
@@ -23,23 +23,23 @@ interface RunningFollower {
 
 export interface LifetimeParts {
   readonly log?: NodeLogger | undefined;
-  /** The registry's node, if it uses gossip. The node stops together with the registry. */
+  /** The registry's node, if the registry uses gossip. Stopping the registry also stops the node. */
   readonly node?: Pick<FolkmootNode, 'state' | 'stop'> | undefined;
   /** Throws if the registry would refuse the service. */
   judge(this: void, input: ServiceInput): void;
   close(this: void): Promise<void>;
 }
 
-/** The property of a registry that holds its lifetimes. A dual registry has one for each of its two registries. */
+/** The key under which a registry stores its `Lifetime` objects. A dual registry has two, one for each registry. */
 export const lifetimes: unique symbol = Symbol.for('folkmoot.lifetimes');
 
-/** Returns the lifetimes of a registry. For any other value, such as a mock registry, the array is empty. */
+/** Returns a registry's `Lifetime` objects. Returns an empty array for any other value, such as a mock registry. */
 export function lifetimesOf(registry: unknown): readonly Lifetime[] {
   const isOurs = typeof registry === 'object' && registry !== null && lifetimes in registry;
   return isOurs ? (registry[lifetimes] as readonly Lifetime[]) : [];
 }
 
-/** Returns the lifetime of a registry. For a dual registry, it is that of the `read` registry. */
+/** Returns a registry's `Lifetime`. For a dual registry, returns the `Lifetime` of its `read` registry. */
 export function lifetimeOf(registry: unknown): Lifetime {
   const [lifetime] = lifetimesOf(registry);
   if (lifetime !== undefined) return lifetime;
@@ -68,13 +68,13 @@ export class Lifetime {
     return this.#isStopping || this.#isClosed || (state !== 'alive' && state !== 'restarting');
   }
 
-  /** `ready` if all servers are ready. Otherwise, the status of the first server that is not. */
+  /** `ready` if all servers are ready. Otherwise, the status of the first server that is not ready. */
   get status(): ServingStatus {
     if (this.isOver) return 'stopping';
     return [...this.#servers].find(({ status }) => status !== 'ready')?.status ?? 'ready';
   }
 
-  /** Returns a function that removes the server again. */
+  /** Adds a server, and returns a function that removes it. */
   addServer(server: RunningServer): () => void {
     return this.#add(this.#servers, server);
   }
@@ -91,13 +91,13 @@ export class Lifetime {
     return (this.#stop ??= windDown(steps, timeoutMs));
   }
 
-  /** Called when the registry is closed. Its servers keep running, unregistered, until they are stopped. */
+  /** Called when the registry is closed. Its servers are then unregistered, but run until they are stopped. */
   closed(): void {
     this.#isClosed = true;
     void this.#stopFollowers(); // Never rejects.
   }
 
-  /** Stops the servers, then the followers, because a running request may still need data from a follower. */
+  /** Stops the servers before the followers, because a running request may still need data from a follower. */
   readonly #windUp = async (deadline: AbortSignal): Promise<void> => {
     this.#isStopping = true;
     await Promise.all(Array.from(this.#servers, (server) => server.stopBy(deadline)));
@@ -108,7 +108,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** Adds an item. The node's stop waits for this registry only while it has at least one server or follower. */
+  /** Adds a server or follower. While at least one exists, a stopping node waits for them before it leaves. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

@@ -15,8 +15,8 @@ export interface ReadinessAnswer {
 }
 
 /**
- * Tells whether this process should get requests, for a readiness probe. It is ready if its node or registry knows the
- * cluster, all servers from `serve` are registered and healthy, and it is not stopping.
+ * Tells a readiness probe whether this process should get requests. The process is ready if its node or registry knows
+ * the cluster, all servers from `serve` are registered and healthy, and no stop has begun.
  *
  * @throws FolkmootError `ERR_OPTION` if `target` is neither a node nor a registry.
  */

@@ -1,4 +1,4 @@
-/** The options of a server that is a service, for `registry.serve` and for the Fastify plugin. */
+/** The options for registering a server as a service. `registry.serve` and the Fastify plugin both use them. */
 
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
@@ -9,7 +9,7 @@ import type { HealthFunction } from './health.ts';
 
 /** The options of `serve`: the service to register, how the server's health is checked, and how the server stops. */
 export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
-  /** The port that clients connect to. Set it if the port is mapped. Default: the port on which the server listens. */
+  /** The port that clients connect to. Set it if there is a port mapping. Default: the server's listening port. */
   readonly port?: number;
   /** The path of the health route, or `false` for no route. Default `'/health'`. */
   readonly healthPath?: string | false;
@@ -23,23 +23,23 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   /** The options of the built-in check of the event loop, or `false` to turn it off. */
   readonly eventLoopCheck?: CheckOptions | false;
   /**
-   * How long the server keeps accepting requests after the drain has been broadcast, in milliseconds. Default: until no
-   * request has arrived for 250 ms, but at most 1,000.
+   * How long the server keeps accepting requests after it has announced that it is draining, in milliseconds. Default:
+   * until no request has arrived for 250 ms, but at most 1,000 ms.
    */
   readonly drainGraceMs?: number;
   /**
-   * Runs after the drain and is awaited. Use it to pass on data that only this process has. The server still answers,
-   * and peers are still followed. `deadline` is aborted when the stop times out.
+   * A function that passes on data that only this process has. It is awaited after the drain, while the server still
+   * answers requests and `follow` still runs. `deadline` is aborted when the stop times out.
    */
   readonly handOver?: (deadline: AbortSignal) => unknown;
-  /** Whether requests that your routes send to other services inherit the caller's deadline. Default `false`. */
+  /** Whether an incoming request's deadline also applies to the calls that its handler makes. Default `false`. */
   readonly deadlines?: boolean;
 }
 
 export const healthPathDefault = '/health';
 
 /**
- * Validates the options when `serve` is called. The registration comes later, when an error could only be logged.
+ * Validates the options as soon as `serve` is called, because errors in the later registration could only be logged.
  * `judge` throws if the registry would refuse the service.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
@@ -89,8 +89,8 @@ function demandForms(options: ServeOptions): void {
 }
 
 /**
- * Corrects the option names in an error. The built-in checks come first, so they shift the indexes of the user's
- * checks.
+ * Rewrites `checks[N]` in an error to the option that the user wrote. The indexes differ, because the built-in checks
+ * are inserted before the user's checks.
  */
 function inOwnWords(
   error: FolkmootError,

@@ -1,4 +1,4 @@
-/** `registry.serve`: makes a server of `node:http`, `https`, `http2` or `net` a service. */
+/** `registry.serve`: registers a `node:http`, `https`, `http2` or `net` server as a service. */
 
 import { Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -56,7 +56,7 @@ export async function serve(
     lifetimes: lifetimesOf(registry),
     traffic,
     log,
-    // The overloads for a name and for a definition take the same options.
+    // The cast is safe, because `register` takes the same options for a service name and for a definition.
     register: () => registry.register(target as string, optionsAt()),
     close: (deadline) => closer.release(served, deadline).finally(untie),
   });
@@ -82,15 +82,13 @@ export async function serve(
   }
 }
 
-/**
- * Chooses how to check the server's health: by a request if that is sure to reach this process, otherwise by a call.
- */
+/** Chooses the health check: an HTTP request if it is sure to reach this process, otherwise a function call. */
 async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
   const { healthPath: path = healthPathDefault, health } = options;
   const protocol = protocolOf(server);
   const isTls = server instanceof TlsServer;
   const wantsCertificate = isTls && 'requestCert' in server && server.requestCert === true;
-  // The workers of `node:cluster` share their ports.
+  // The workers of `node:cluster` share their ports, so a request could reach another worker.
   const { isWorker } = (await import('node:cluster')).default;
   if (path === false || protocol === 'other' || wantsCertificate || isWorker) {
     return { run: () => health?.() };

@@ -1,6 +1,4 @@
-/**
- * The lifecycle of a server as a service. It is registered when it listens, and later drained, closed and deregistered.
- */
+/** The lifecycle of a server's service: register once the server listens, and later drain, close and deregister. */
 
 import { Deferred } from '../model/deferred.ts';
 import { errorCode } from '../model/error-message.ts';
@@ -15,7 +13,7 @@ import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
 import type { ServeOptions } from './serve-options.ts';
 import type { Traffic } from './traffic.ts';
 
-/** The longest wait for clients to stop sending, unless `drainGraceMs` is given. */
+/** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
 const graceMsMax = 1_000;
 
 /** The parts that differ between a plain Node.js server and Fastify. */
@@ -36,7 +34,7 @@ export class ServedService implements Served, RunningServer {
   readonly #parts: ServedParts;
   readonly #removals: readonly (() => void)[];
   readonly #closing = new AbortController();
-  /** Aborted at the earliest deadline among all callers that wait for the stop. */
+  /** Aborted when the stop times out. If several callers stop the service, the earliest deadline applies. */
   readonly #deadline = new AbortController();
   #registration: Registration | undefined;
   #registering: Promise<void> | undefined;
@@ -161,8 +159,8 @@ export class ServedService implements Served, RunningServer {
   }
 
   /**
-   * Runs a step, and only logs its error, because the server must close in any case. `ERR_STATE` is ignored: it means
-   * that the registry was closed earlier.
+   * Runs one step of the stop. An error is only logged, because the server must close in any case. `ERR_STATE` is not
+   * even logged, because it only means that the registry is already closed.
    */
   async #quietly(what: string, step: () => Promise<unknown> | undefined): Promise<void> {
     try {

@@ -1,4 +1,4 @@
-/** The service that is registered for a server: its address, its port and its checks. */
+/** Builds the service registration for a server: its address, its port and its checks. */
 
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -12,12 +12,12 @@ import { ownCheckHeader } from './health.ts';
 import type { HealthFunction } from './health.ts';
 import type { ServeOptions } from './serve-options.ts';
 
-/** How the health of a server is checked: by a request for its health route, or by a call. */
+/** How a server's health is checked: by an HTTP request to its health route, or by a function call. */
 export type OwnCheck =
   | { readonly path: string; readonly isTls: boolean; readonly isHttp2: boolean }
   | { readonly run: HealthFunction };
 
-/** A placeholder address, for validating the options of a server that is not listening yet. */
+/** A dummy address, used to validate the options of a server that is not listening yet. */
 export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', port: 1 };
 
 export function serviceOptionsOf(
@@ -59,7 +59,7 @@ export function serviceOptionsOf(
  * @throws FolkmootError `ERR_OPTION` if the server does not listen on a port.
  */
 export function addressInfo(address: AddressInfo | string | null | undefined): AddressInfo {
-  // A string is the path of a Unix socket.
+  // If `address` is a string, it is the path of a Unix socket.
   if (typeof address === 'object' && address !== null) return address;
   const where = typeof address === 'string' ? `on an IP address but on ${address}` : 'anywhere';
   const message = `The server does not listen ${where}, so it cannot be registered. Listen on a port.`;
@@ -74,9 +74,9 @@ function probeOf(ownCheck: OwnCheck, listening: AddressInfo): CheckInput {
   return {
     http: `${isTls ? 'https' : 'http'}://${endpoint}${path}`,
     headers: { [ownCheckHeader]: '1' },
-    // TLS negotiates the version of HTTP; without TLS, the check has to know it.
+    // With TLS, the HTTP version is negotiated. Without TLS, the check must be told to use HTTP/2.
     ...(!isTls && isHttp2 && { http2: true }),
-    // The certificate is for the server's public name, so it would not match this local address.
+    // Skip verification, because the certificate is for the server's public name, not for this local address.
     ...(isTls && { tls: { skipVerify: true } }),
   };
 }

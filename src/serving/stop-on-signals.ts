@@ -23,8 +23,8 @@ export interface StopOnSignalsOptions extends StopOptions {
 }
 
 /**
- * The key under which `process` stores all unfinished calls of `stopOnSignals`. If a process has two nodes, it exits
- * only after both have stopped.
+ * The property of `process` that holds all unfinished calls of `stopOnSignals`. It ensures that a process with two
+ * nodes exits only after both nodes have stopped.
  */
 const unfinished = Symbol.for('folkmoot.stopOnSignals');
 
@@ -59,7 +59,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     if (exit && calls.size === 0) process.exit();
   };
   const forget = processSignals().listen((signal) => {
-    // Process 1 cannot kill itself with the signal, so it exits with the code that a shell would report.
+    // Exit with the code that a shell would report. Raising the signal again would not work if this process has PID 1.
     if (isStopping) process.exit(128 + constants.signals[signal]);
     isStopping = true;
     void stop(); // Never rejects.

@@ -14,7 +14,7 @@ const quietMs = 250;
 
 const lookEveryMs = 10;
 
-/** Gets a server event before the server's listeners do. The listeners get the event only if it calls `next`. */
+/** Handles a server event before the server's listeners do. To pass the event on to them, it calls `next`. */
 export type Interceptor = (event: string, args: readonly unknown[], next: () => boolean) => boolean;
 
 /** The events in which an HTTP/1 server emits a request and its response. */
@@ -50,8 +50,8 @@ export class Traffic {
   constructor(server: Server) {
     this.#server = server;
     this.#isHttp = protocolOf(server) !== 'other';
-    // Wrap `emit`, because a listener cannot hide a request from the application. Adding a listener would also change
-    // how Node treats upgrades and HTTP/2 streams.
+    // Wrap `emit` instead of adding a listener, because a listener cannot hide a request from the application. A
+    // listener would also change how Node.js treats upgrades and HTTP/2 streams.
     const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => boolean;
     server.emit = (event: string, ...args: unknown[]): boolean => {
       this.#observe(event, args);
@@ -81,20 +81,20 @@ export class Traffic {
     }
   }
 
-  /** Resolves when no request has arrived for `quietMs`, but at the latest after `maxMs` or at the deadline. */
+  /** Waits until no request has arrived for `quietMs`. Gives up after `maxMs`, or when `deadline` is aborted. */
   async quiet(maxMs: number, deadline: AbortSignal): Promise<void> {
     const endsAt = performance.now() + maxMs;
     await until(() => isLongAgo(this.#requestAt) || performance.now() >= endsAt, deadline);
   }
 
   /**
-   * Closes the remaining connections as soon as no request is running on them. Call it after the server has stopped
-   * accepting. Resolves when `isClosed` returns true, or at the deadline.
+   * Closes the remaining connections as soon as no request is running on them. Call this after the server has stopped
+   * accepting connections. Resolves when `isClosed` returns true, or at the deadline.
    */
   async finish(isClosed: () => boolean, deadline: AbortSignal): Promise<void> {
     await until(() => {
       for (const session of this.#sessions) session.close();
-      // Wait for a quiet period first. A client may be sending on an idle connection, and would lose that request.
+      // Wait for a quiet period first, because a client may just be sending a request on a connection that looks idle.
       const usedAt = Math.max(this.#requestAt, this.#connectionAt, this.#drainAt ?? -Infinity);
       if (this.#running.size + this.#sessions.size === 0 && isLongAgo(usedAt)) this.#closeIdle();
       return isClosed();
@@ -109,7 +109,7 @@ export class Traffic {
   }
 
   #closeIdle(): void {
-    // Both steps are needed: only Node knows the connections from before `serve`, but it skips those never used.
+    // Node.js knows connections opened before `serve`, but skips those that never had a request. So do both steps.
     (this.#server as { closeIdleConnections?(): void }).closeIdleConnections?.();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -135,7 +135,7 @@ export class Traffic {
   #beginResponse(request: IncomingMessage, response: ServerResponse): void {
     if (this.#drainAt !== undefined) response.shouldKeepAlive = false;
     this.#begin(response, request.headers);
-    // A queued pipelined response emits no `close` when its connection breaks, so listen on the socket.
+    // A pipelined response that is still queued emits no `close` if its connection breaks. So listen on the socket.
     if (response.socket === null)
       request.socket.once('close', () => this.#running.delete(response));
   }
@@ -157,7 +157,7 @@ function isLongAgo(at: number): boolean {
 
 async function until(isMet: () => boolean, deadline: AbortSignal): Promise<void> {
   for (;;) {
-    // After a busy turn of the event loop, requests may be waiting in the sockets.
+    // Let I/O run first, because after a busy turn of the event loop unread requests may be waiting in the sockets.
     await nextTurn();
     if (deadline.aborted || isMet()) return;
     await pause(lookEveryMs);

@@ -1,4 +1,4 @@
-/** The name under which the members of a cluster are found by mDNS. It is the same as for Serf's agents. */
+/** Builds the mDNS service name under which a cluster's members are found. Serf's agents use the same name. */
 
 import { Buffer } from 'node:buffer';
 

@@ -1,7 +1,4 @@
-/**
- * The mDNS sockets for one address family: one listens to the multicast group, the other sends
- * questions.
- */
+/** The two mDNS sockets of one address family. One listens to the multicast group, and the other sends questions. */
 
 import type { Buffer } from 'node:buffer';
 import { createSocket } from 'node:dgram';
@@ -15,25 +12,22 @@ export type Family = 'IPv4' | 'IPv6';
 
 const groups: Readonly<Record<Family, string>> = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' };
 
-/** The hop limit of mDNS packets. If it is still 255 on arrival, the receiver knows that no router forwarded them. */
+/** The hop limit of mDNS packets. A packet that arrives with the value 255 cannot have passed through a router. */
 const hops = 255;
 
 export interface MdnsSocketOptions {
   readonly family: Family;
   /** The name of the network interface. If `undefined`, the system chooses one. */
   readonly interface: string | undefined;
-  /** Called for each message. `fromFull` means that it came from port 5353, so the answer must go by multicast. */
+  /** Called for each message. `fromFull` is true if the sender used port 5353, and so expects a multicast answer. */
   readonly heard: (message: Buffer, from: RemoteInfo, fromFull: boolean) => void;
 }
 
 export class MdnsSocket {
   readonly #options: MdnsSocketOptions;
-  /** Receives the messages to the group, at the mDNS port. */
+  /** Receives the messages that are sent to the multicast group on the mDNS port. */
   readonly #listener: Socket;
-  /**
-   * Sends questions from a port of its own, because Serf's agents reply to the port that a question
-   * came from.
-   */
+  /** Sends questions from a separate port, because Serf's agents reply to the port that a question came from. */
   readonly #asker: Socket;
 
   constructor(options: MdnsSocketOptions) {
@@ -44,7 +38,7 @@ export class MdnsSocket {
     this.#listener = createSocket({ ...kind, reuseAddr: true });
     this.#asker = createSocket(kind);
     for (const socket of [this.#listener, this.#asker]) {
-      // Errors are ignored, because mDNS questions are repeated anyway.
+      // Ignore socket errors, because mDNS questions are repeated anyway.
       socket.on('error', () => undefined).unref();
       socket.on('message', (message, from) => {
         options.heard(message, from, from.port === mdnsPort);
@@ -85,8 +79,8 @@ export class MdnsSocket {
 }
 
 /**
- * The address to bind. Binding to the multicast address keeps out unicast packets, which may come from other networks.
- * Windows does not support this, and IPv6 supports it only with a named interface.
+ * Returns the address to bind. The multicast address is best, because it blocks unicast packets from other networks.
+ * However, Windows cannot bind to it, and IPv6 can only if the interface is named.
  */
 function listenAt(family: Family, name: string | undefined): string | undefined {
   if (process.platform === 'win32' || (family === 'IPv6' && name === undefined)) return undefined;
@@ -106,7 +100,7 @@ async function bind(
   await once(socket, 'listening');
 }
 
-/** The interface in the form that sockets expect: one of its addresses for IPv4, its name for IPv6. */
+/** Identifies the interface in the form that sockets expect: by address for IPv4, and by name for IPv6. */
 function interfaceOf(name: string, family: Family): string {
   const own = networkInterfaces()[name]?.find((one) => one.family === family);
   if (own === undefined) throw new Error(`the interface ${name} has no ${family} address`);
