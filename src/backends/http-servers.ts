@@ -89,7 +89,7 @@ export class HttpServers {
     refused: (answer: ServerAnswer) => Error,
   ): AsyncGenerator<string> {
     const response = await this.#orNext(signal, async (url) => {
-      const begun = { ...request, waitMs: 1 }; // It keeps its connection for itself.
+      const begun = { ...request, waitMs: 1 }; // With `waitMs`, the stream gets its own connection.
       return this.#exchange(url, begun, signal, async (begins) => begins);
     });
     const end = (): void => void response.destroy(signal.reason as Error);

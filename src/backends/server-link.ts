@@ -161,7 +161,7 @@ export class ServerLink {
       const paceMs = this.#paceMs;
       const renewed = own.renew(signal).then(() => {
         view.heard(paceMs);
-        void own.flush(); // It logs what fails.
+        void own.flush(); // Never rejects: `flush` logs its failures.
       });
       await Promise.all([renewed, pause(paceMs, signal)]);
     }

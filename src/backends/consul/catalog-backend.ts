@@ -20,7 +20,7 @@ import type { ConsulRegistration } from './consul-layout.ts';
 export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
-  /** Services with an earlier epoch are from a process that has ended. 0 if other processes share the member. */
+  /** A service whose registry opened before this time is from an ended process. 0 if processes share the member. */
   readonly ownedSince: number;
   /** Whether the member is still in the gossip pool. A write after it has left would add it to the catalog again. */
   isAlive(this: void): boolean;
@@ -95,7 +95,7 @@ export class CatalogBackend implements Backend {
       services: Object.values(objectOf(objectOf(node)['Services'])),
       checks,
     } as Found;
-    // A snapshot can bring back the services of earlier processes, and no TTL would ever remove them.
+    // Remove the services of earlier processes too: restoring a snapshot can bring them back, and they have no TTL.
     const sweep = straysOf(found, wanted, this.#owner.ownedSince).map((ServiceID) =>
       this.#write('deregister', { ServiceID }, signal),
     );

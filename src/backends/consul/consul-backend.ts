@@ -133,7 +133,7 @@ export class ConsulBackend implements Backend {
     };
     const services = await read('services', 'ID');
     const found = { services, checks: await read('checks', 'ServiceID') } as Found;
-    // The services of earlier processes expire by their TTL.
+    // Pass 0 to ignore the services of earlier processes, because those expire by their TTL.
     const sweep = straysOf(found, wanted, 0).map((id) => this.#deregister(id, signal));
     this.#sweep = Promise.allSettled(sweep);
     await Promise.all(sweep);

@@ -144,7 +144,7 @@ export class EtcdClient {
   }
 
   async #authenticate(signal: AbortSignal): Promise<string> {
-    const { user: name, password } = this.#login as Login; // Only called with one.
+    const { user: name, password } = this.#login as Login; // Only called if a login is set.
     const method = 'auth/authenticate';
     const request = requestOf(method, JSON.stringify({ name, password }), {}, undefined);
     const answer = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);

@@ -89,7 +89,7 @@ export class AgentOffers implements CopyTarget {
   }
 
   async #update(id: string, change: ServiceChange): Promise<void> {
-    const input = { ...this.#inputs.get(id), ...change } as ServiceInput; // Registered before.
+    const input = { ...this.#inputs.get(id), ...change } as ServiceInput; // `#inputs` has the full input.
     await this.#change(id, input);
     this.#inputs.set(id, input);
   }

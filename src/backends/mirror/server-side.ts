@@ -33,7 +33,7 @@ export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
 ): Promise<Side> {
-  const registry = (await connect({})) as ServiceRegistry; // All registries of this package are.
+  const registry = (await connect({})) as ServiceRegistry; // Every Folkmoot registry has this class.
   const read = (): Snapshot => ({
     instances: (services ?? [...registry.services.keys()]).flatMap((name) => registry.listed(name)),
     outdated: registry.freeze.isFrozen ? registry.freeze.text : '',

@@ -146,7 +146,7 @@ export class ZkConnection {
   }
 
   get session(): ZkSession {
-    return this.#session as ZkSession; // Others get a connection only when it has one.
+    return this.#session as ZkSession; // `open` returns only connections that have a session.
   }
 
   get isOpen(): boolean {
@@ -245,10 +245,10 @@ export class ZkConnection {
       return welcome(reader);
     }
     const xid = reader.int();
-    reader.long(); // The server's last change.
+    reader.long(); // Skip the id of the server's last transaction.
     const code = reader.int();
     if (xid === eventXid) {
-      reader.int(); // What has happened to the node: it is read again in any case.
+      reader.int(); // Skip the event type, because the node is read again in any case.
       reader.int();
       return this.changed(reader.text());
     }

@@ -45,7 +45,7 @@ export class Pump {
     this.#isPumping = true;
     holdGlobals();
     try {
-      this.#hasRun = true; // The test may have called code before.
+      this.#hasRun = true; // The test may have just called a server's code directly.
       while (this.#waiters.size > 0) {
         await this.#codeDone();
         this.#wake();
