@@ -25,6 +25,7 @@ const runtimes = [
 /** The trials that fail for a reason which docs/PACKAGING.md gives. */
 const knownFailures = {
   'node-20': ['`fetch`, undici 8', 'simulator, fast-check 5'],
+  'node-windows': ['`fetch`, undici 7'],
   deno: ['`fetch`, undici 7', '`fetch`, undici 8', 'simulator, fast-check 5'],
   bun: [
     "the README's second program",
