@@ -1,13 +1,10 @@
-/**
- * Formats the address of an instance. Clients key their state by address, regardless of which instance is registered
- * there.
- */
+/** Formats the address of an instance. Clients keep their state per address, and not per registered instance. */
 
 import type { ServiceInstance } from '../registry/api.ts';
 
 type Located = Pick<ServiceInstance, 'address' | 'port'>;
 
-/** A cache, because a newly built string must be hashed again for each lookup in a map. Instances are immutable. */
+/** Caches each address, because a map must hash every newly built string. Instances are immutable, so this is safe. */
 const addresses = new WeakMap<Located, string>();
 
 /** Returns `host:port`, with an IPv6 address in brackets. */

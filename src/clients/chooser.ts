@@ -15,12 +15,12 @@ import type { ServiceHost, ServiceName } from './service-host.ts';
 import { ranks, Standing } from './standing.ts';
 import type { StandingContext } from './standing.ts';
 
-/** Maximum number of requests of one client that wait for an instance. Further requests fail. */
+/** Maximum number of requests that may wait for an instance, per client. Further requests fail. */
 const waitingMax = 1_024;
 
 /**
  * How an attempt ended without a response. `refused`: there was no connection, so nothing was sent. `broken`: the
- * attempt was lost or given up, and the instance may be tried again.
+ * connection broke or the client abandoned the attempt. After `broken`, the instance may be tried again.
  */
 export type Failure = 'refused' | 'broken';
 
@@ -41,11 +41,12 @@ export interface SharedState extends StandingContext {
 export class Chooser {
   readonly target: ServiceHost;
   readonly standing: Standing;
-  /** `undefined` if retries have no budget. */
+  /** `undefined` if the option `retryBudget` is off. */
   readonly budget: RetryBudget | undefined;
   readonly #shared: SharedState;
   /**
-   * One query for each way to split the name into a tag and a service. Empty if the registry cannot prepare queries.
+   * The host name can be split into a tag and a service in several ways. This holds one prepared query for each split.
+   * It is empty if the registry has no `prepare` method.
    */
   readonly #queries: readonly PreparedQuery[];
 
@@ -55,7 +56,7 @@ export class Chooser {
     this.#shared = shared;
     this.standing = new Standing(target, shared);
     this.budget = options.retryBudget && new RetryBudget(options.retryBudget, now);
-    // For an invalid name, `resolve` throws later, where the error reaches the request.
+    // An invalid name gets no query. `resolve` then throws during a request, so the caller sees the error.
     const readings = isServiceName(target.service) ? readingsOf(target) : [];
     this.#queries = readings.flatMap(
       (name) => registry.prepare?.(name.service, this.#resolveOptions(name)) ?? [],
@@ -69,7 +70,7 @@ export class Chooser {
     this.standing.observe(query.instances);
     const picked = query.pick();
     if (picked === undefined) return undefined;
-    // Usually the strategy's first choice is fine, and the other instances need not be put in order.
+    // The strategy's first choice is usually acceptable, which saves sorting the other instances.
     const rank = this.#rank(picked);
     if (rank === ranks.fine) return picked;
     const others = this.#resolve(key).filter((instance) => instance !== picked);
@@ -77,9 +78,9 @@ export class Chooser {
   }
 
   /**
-   * The instance for a retry, which counts against the budget. Instances that were not tried yet come first. Next
-   * comes an instance whose connection broke, because an idle connection may break although its server is healthy.
-   * An instance that refused a connection is not tried again.
+   * Chooses the instance for a retry. The retry counts against the retry budget. Untried instances come first. Next
+   * come instances whose connection broke, because an idle connection can break even if the server is healthy. An
+   * instance that refused a connection is not tried again.
    */
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
@@ -102,7 +103,7 @@ export class Chooser {
     return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate)));
   }
 
-  /** Chooses an instance to replace the `silent` one. Returns `undefined` if the attempt should stay where it is. */
+  /** Chooses an instance to replace one that does not answer pings. `undefined` means: do not move the attempt. */
   instead(
     silent: ServiceInstance,
     failures: readonly FailedAttempt[],
@@ -113,10 +114,10 @@ export class Chooser {
   }
 
   /**
-   * Waits until the registry is ready, and then at most `waitMs` for an instance.
+   * Waits until the registry is ready, and then waits at most `waitMs` for an instance.
    *
-   * @throws FolkmootError `ERR_NO_INSTANCE` if no instance appears, `ERR_OVERLOAD` if too many requests wait; the
-   *   signal's reason.
+   * @throws FolkmootError `ERR_NO_INSTANCE` if no instance appears, or `ERR_OVERLOAD` if too many requests are waiting.
+   * If the signal is aborted, its reason is thrown.
    */
   async wait(signal: AbortSignal): Promise<void> {
     const shared = this.#shared;
@@ -203,7 +204,7 @@ export class Chooser {
     return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
   }
 
-  /** The first instance of the lowest rank, or `best` if no instance has a lower rank than `bestRank`. */
+  /** Returns the first instance with the lowest rank. Returns `best` if no rank is lower than `bestRank`. */
   #best(
     instances: readonly ServiceInstance[],
     best?: ServiceInstance,

@@ -36,14 +36,14 @@ export interface ClientOptions extends Pick<
    */
   readonly ejectMs?: number;
   /**
-   * How long a request waits for an instance if the service has none, in milliseconds. Default 0. If the registry is
-   * not ready yet, the request first waits up to `connectTimeoutMs` for the registry.
+   * How long a request waits if the service has no instance, in milliseconds. Default 0. If the registry is not ready
+   * yet, the request first waits up to `connectTimeoutMs` for the registry.
    */
   readonly waitMs?: number;
   /** The timeout for connecting to an instance, in milliseconds. Default 3,000. */
   readonly connectTimeoutMs?: number;
   /**
-   * A request is aborted if its instance's node has failed and no data was exchanged for this many milliseconds.
+   * Once an instance's node has failed, a request to it is aborted after this many milliseconds without any data.
    * Default 1,000.
    */
   readonly silenceMs?: number;
@@ -56,7 +56,7 @@ export interface ClientOptions extends Pick<
   readonly slowStart?: boolean | SlowStartOptions;
   /**
    * Keeps requests in this zone while enough of its instances are healthy. Otherwise other zones get a share. In
-   * contrast, the strategy `zone-first` leaves the zone only when no instance is left there.
+   * contrast, the strategy `zone-first` uses other zones only when this zone has no instance at all.
    */
   readonly preferZone?: string | ZonePreferenceOptions;
   /**
@@ -81,7 +81,7 @@ export interface ResolvedClientOptions extends StandingOptions {
   readonly waitMs: number;
   readonly connectTimeoutMs: number;
   readonly retryBudget: ResolvedRetryBudget | undefined;
-  /** Which instances are used. */
+  /** The options that select which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
   /** The order of the instances, for requests without a rendezvous key. */
   readonly order: Pick<ResolveOptions, 'near' | 'strategy'>;
@@ -129,7 +129,7 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
     },
     order: {
       ...(near !== undefined && { near }),
-      // `rendezvous` needs a key; requests without one use the default order.
+      // The strategy `rendezvous` needs a key, so requests without a key use the default order.
       ...(strategy !== undefined && strategy !== 'rendezvous' && { strategy }),
     },
   };
@@ -147,7 +147,7 @@ export function resolveStandingOptions(options: ClientOptions): StandingOptions 
 }
 
 /**
- * Returns `registry` if it has the method that is needed.
+ * Checks that `registry` has the given method, and returns `registry`.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */

@@ -1,6 +1,6 @@
 /**
  * Passes deadlines from one service to the next, so that no service keeps working for a caller that has given up. A
- * request carries the remaining time and not a timestamp, because the clocks of machines differ.
+ * request carries the remaining time instead of a timestamp, because the clocks of machines differ.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -17,7 +17,7 @@ export type ServedRequest =
   | { readonly headers: Headers | Readonly<Record<string, string | readonly string[] | undefined>> }
   | { getDeadline(): Date | number };
 
-/** Costs nothing until the first deadline is set. */
+/** This storage has no runtime cost until the first deadline is set. */
 const storage = new AsyncLocalStorage<Deadline | undefined>();
 
 export class Deadline {
@@ -34,7 +34,7 @@ export class Deadline {
     return Math.max(0, Math.ceil(this.#at - performance.now()));
   }
 
-  /** The value of {@link deadlineHeader}. It is never 0, which means no deadline to Envoy. */
+  /** The value of {@link deadlineHeader}. It is never 0, because Envoy reads 0 as "no deadline". */
   get headerValue(): string {
     return String(Math.max(1, this.leftMs));
   }

@@ -26,8 +26,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * A new connection is not checked until the service changes, because `minHealthy` may have chosen an unhealthy
-   * instance on purpose.
+   * Tracks a connection. Its instance is first checked at the next change of the service, because the option
+   * `minHealthy` may have selected an unhealthy instance on purpose.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

@@ -1,14 +1,14 @@
-/** Remembers the addresses to which a connection has failed recently, so that they are tried last for some time. */
+/** Remembers the addresses where a connection recently failed. For some time, clients try these addresses last. */
 
 import type { ServiceInstance } from '../registry/api.ts';
 import { addressOf } from './address-of.ts';
 import { BoundedMap } from './bounded-map.ts';
 
-/** Maximum number of addresses that are remembered. Beyond it, the oldest address is forgotten. */
+/** Maximum number of remembered addresses. When the map is full, the oldest address is forgotten. */
 const ejectionsMax = 4_096;
 
 export class Ejections {
-  /** The time at which each ejection ends, by address. */
+  /** For each address, the time until which it is tried last. */
   readonly #until = new BoundedMap<string, number>(ejectionsMax);
   readonly #ejectMs: number;
   readonly #now: () => number;
@@ -26,7 +26,7 @@ export class Ejections {
     if (this.#ejectMs > 0) this.#until.set(addressOf(instance), this.#now() + this.#ejectMs);
   }
 
-  /** Called when an instance answers. */
+  /** Forgets an earlier failure. Called when the instance answers. */
   delete(instance: ServiceInstance): void {
     if (this.#until.size > 0) this.#until.delete(addressOf(instance));
   }

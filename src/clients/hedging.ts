@@ -1,4 +1,4 @@
-/** Hedging: a slow read is also sent to another instance. The option names come from gRPC's proposal A6. */
+/** Hedging: a slow read request is also sent to another instance. Option names follow gRPC's proposal A6. */
 
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
@@ -34,14 +34,12 @@ export function resolveHedging(given: HedgingOptions): ResolvedHedging {
   return { hedgingDelayMs: Math.min(delayMs, timerMsMax), maxAttempts };
 }
 
-/** Whether a method only reads (RFC 9110, 9.2.1), so that several instances may carry it out at once. */
+/** Whether an HTTP method is read-only (RFC 9110, 9.2.1), so that several instances may process the same request. */
 export function isRead(method: string): boolean {
   return method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
 }
 
-/**
- * Calls `hedge` after each delay, until `maxAttempts` is reached. Returns the function that stops it.
- */
+/** Calls `hedge` after each delay, until `maxAttempts` is reached. Returns a function that cancels the timer. */
 export function scheduleHedges(options: ResolvedHedging, hedge: () => void): () => void {
   let attempts = 1;
   const timer = setInterval(() => {

@@ -7,21 +7,21 @@ import type { Listed } from './roster.ts';
 export abstract class InFlight implements Listed {
   readonly instance: ServiceInstance;
   position = -1;
-  /** The value of {@link received} at the last check of the ping watch. */
+  /** The value of {@link received} when `PingWatch` last checked this request. */
   lastReceived = 0;
-  /** The number of whole ticks of the ping watch in which nothing was received. */
+  /** The number of whole `PingWatch` timer ticks since data was last received. */
   quietTicks = -1;
   /** This request may cause another ping when {@link quietTicks} reaches this value. */
   pingAfterTicks = 0;
   /**
-   * Set while the node counts as failed. `progress` is `received` plus `sent`, and `since` is the time of its last
-   * change.
+   * Set while the instance's node counts as failed. `progress` is `received` plus `sent`. `since` is the time at which
+   * `progress` last changed.
    */
   silence: { readonly progress: number; readonly since: number } | undefined;
 
   /** Starts at 0, and grows whenever data arrives from the instance. */
   abstract readonly received: number;
-  /** Grows whenever the connection accepts data of the request. Only read after the node has failed. */
+  /** Grows whenever the connection accepts request data. It is read only after the instance's node has failed. */
   abstract readonly sent: number;
 
   constructor(instance: ServiceInstance) {
@@ -29,8 +29,8 @@ export abstract class InFlight implements Listed {
   }
 
   /**
-   * Called repeatedly while the node does not answer pings. The node may only be paused, so the request must
-   * either go on or move to another instance.
+   * Called repeatedly while the instance's node does not answer pings. The node may only be paused, so the request must
+   * not fail: it either keeps waiting or moves to another instance.
    */
   abstract unreachable(): void;
 

@@ -2,7 +2,7 @@
 
 /** The number of buckets for each doubling of the latency. With 8, the median is accurate to 5 per cent. */
 const bucketsPerDoubling = 8;
-/** The last bucket is for everything above about a minute. */
+/** Maximum number of buckets. The last bucket holds all latencies above about a minute. */
 const bucketsMax = 16 * bucketsPerDoubling;
 
 export class Latencies {

@@ -5,9 +5,9 @@ import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
 
 /**
- * Returns the settings, or `undefined` if the feature is off. `true` stands for no settings.
+ * Returns the settings, or `undefined` if the feature is off. `true` is treated as an empty settings object.
  *
- * @throws FolkmootError `ERR_OPTION` for any other value, and for a setting that is not `known`.
+ * @throws FolkmootError `ERR_OPTION` for any other value, and for a setting that is not listed in `known`.
  */
 export function parseGroup<Settings extends object>(
   option: string,

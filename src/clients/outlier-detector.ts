@@ -1,7 +1,7 @@
 /**
- * Finds the instances of a service that fail or are slow while the others are not, and ejects them for some
- * time, as Envoy and gRPC (proposal A50) do. There are no timers: the instances are compared when the next
- * request comes after an interval.
+ * Finds outliers: instances that fail or are slow compared with the others. An outlier is ejected (avoided) for some
+ * time, as in Envoy and gRPC (proposal A50). No timer is used. Instead, the first request after each interval triggers
+ * the comparison.
  */
 
 import type { ServiceInstance } from '../registry/api.ts';
@@ -17,7 +17,7 @@ import type { Listed } from './roster.ts';
  */
 export type TrialResult = 'success' | 'failure' | 'unknown';
 
-/** A request that was sent to an instance. */
+/** Measures one request to an instance, for outlier detection. */
 export interface Trial {
   /** Records the latency when the response begins. The request may still fail afterwards. */
   answered(): void;
@@ -39,7 +39,7 @@ class Host {
   readonly latencies = new Latencies();
   failuresInARow = 0;
   ejectedUntil = 0;
-  /** The number of ejections. It decreases by one for each interval without an ejection. */
+  /** How often the instance was ejected. The count decreases by one for each interval without an ejection. */
   ejections = 0;
 
   get volume(): number {
@@ -54,7 +54,7 @@ export class OutlierDetector {
   readonly #hosts = new Map<string, Host>();
   readonly #running = new Roster<Running>();
   #compareAt: number;
-  /** Whether any instance may still be ejected. If not, a choice needs no lookup. */
+  /** False if no instance is ejected, which lets `isEjected` skip its map lookup. */
   #hasEjections = false;
   /** The number of instances, ejected ones included. */
   #instances = 0;
@@ -65,7 +65,7 @@ export class OutlierDetector {
     this.#compareAt = now() + options.intervalMs;
   }
 
-  /** Called before each choice, with all candidates. Compares the instances if an interval has ended. */
+  /** Called with all candidates before an instance is chosen. Compares them if an interval has ended. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances.length;
     const late = this.#now() - this.#compareAt;
@@ -82,14 +82,14 @@ export class OutlierDetector {
       host.failures = 0;
       host.latencies.clear();
       const quiet = Math.floor((this.#now() - host.ejectedUntil) / this.#options.intervalMs);
-      // Each full interval since the end of the last ejection takes one ejection off the count.
+      // Decrease the ejection count by one for each full interval since the last ejection ended.
       if (quiet > 0) host.ejections = Math.max(0, host.ejections - Math.min(quiet, intervals));
     }
   }
 
   /** The maximum number of instances that are ejected at one time. */
   get #ejectedMax(): number {
-    // A single instance is never ejected. If there are several, at least one may be ejected.
+    // The only instance of a service is never ejected. With two or more instances, the limit is at least 1.
     if (this.#instances < 2) return 0;
     return Math.max(1, Math.floor((this.#instances * this.#options.maxEjectionPercent) / 100));
   }
@@ -112,7 +112,7 @@ export class OutlierDetector {
       },
       end: (verdict) => {
         if (!this.#running.delete(running)) return;
-        // An error that comes quickly does not make an instance fast.
+        // Do not record the latency of a failure, because quick errors would make the instance look fast.
         if (verdict !== 'failure') this.#time(running);
         this.#note(host, verdict);
       },
@@ -126,7 +126,7 @@ export class OutlierDetector {
   }
 
   #note(host: Host, verdict: TrialResult): void {
-    // Requests that were sent before an ejection must not count against the instance when it returns.
+    // Ignore results that arrive during an ejection, so that they do not count against the instance afterwards.
     if (verdict === 'unknown' || this.#isOut(host)) return;
     if (verdict === 'success') {
       host.successes += 1;
@@ -175,7 +175,7 @@ export class OutlierDetector {
     const measured = [...this.#hosts.values()]
       .filter(({ latencies }) => latencies.count >= options.requestVolume)
       .map((host) => ({ host, median: host.latencies.median }))
-      // The slowest instance comes first, because the number of ejections is limited.
+      // Sort the slowest instance first, because only a limited number of instances can be ejected.
       .toSorted((a, b) => b.median - a.median);
     if (measured.length < options.minimumHosts) return;
     const typical = measured[Math.floor(measured.length / 2)]?.median ?? 0;

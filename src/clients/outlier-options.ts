@@ -16,13 +16,13 @@ export interface FailurePercentageEjection {
 
 /** Ejects an instance whose median time to the first byte is too high. Neither Envoy nor gRPC has this rule. */
 export interface LatencyEjection {
-  /** An outlier's latency is at least this many times the latency of the typical instance. Default 3. */
+  /** An outlier's latency is at least this many times the latency of the median instance. Default 3. */
   readonly factor?: number;
-  /** An outlier's latency is also at least this many milliseconds above that of the typical instance. Default 100. */
+  /** An outlier's latency is also at least this many milliseconds above that of the median instance. Default 100. */
   readonly minimumMs?: number;
   /** The rule applies only if at least this many instances have reached `requestVolume`. Default 5. */
   readonly minimumHosts?: number;
-  /** An instance needs at least this many requests in the interval. Default 50. */
+  /** The rule applies only to an instance with at least this many requests in the interval. Default 50. */
   readonly requestVolume?: number;
 }
 
@@ -68,7 +68,7 @@ const consecutiveDefault = 5;
 const percentages: ReadonlySet<string> = new Set(['maxEjectionPercent', 'threshold']);
 
 /**
- * Checks the option `outlierDetection`, and fills in the defaults; `undefined` if it is off.
+ * Validates the option `outlierDetection`, and fills in defaults. Returns `undefined` if the option is off.
  *
  * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
  */

@@ -1,7 +1,7 @@
 /**
- * Finds machines that have vanished, long before gossip declares them failed. When a request is silent for much
- * longer than usual, the local node pings the instance's node. The gossip thread answers pings even while a handler
- * is slow, so a missing ack points to the machine or the network.
+ * Detects vanished machines long before gossip declares them failed. When a request receives no data for much longer
+ * than usual, the local node pings the instance's node. The gossip thread answers pings even while a request handler is
+ * slow. So a missing ack means that the machine or the network has failed.
  *
  * Time is counted in ticks of one timer. A blocked event loop therefore counts as a single tick.
  */
@@ -10,28 +10,28 @@ import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 
-/** The number of ticks in the registry's `quietMs`, the shortest silence that causes a ping. */
+/** The number of timer ticks per `quietMs`, which is the shortest silence that causes a ping. */
 const ticksPerQuiet = 2;
 
-/** However slow the last response was, a request causes its first ping after at most this many ticks. */
+/** Maximum number of ticks that a silent request waits before the first ping, even if the node is usually slow. */
 const usualTicksMax = 32;
 
-/** Maximum number of nodes whose usual latency is remembered. Beyond it, the oldest node is forgotten. */
+/** Maximum number of nodes whose usual latency is stored. When the map is full, the oldest node is forgotten. */
 const peersMax = 4_096;
 
 interface Peer {
   /** The tick at which the node last sent response data or an ack. */
   heardAt: number;
-  /** The number of silent ticks that count as normal: twice the wait for the node's last response data. */
+  /** How many ticks without data count as normal. It is twice the time that the node's last response data took. */
   usualTicks: number;
-  /** The tick at which the pings in progress began. */
+  /** The tick at which the current series of pings began, or `undefined` if the node is not being pinged. */
   pingedAt: number | undefined;
 }
 
 export class PingWatch {
   readonly #reachability: Reachability;
   readonly #requests: Iterable<InFlight>;
-  /** The peers by node name. A node is added when a tick finds a silent request to it. */
+  /** The state of each node, by name. A node is added when a request to it receives no data during a tick. */
   readonly #peers = new BoundedMap<string, Peer>(peersMax);
   /** The names of the nodes whose ack is overdue. */
   readonly avoided = new Set<string>();
@@ -46,7 +46,7 @@ export class PingWatch {
     return this.#reachability.quietMs / ticksPerQuiet;
   }
 
-  /** Takes note of any data that a request has received since the last call. Returns whether there was any. */
+  /** Returns whether the request has received data since the last call. If so, records that its node is alive. */
   listen(request: InFlight): boolean {
     const { received, instance } = request;
     if (received === request.lastReceived) return false;
@@ -79,12 +79,12 @@ export class PingWatch {
     if (!this.#peers.has(node)) this.#peers.set(node, peer);
     request.quietTicks += 1;
     if (this.#tick - peer.heardAt < ticksPerQuiet) return;
-    // If the ack is a whole tick late, new requests already go elsewhere. That is harmless even if the node is alive.
+    // If the ack is a whole tick late, send new requests to other nodes. This is harmless if the node is alive.
     const { pingedAt = this.#tick } = peer;
     if (pingedAt < this.#tick && peer.heardAt < pingedAt) this.avoided.add(node);
     if (request.quietTicks < Math.max(ticksPerQuiet, peer.usualTicks, request.pingAfterTicks))
       return;
-    // The intervals double, so that a long poll or an idle stream causes only a few pings.
+    // Double the time until the next ping, so that a long poll or an idle stream causes only a few pings.
     request.pingAfterTicks = 2 * request.quietTicks;
     // `isSilent` never rejects.
     if (peer.pingedAt === undefined) void this.#ping(node, peer);

@@ -2,7 +2,7 @@
 
 import type { ServiceReader } from './client-options.ts';
 
-/** Resolves when the registry is ready or has ended, after `msMax`, or when the signal is aborted. */
+/** Resolves when the registry is ready or has stopped, when `msMax` has passed, or when the signal is aborted. */
 export async function readyOrLate(
   registry: ServiceReader,
   msMax: number,
@@ -11,7 +11,7 @@ export async function readyOrLate(
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), msMax);
   const signals = signal === undefined ? [late.signal] : [late.signal, signal];
-  // Errors are ignored: the caller goes on with the instances that are known, and reports an error if there are none.
+  // Ignore errors. The caller continues with the known instances, and reports its own error if it finds none.
   await registry.ready?.({ signal: AbortSignal.any(signals) }).catch(() => undefined);
   clearTimeout(timer);
 }

@@ -3,7 +3,7 @@
 import type { OperationInfo, Outcome } from '../system/operations.ts';
 import type { ServiceHost } from './service-host.ts';
 
-/** A response with this status code or a higher one marks the operation as failed. */
+/** Minimum HTTP status code that marks the traced operation as failed. */
 const errorStatusMin = 400;
 
 export function requestInfo(method: string, { host, service }: ServiceHost): OperationInfo {

@@ -1,7 +1,7 @@
 /**
- * Limits retries to a percentage of the requests, so that clients do not add load to a service that is already
- * overloaded. The budget counts the requests of the last ten seconds. Envoy's budget counts only requests in flight,
- * and so does not limit retries that fail quickly.
+ * Limits retries to a percentage of the requests, so that clients do not add load to an overloaded service. The budget
+ * counts the requests of the last ten seconds. This differs from Envoy, whose budget counts only requests in flight and
+ * therefore does not limit retries that fail quickly.
  */
 
 import { parseInteger } from '../model/parse-option.ts';
@@ -19,7 +19,7 @@ export interface RetryBudgetOptions {
 export type ResolvedRetryBudget = Required<RetryBudgetOptions>;
 
 /**
- * Checks the option `retryBudget`, and fills in the defaults; `undefined` if it is off.
+ * Validates the option `retryBudget`, and fills in defaults. Returns `undefined` if the option is off.
  *
  * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
  */
@@ -35,7 +35,7 @@ export function resolveRetryBudget(
   };
 }
 
-/** Counts events of the last ten seconds. */
+/** Counts the events that happened in the last ten seconds. */
 class Recent {
   readonly #counts = new Uint32Array(windowSeconds);
   #second = 0;
@@ -59,7 +59,7 @@ class Recent {
   }
 }
 
-/** The budget of one client for one host name. */
+/** The retry budget that one client has for one host name. */
 export class RetryBudget {
   readonly #options: ResolvedRetryBudget;
   readonly #now: () => number;

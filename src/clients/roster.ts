@@ -1,10 +1,11 @@
 /**
- * An unordered set for objects that live as long as one request. A `Set` would rebuild its table every few requests,
- * and its discarded tables keep finished requests alive until the next full garbage collection.
+ * An unordered set for objects that live only as long as one request. A built-in `Set` is avoided because it rebuilds
+ * its hash table every few requests. The old tables would keep finished requests in memory until the next full garbage
+ * collection.
  */
 
 export interface Listed {
-  /** The position in the roster, or -1. Only the roster changes it. */
+  /** The index of this entry in the `Roster`, or -1 if it is not in one. Only the `Roster` changes this field. */
   position: number;
 }
 
@@ -19,7 +20,7 @@ export class Roster<Entry extends Listed> {
     if (entry.position === -1) entry.position = this.#entries.push(entry) - 1;
   }
 
-  /** Returns whether the entry was listed. */
+  /** Removes the entry. Returns whether it was in the set. */
   delete(entry: Entry): boolean {
     if (entry.position === -1) return false;
     const last = this.#entries.pop() as Entry;

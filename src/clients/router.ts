@@ -1,6 +1,6 @@
 /**
- * Finds the chooser for a host name. Each HTTP client has one router, which also holds the state that its choosers
- * share.
+ * Maps each host name to its `Chooser`, which picks the instances. Each HTTP client has one router. The router also
+ * holds the state that all its choosers share.
  */
 
 import type { Random } from '../model/random.ts';
@@ -13,7 +13,7 @@ import { Ejections } from './ejections.ts';
 import { parseServiceHost } from './service-host.ts';
 import { SilenceWatch } from './silence-watch.ts';
 
-/** Maximum number of host names that have a chooser. Beyond it, the oldest chooser is forgotten. */
+/** Maximum number of cached choosers, one per host name. When the cache is full, the oldest is dropped. */
 const choosersMax = 1_024;
 
 export class Router {

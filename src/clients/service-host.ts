@@ -13,7 +13,7 @@ export interface ServiceName {
   readonly tag: string | undefined;
 }
 
-/** A parsed host name. `service` is only its last label; {@link meaningOf} also considers service names with dots. */
+/** A parsed host name. `service` is just the last label before the suffix. For dotted names see {@link meaningOf}. */
 export interface ServiceHost extends ServiceName {
   /** The host name in lower case, without a port. */
   readonly host: string;
@@ -32,7 +32,7 @@ export function parseServiceHost(host: string, suffix: string): ServiceHost | un
   return { host: name, service, tag: dot === -1 ? undefined : labels.slice(0, dot) };
 }
 
-/** All ways to divide a name into a tag and a service, which may both have dots. The longest service is first. */
+/** Lists all ways to split a name into a tag and a service, since both may contain dots. Longest service first. */
 export function readingsOf(name: ServiceName): readonly ServiceName[] {
   const labels = name.tag?.split('.') ?? [];
   const dotted = labels.map((_, at) => ({
@@ -42,10 +42,7 @@ export function readingsOf(name: ServiceName): readonly ServiceName[] {
   return [...dotted.filter(({ service }) => isServiceName(service)), name];
 }
 
-/**
- * Splits a name so that the service is the longest registered one. If none is registered, the last label is the
- * service.
- */
+/** Splits a name into a tag and the longest registered service. If none is registered, uses the last label. */
 export function meaningOf(name: ServiceName, registry: Pick<Registry, 'resolve'>): ServiceName {
   if (name.tag === undefined) return name;
   const isMeant = (reading: ServiceName): boolean =>

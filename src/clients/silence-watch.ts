@@ -8,21 +8,22 @@ import type { InFlight } from './in-flight.ts';
 import { PingWatch } from './ping-watch.ts';
 import { Roster } from './roster.ts';
 
-/** Longest interval between two checks for requests to failed nodes. */
+/** Maximum interval between two checks that look for requests to failed nodes. */
 const checkMsMax = 1_000;
 
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
 /**
- * Ends a request when its node has failed and its instance is silent. Both are needed: if only gossip is blocked, a
- * node counts as failed although its server still answers. The {@link PingWatch} acts earlier, but ends no request.
+ * Ends a request if the instance's node has failed and the instance sends no data. Both conditions are needed, because
+ * a node also counts as failed if only its gossip is blocked. {@link PingWatch} reacts sooner, but never ends a
+ * request.
  */
 export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #silenceMs: number;
   readonly #now: () => number;
   readonly #requests = new Roster<InFlight>();
-  /** `undefined` on a backend without gossip. */
+  /** `undefined` if the registry runs on a backend without gossip, which cannot ping nodes. */
   readonly #pings: PingWatch | undefined;
   #timers: NodeJS.Timeout[] = [];
 
@@ -38,7 +39,7 @@ export class SilenceWatch {
     return this.#pings?.avoided.has(node) === true;
   }
 
-  /** Starts to watch a request. A connection of `node:http` is added again for each of its requests. */
+  /** Starts to watch a request. With `node:http`, the same connection object is added for each request. */
   add(request: InFlight): void {
     request.quietTicks = -1;
     this.#requests.add(request);
@@ -46,8 +47,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Stops watching a request. The timers keep running until a check finds no request, so that short requests do not
-   * restart them each time.
+   * Stops watching a request. The timers are not stopped here, because every short request would then restart them. The
+   * next check that finds no request stops them.
    */
   delete(request: InFlight): void {
     if (this.#requests.delete(request)) this.#pings?.listen(request);
@@ -72,7 +73,7 @@ export class SilenceWatch {
       const { instance } = request;
       const present = known.get(instance.service) ?? this.#present(instance.service);
       known.set(instance.service, present);
-      // An instance that is no longer listed counts as failed if its node had failed at the last check.
+      // If the registry no longer lists the instance, keep the result of the previous check.
       const isGone =
         hasFailed(instance, present.get(instance.node) ?? []) ?? request.silence !== undefined;
       if (isGone) this.#endIfSilent(request);
@@ -114,8 +115,8 @@ export class SilenceWatch {
 }
 
 /**
- * Whether the node of an instance has failed; `undefined` if the instance is no longer listed. Requests may
- * finish after their service was deregistered.
+ * Whether the node of an instance has failed. Returns `undefined` if the registry no longer lists the instance. That is
+ * not a failure, because a deregistered service may still finish its requests.
  */
 function hasFailed(
   instance: ServiceInstance,
@@ -123,11 +124,11 @@ function hasFailed(
 ): boolean | undefined {
   const same = sameNode.find((one) => addressOf(one) === addressOf(instance));
   if (same !== undefined) return same.nodeStatus === 'failed' && !same.isStale;
-  // The node has restarted as a new process, whose service has another address.
+  // A higher epoch means that the node has restarted, so the process that served this instance is gone.
   return sameNode.some(({ epoch }) => epoch > instance.epoch) || undefined;
 }
 
-/** The error of an attempt that is given up because its node does not answer pings. */
+/** Creates the error for an attempt that is abandoned because the instance's node does not answer pings. */
 export function unreachableError(instance: ServiceInstance): FolkmootError {
   return lostError(instance, 'does not answer pings');
 }

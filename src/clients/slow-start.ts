@@ -13,8 +13,8 @@ export interface SlowStartOptions {
   /** How long an instance counts as new, in milliseconds. Default 30,000. */
   readonly slowStartWindowMs?: number;
   /**
-   * The shape of the ramp. A value above 1 raises the share early in the window, and a value below 1 raises it late.
-   * Default 1, which is linear.
+   * The shape of the increase. With a value above 1, the instance's share of requests rises early in the window. With a
+   * value below 1, it rises late. Default 1, which is linear.
    */
   readonly aggression?: number;
   /** The minimum percentage of its normal load that a new instance gets. Default 10. */
@@ -24,7 +24,7 @@ export interface SlowStartOptions {
 export type ResolvedSlowStart = Required<SlowStartOptions>;
 
 /**
- * Checks the option `slowStart`, and fills in the defaults; `undefined` if it is off.
+ * Validates the option `slowStart`, and fills in defaults. Returns `undefined` if the option is off.
  *
  * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
  */
@@ -48,7 +48,7 @@ export function resolveSlowStart(
   };
 }
 
-/** Tracks since when one client has known each instance of one host name. */
+/** Records when one client first saw each instance of one host name. */
 export class SlowStart {
   readonly #options: ResolvedSlowStart;
   readonly #now: () => number;
@@ -61,7 +61,7 @@ export class SlowStart {
     this.#random = random;
   }
 
-  /** Called before each choice, with all candidates. */
+  /** Called with all candidates before an instance is chosen. */
   observe(instances: readonly ServiceInstance[]): void {
     // If one instance replaces another, the count stays the same. `isHeldBack` notices the new instance in that case.
     if (instances.length !== this.#since.size) this.#note(instances);
@@ -88,7 +88,7 @@ export class SlowStart {
   }
 }
 
-/** Another process at the same address is a new instance. */
+/** The key includes the epoch, so that a restarted process at the same address counts as a new instance. */
 function keyOf({ node, id, epoch }: ServiceInstance): string {
   return `${node} ${id} ${epoch}`;
 }

@@ -1,4 +1,4 @@
-/** Ranks the instances of one name for a client: by their responses, their age, their zone, and their machine. */
+/** Ranks the instances of a service for one client, using outlier detection, slow start, zones and pings. */
 
 import type { Random } from '../model/random.ts';
 import type { ServiceInstance } from '../registry/api.ts';
@@ -20,7 +20,7 @@ export interface StandingContext {
   readonly random: Random;
 }
 
-/** The reasons to avoid an instance. A request goes to an instance of the lowest rank. */
+/** The reasons to avoid an instance, from weakest to strongest. A request goes to the lowest-ranked instance. */
 export const ranks = {
   fine: 0,
   warmingUp: 1,
@@ -28,7 +28,7 @@ export const ranks = {
   outlier: 3,
   /** Only gRPC uses this rank. For the HTTP clients, `resolve` already puts suspected instances last. */
   suspected: 4,
-  /** Only the HTTP clients use this rank. A gRPC channel never picks an instance to which it has no connection. */
+  /** A connection failed recently. Only HTTP clients use this rank, as gRPC picks only connected instances. */
   refusing: 5,
   silent: 6,
 } as const;
@@ -52,7 +52,7 @@ export class Standing {
     this.#slowStart = slowStart && new SlowStart(slowStart, now, random);
   }
 
-  /** Called once before each choice, with all candidates. */
+  /** Called once with all candidates before an instance is chosen. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances;
     this.#detector?.observe(instances);

@@ -26,7 +26,7 @@ export interface ZonePreferenceOptions {
 export type ResolvedZonePreference = Required<ZonePreferenceOptions>;
 
 /**
- * Checks the option `preferZone`, and fills in the default; `undefined` if it is not given.
+ * Validates the option `preferZone`, and fills in the default. Returns `undefined` if the option is not set.
  *
  * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
  */
@@ -54,7 +54,7 @@ export function countInZone(
   return registry.resolve(service, options).length;
 }
 
-/** Provides the numbers from which the zone's share is computed. */
+/** Provides the instance counts that decide how many requests stay in the zone. */
 interface Census {
   /** The instances that may be used, in all zones. */
   usable(): readonly ServiceInstance[];
@@ -91,7 +91,7 @@ export class ZonePreference {
     this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
   }
 
-  /** Whether the instance is in the right zone for the next request. */
+  /** Whether the instance matches the decision of `observe`: to stay in the zone, or to leave it. */
   isPreferred({ zone }: ServiceInstance): boolean {
     return (zone === this.#options.zone) !== this.#isLeaving;
   }

@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/fastify`: a server that registers itself. */
+/** The public exports of `folkmoot/fastify`: a plugin that registers a Fastify server as a service. */
 
 export { folkmoot, folkmoot as default } from './plugin.ts';
 

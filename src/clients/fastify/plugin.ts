@@ -26,12 +26,11 @@ declare module 'fastify' {
 }
 
 /**
- * Registers a Fastify server as a service: `server.register(folkmoot, { registry, service: 'log' })`. The
- * plugin serves a health route, and registers the server at its own address as soon as it listens. When the
- * server is closed, it is first drained: `resolve` no longer returns it on any node, and it continues to
- * serve until this has spread and `drainGraceMs` has passed. Then it closes and is deregistered. The stop of
- * the registry or its node closes the server too. For several services of one server, register the plugin
- * several times, each time with another `id` and `healthPath`.
+ * Registers a Fastify server as a service: `server.register(folkmoot, { registry, service: 'log' })`. The plugin adds a
+ * health route, and registers the server's address as soon as the server listens. Closing the server drains it first:
+ * `resolve` stops returning it, but it keeps serving until the other nodes know this and `drainGraceMs` has passed.
+ * Then the server closes and is deregistered. Stopping the registry or its node also closes the server. To offer
+ * several services on one server, register the plugin once for each service, with a different `id` and `healthPath`.
  */
 export async function folkmoot(
   server: FastifyInstance,
@@ -39,8 +38,8 @@ export async function folkmoot(
 ): Promise<void> {
   demandRegistry(options.registry, 'register');
   judgeOptions(server, options);
-  // The services belong to the outermost server, even if the plugin is registered in a nested one, for
-  // example below a prefix.
+  // The plugin may be registered in a nested server, for example under a prefix. The services are always stored on the
+  // outermost server.
   const root = outermost(server);
   const service = servedService(server, root, options);
   const services = new Map(root.hasDecorator('folkmoot') ? root.folkmoot : []);
@@ -52,14 +51,14 @@ export async function folkmoot(
   if (options.deadlines === true) {
     root.addHook('onRequest', (request, _reply, next) => withDeadlineOf(request, next));
   }
-  // During a drain, clients are told to close their connections. The server cannot close while connections are open.
+  // During a drain, tell clients to close their connections, because open connections keep the server from closing.
   root.addHook('onSend', async (request, reply) => {
     if (service.isDraining && request.raw.httpVersionMajor === 1)
       reply.header('connection', 'close');
   });
   server.addHook('onListen', () => service.register());
   drainBeforeClose(root, service);
-  // This hook drains the service if the program calls a reference to the original `close` method.
+  // The program may have saved the original `close` method, which does not drain. This hook covers that case.
   server.addHook('preClose', () => service.drain({ isPatient: true }));
   server.addHook('onClose', () => service.deregister());
 }
@@ -100,7 +99,7 @@ function serveHealth(
 ): void {
   const path = healthRoute(options);
   if (path === undefined) return;
-  // The route is requested every few seconds, which is not worth a log line each time.
+  // The health route is requested every few seconds, so its requests are not logged by default.
   const { health, logLevel = 'warn', logSerializers } = options;
   const routeOptions = { logLevel, ...(logSerializers !== undefined && { logSerializers }) };
   server.get(path, routeOptions, async (request, reply) => {
@@ -111,8 +110,8 @@ function serveHealth(
 }
 
 /**
- * Drains the service before the server closes. From its first close hook on, Fastify answers new requests
- * with 503, so the drain has to start earlier: in the method `close` of the outermost server.
+ * Wraps the `close` method of the outermost server, so that the service is drained first. A close hook would be too
+ * late, because Fastify already answers new requests with 503 when the first hook runs.
  */
 function drainBeforeClose(root: FastifyInstance, service: ServedService): void {
   const close = root.close.bind(root);
@@ -128,8 +127,8 @@ function drainBeforeClose(root: FastifyInstance, service: ServedService): void {
 }
 
 /**
- * Finds the outermost server. Within `register`, Fastify derives a server from the one around it; only the
- * outermost has its own `close`.
+ * Finds the outermost server. Inside `register`, a plugin gets a server object that inherits from the enclosing server.
+ * Only the outermost server has `close` as an own property.
  */
 function outermost(server: FastifyInstance): FastifyInstance {
   let owner = server;

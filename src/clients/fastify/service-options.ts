@@ -14,8 +14,8 @@ import type { ServeOptions } from '../../serving/serve-options.ts';
 import { anyAddress, serviceOptionsOf } from '../../serving/server-service.ts';
 
 /**
- * The options of `registry.serve`, with the registry and the name of the service. `prefix`, `logLevel` and
- * `logSerializers`, which Fastify has for any plugin, apply to the health route.
+ * The options of `registry.serve`, plus the registry and the service name. Fastify's standard plugin options (`prefix`,
+ * `logLevel` and `logSerializers`) apply to the health route.
  */
 export interface FolkmootFastifyOptions
   extends ServeOptions, Pick<RegisterOptions, 'prefix' | 'logLevel' | 'logSerializers'> {

@@ -23,19 +23,19 @@ export type BalancerChoice = Parameters<typeof experimental.selectLbConfigFromLi
 const typeName = 'folkmoot';
 
 /**
- * The attribute in which the resolver passes its {@link ChannelInstances} to the balancer. The prefix keeps grpc-js
- * from opening new connections for another value.
+ * The name of the attribute in which the resolver passes its {@link ChannelInstances} to the balancer. Without the
+ * prefix, grpc-js would open new connections whenever the attribute's value changes.
  */
 export const instancesKey = `${experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.folkmoot`;
 
-/** Balancers are global in grpc-js. Registering this one again changes nothing. */
+/** Registers Folkmoot's balancer globally in grpc-js. Calling this again changes nothing. */
 export function registerBalancer(): void {
   experimental.registerLoadBalancerType(typeName, LossBalancer, LossBalancerConfig);
 }
 
 /**
- * Returns a list that starts with Folkmoot's balancer, wrapped around `inner`. Then `inner` follows on its own, as a
- * fallback for a copy of grpc-js that does not have Folkmoot's balancer.
+ * Returns a list of balancers. The first is Folkmoot's balancer, wrapped around `inner`. Plain `inner` follows as a
+ * fallback, for a copy of grpc-js in which Folkmoot's balancer is not registered.
  */
 export function withLossBalancer(inner: BalancerChoice): BalancerChoice {
   return [{ [typeName]: { inner } }, ...inner];
@@ -94,7 +94,7 @@ class LossBalancer implements experimental.LoadBalancer {
     if (!(config instanceof LossBalancerConfig)) return false;
     const inner = experimental.selectLbConfigFromList(config.inner, true);
     if (inner === null) return false;
-    // An update that reports an error has no attributes.
+    // An update that reports an error has no attributes, so the previous value is kept.
     this.#channel = (options[instancesKey] as ChannelInstances | undefined) ?? this.#channel;
     if (this.#channel !== undefined) this.#channel.hasAlternative = () => this.#hasAlternative();
     return this.#inner.updateAddressList(endpoints, inner, options, note);
@@ -135,7 +135,7 @@ class LossBalancer implements experimental.LoadBalancer {
     return picked.subchannel !== null && rankOf(picked, this.#channel) < ranks.suspected;
   }
 
-  /** Returns a view of the subchannel whose calls are watched. Other channels may share the subchannel itself. */
+  /** Wraps a subchannel so that its calls are watched. The original is unchanged, as other channels may share it. */
   #watch(subchannel: Subchannel, channel: ChannelInstances): Subchannel {
     const real = subchannel.getRealSubchannel();
     const createCall: RealSubchannel['createCall'] = (metadata, host, method, listener, id) => {
@@ -154,7 +154,7 @@ class LossBalancer implements experimental.LoadBalancer {
   }
 }
 
-/** Asks the inner balancer repeatedly, until it proposes an instance that need not be avoided. */
+/** Asks the inner balancer repeatedly, until it proposes an instance that there is no reason to avoid. */
 function bestPick(
   picker: experimental.Picker,
   args: experimental.PickArgs,

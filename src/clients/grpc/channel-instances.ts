@@ -1,4 +1,4 @@
-/** What the resolver of a channel shares with its load balancer: the current instances, and how they rank. */
+/** The state that a channel's resolver shares with its load balancer: the current instances and their ranks. */
 
 import type { Metadata } from '@grpc/grpc-js';
 
@@ -16,10 +16,7 @@ export class ChannelInstances {
   readonly standing: Standing;
   readonly silences: SilenceWatch;
   readonly isRetried: RetryRule;
-  /**
-   * Returns whether a new call would go to a node that is neither silent nor suspected. The balancer sets this
-   * function.
-   */
+  /** Returns whether a new call would go to a node that answers pings and is not suspected. Set by the balancer. */
   hasAlternative: () => boolean = () => false;
   #instances: readonly ServiceInstance[] = [];
   #byAddress: ReadonlyMap<string, ServiceInstance> = new Map();

@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/grpc`: services by name, with `@grpc/grpc-js`. */
+/** The public exports of `folkmoot/grpc`, which calls services by name with `@grpc/grpc-js`. */
 
 export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
 export { deadlineInterceptor } from './deadline-interceptor.ts';

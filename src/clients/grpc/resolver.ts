@@ -26,35 +26,29 @@ type Listener = experimental.ResolverListener;
 type Target = experimental.GrpcUri;
 type ServiceConfigResult = Parameters<Listener>[2];
 
-/** Maximum number of endpoints for one channel; each costs a connection. */
+/** Maximum number of endpoints for one channel. Each endpoint needs its own connection. */
 const endpointsMax = 1_024;
 
-/** How long calls wait for a registry that is not ready and has no instance yet. */
+/** Maximum time that calls wait while the registry is not ready and knows no instance. */
 const readyMsMax = 3_000;
 
 export interface ResolverOptions extends Pick<
   ClientOptions,
   'silenceMs' | 'outlierDetection' | 'slowStart' | 'preferZone'
 > {
-  /**
-   * The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Several clusters need different
-   * schemes.
-   */
+  /** The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Give each cluster its own scheme. */
   readonly scheme?: string;
-  /**
-   * The suffix of the authority, `<service>.<suffix>`, by which certificates are verified. Default
-   * `service.folkmoot`.
-   */
+  /** Certificates are verified against the name `<service>.<suffix>` (the authority). Default `service.folkmoot`. */
   readonly suffix?: string;
   /** Selects instances by their health, as the same option of `watch` does. Default `true`. */
   readonly healthy?: boolean | 'passing';
-  /** Only instances in this zone. */
+  /** Uses only the instances in this zone. */
   readonly zone?: string;
-  /** Combines a burst of changes, as `settleMs` of `watch` does. Default 0. */
+  /** Combines a burst of changes into one update, like the option `settleMs` of `watch`. Default 0. */
   readonly settleMs?: number;
   /**
-   * The load balancer of grpc-js that distributes the calls. Default `round_robin`. If the service
-   * configuration in the channel's options (`grpc.service_config`) names one, that is used instead.
+   * The load balancer of grpc-js that distributes the calls. Default `round_robin`. A load balancer that is named in
+   * the channel option `grpc.service_config` takes precedence.
    */
   readonly loadBalancer?: 'round_robin' | 'pick_first';
 }
@@ -73,9 +67,9 @@ const resolverOptions = [
 ] as const satisfies readonly (keyof ResolverOptions)[];
 
 /**
- * Registers a name resolver: `new Client('folkmoot:///log', …)` then connects to the instances of the service
- * `log`, and `folkmoot:///<tag>.log` to those with a tag. Clients follow all changes without a restart.
- * Schemes are global in grpc-js: registering one again replaces it for clients that are created later.
+ * Registers a name resolver. `new Client('folkmoot:///log', …)` then connects to the instances of the service `log`,
+ * and `folkmoot:///<tag>.log` selects the instances with a tag. Clients follow all changes without a restart. Schemes
+ * are global in grpc-js. If you register a scheme again, only new clients use the new resolver.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
  */
@@ -130,7 +124,7 @@ interface ResolverParts {
   readonly config: ServiceConfigResult;
 }
 
-/** Reports the instances of one service to one channel, from its first request until it is destroyed. */
+/** Reports the instances of one service to one channel, from the channel's first request until it is destroyed. */
 class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
@@ -170,7 +164,7 @@ class ServiceResolver implements experimental.Resolver {
         if (isChanged) this.#reportLater();
       });
     } catch (error) {
-      // The name is not valid for a service.
+      // The target is not a valid service name.
       this.#failLater(errorMessage(error));
     }
   }
@@ -211,8 +205,8 @@ class ServiceResolver implements experimental.Resolver {
     }));
     listener({ ok: true, value: endpoints }, { [instancesKey]: channel }, config, note);
     if (endpoints.length > 0) return;
-    // After an empty list, the balancer drops its connections and `round_robin` queues calls until their deadline.
-    // Reporting an error as well makes the calls fail at once.
+    // Given an empty list, the balancer drops its connections, and `round_robin` queues calls until their deadline. So
+    // an error is reported too, which makes the calls fail at once.
     const details = `No instance of ${target.path} can be used now. See whether it is registered and its checks pass, or set waitForReady.`;
     listener(unavailable(details), {}, config, note);
   }

@@ -18,10 +18,10 @@ interface WrittenConfig extends Partial<Omit<ServiceConfig, 'methodConfig'>> {
 }
 
 /**
- * Creates the service config that the resolver reports. grpc-js then ignores the config in the channel's options, so
- * the result includes the user's settings.
+ * Creates the service config that the resolver reports. The result includes the user's settings, because grpc-js
+ * ignores the config in the channel's options once a resolver reports a config.
  *
- * @param loadBalancer The balancer to use if the user's config names none.
+ * @param loadBalancer The balancer to use if the user's config does not name a balancer.
  */
 export function serviceConfigOf(
   channelOptions: ChannelOptions,
@@ -74,6 +74,6 @@ function retriesUnavailable({ retryPolicy }: Pick<MethodConfig, 'retryPolicy'>):
 }
 
 function writtenConfigOf(channelOptions: ChannelOptions): WrittenConfig {
-  // The channel has validated the configuration before it makes a resolver.
+  // Parsing cannot fail, because the channel validates this JSON before it creates a resolver.
   return JSON.parse(channelOptions['grpc.service_config'] ?? '{}') as WrittenConfig;
 }

@@ -17,7 +17,7 @@ type CallArguments = Parameters<RealSubchannel['createCall']>;
 type CallListener = CallArguments[3];
 type Call = ReturnType<RealSubchannel['createCall']>;
 
-/** The codes that Envoy maps to an HTTP status of 500 and above. */
+/** The gRPC status codes that count as server faults. Envoy maps them to an HTTP status of 500 or above. */
 const faults: ReadonlySet<status> = new Set([
   status.UNKNOWN,
   status.DEADLINE_EXCEEDED,
@@ -27,10 +27,10 @@ const faults: ReadonlySet<status> = new Set([
   status.DATA_LOSS,
 ]);
 
-/** A call that has sent more bytes is not moved, because grpc-js may no longer have its messages for a retry. */
+/** Maximum bytes that a call may send and still move to another instance. grpc-js may not keep more for a retry. */
 const movedBytesMax = 65_536;
 
-/** Stands between a call of grpc-js and its listener. */
+/** Intercepts the events of a grpc-js call, and forwards them to the call's listener. */
 export class WatchedCall extends InFlight implements CallListener {
   received = 0;
   sent = 0;
@@ -39,7 +39,7 @@ export class WatchedCall extends InFlight implements CallListener {
   readonly #trial: Trial | undefined;
   #operation: ObservedOperation | undefined;
   #call: Call | undefined;
-  /** The number of bytes that the call may send and still be moved. Negative if it must not be moved. */
+  /** How many more bytes the call may send and still move to another instance. Negative if it must not move. */
   #movableBytes = -1;
 
   constructor(instance: ServiceInstance, channel: ChannelInstances, listener: CallListener) {

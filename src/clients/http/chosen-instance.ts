@@ -1,7 +1,7 @@
 /**
- * Stores the instance that was chosen for a request in the request's options, which Node's agents pass to all
- * their methods. The instance is also part of the name under which an agent keeps idle connections, so a request
- * only reuses a connection to its own instance.
+ * Stores the chosen instance in the request's options, because Node's agents pass these options to all their methods.
+ * The instance is also part of the key under which an agent pools idle connections. A request therefore reuses only
+ * connections to its chosen instance.
  */
 
 import type { ClientRequestArgs } from 'node:http';
@@ -13,7 +13,7 @@ export interface ChosenOptions extends ClientRequestArgs {
   folkmootInstance?: ServiceInstance | undefined;
 }
 
-/** The suffix of the name under which an agent keeps connections. */
+/** The suffix that the chosen instance adds to the agent's pool key (`getName`). */
 export function nameOfChosen(options: ChosenOptions | undefined): string {
   const instance = options?.folkmootInstance;
   return instance === undefined ? '' : `:${addressOf(instance)}`;

@@ -1,6 +1,5 @@
 /**
- * Makes Node's agents count connections that are still being established. A placeholder socket stands in for each of
- * them.
+ * Makes Node's agents count connections that are still being established, by adding a dummy socket for each connection.
  */
 
 import type { Agent, ClientRequestArgs } from 'node:http';
@@ -14,14 +13,14 @@ interface Counted {
   totalSocketCount: number;
 }
 
-/** Whether the agent may not open another connection (`maxTotalSockets`). */
+/** Whether the agent has reached `maxTotalSockets`, and so cannot open another connection. */
 export function isFull(agent: Agent & Partial<Counted>): boolean {
   return (agent.totalSocketCount ?? 0) >= agent.maxTotalSockets;
 }
 
 /**
- * Passes a connection to Node's agent once it is established. The agent only counts a socket towards `maxSockets` after
- * receiving it, so a placeholder is counted in the meantime.
+ * Passes a connection to Node's agent once it is established. The agent counts a socket towards `maxSockets` only after
+ * receiving it, so a dummy socket is counted in the meantime.
  */
 export function answer(
   agent: Agent & Partial<Counted>,
@@ -37,8 +36,8 @@ export function answer(
     },
     (error: Error) => {
       release();
-      // An agent serves its next queued request only when a socket closes. So after a failure it gets a dummy socket,
-      // which is then destroyed with the error. Until then, the dummy buffers what the request writes.
+      // An agent serves its next queued request only when a socket closes. So after a failure, give the agent a dummy
+      // socket and destroy that socket with the error. Until then, the dummy buffers what the request writes.
       const failed = Object.assign(new Socket(), { connecting: true });
       failed.on('error', () => undefined);
       onSocket(null, failed);

@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/http`: requests to services by name, with `node:http` and `node:https`. */
+/** The public exports of `folkmoot/http`, which calls services by name with `node:http` and `node:https`. */
 
 export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
 export { hedgedGet } from './hedged-get.ts';

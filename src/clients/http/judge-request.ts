@@ -10,13 +10,13 @@ import type { Trial } from '../outlier-detector.ts';
 /** Despite its name, Node publishes to this channel when the response headers arrive. */
 const answerChannel = 'http.client.response.finish';
 
-/** The latest trial of each connection. A new entry for each request would be expensive for the garbage collector. */
+/** The latest measured request of each connection. An entry per request would burden the garbage collector. */
 const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
 /**
- * Uses a diagnostics channel, because a `response` listener would have to consume the response. The process subscribes
- * once, when outlier detection is first used.
+ * Listens for responses on a diagnostics channel, because a `response` listener would have to consume the response. The
+ * process subscribes once, when outlier detection is first used.
  */
 function followAnswers(): void {
   if (isSubscribed) return;
@@ -40,7 +40,7 @@ export function judgeRequest(
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(socket, trial);
-    // After a timeout, most programs destroy the request. The resulting error does not mention the timeout.
+    // Record the timeout here. Most programs then destroy the request, with an error that does not mention it.
     request.on('timeout', () => {
       trial.end('failure');
     });

@@ -9,7 +9,7 @@ export function limitRequest(request: ClientRequest, host: string): void {
   if (deadline === undefined) return;
   const expire = (): void => void request.destroy(deadline.error(host));
   if (deadline.leftMs === 0) return expire();
-  // If the headers were given as an array or contain `Expect`, Node has already serialised them.
+  // The header cannot be added once Node has serialised the headers, as it does for an array or with `Expect`.
   if (!request.headersSent) request.setHeader(deadlineHeader, deadline.headerValue);
   const timer = setTimeout(expire, deadline.leftMs);
   request.once('close', () => clearTimeout(timer));

@@ -28,8 +28,8 @@ export function observeRequest(
     error = reason;
   });
   request.once('close', () => {
-    // A `response` listener would have to consume the response. Node stores the response in `res`, which its types do
-    // not declare.
+    // Read the response from `res`, a property that Node's types do not declare. A `response` listener would have to
+    // consume the response.
     const { res } = request as ClientRequest & { readonly res?: IncomingMessage | null };
     operation.end(requestOutcome({ error, status: res?.statusCode, peer }));
   });

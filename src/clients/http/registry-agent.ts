@@ -1,4 +1,4 @@
-/** The registry as an agent for `node:http`. */
+/** An agent for `node:http` that finds services in the registry. */
 
 import { Agent } from 'node:http';
 import type { AgentOptions, ClientRequest, ClientRequestArgs } from 'node:http';
@@ -12,18 +12,15 @@ import type { OnSocket } from './connection-slot.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { ServiceSocketOptions } from './service-sockets.ts';
 
-/**
- * The defaults of Node's own agent. Without a `timeout`, an agent ignores the keep-alive time that servers
- * announce.
- */
+/** The defaults of Node's global agent. `timeout` is needed, or the agent ignores a server's keep-alive hint. */
 export const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
 
 export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}
 
 /**
- * An agent for `http.get(url, { agent })`: requests to `http://<service>.service.folkmoot/…` go to an
- * instance of the service, those to other hosts work as usual. An instance is chosen for each request, and
- * its idle connections are reused (`keepAlive`, on by default). `destroy()` closes the agent.
+ * An agent for `http.get(url, { agent })`. Requests to `http://<service>.service.folkmoot/…` go to an instance of the
+ * service. Requests to other hosts work as usual. The agent chooses an instance for each request, and reuses idle
+ * connections to that instance (`keepAlive` is on by default). `destroy()` closes the agent.
  */
 export class RegistryAgent extends Agent {
   readonly #sockets: ServiceSockets;
@@ -40,7 +37,7 @@ export class RegistryAgent extends Agent {
     this.#sockets.addRequest(request, options);
   }
 
-  /** @internal For `hedgedGet`. */
+  /** @internal Chooses another instance for `hedgedGet`. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     return this.#sockets.chooseBeside(host, asked);
   }

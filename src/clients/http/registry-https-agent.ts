@@ -1,4 +1,4 @@
-/** The registry as an agent for `node:https`. */
+/** An agent for `node:https` that finds services in the registry. */
 
 import type { ClientRequest } from 'node:http';
 import { Agent } from 'node:https';
@@ -32,7 +32,7 @@ export class RegistryHttpsAgent extends Agent {
     this.#sockets.addRequest(request, options);
   }
 
-  /** @internal For `hedgedGet`. */
+  /** @internal Chooses another instance for `hedgedGet`. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     return this.#sockets.chooseBeside(host, asked);
   }

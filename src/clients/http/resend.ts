@@ -1,6 +1,6 @@
 /**
- * Sends a read of Node's HTTP client again, over a spare connection to another instance. A `ClientRequest` cannot
- * change its socket, so the spare's response is fed into the original socket. Whichever instance answers first wins.
+ * Resends a read-only `node:http` request to another instance, over a second connection (the spare). A `ClientRequest`
+ * cannot change its socket, so the spare's response is fed into the original socket. The first response wins.
  */
 
 import type { ClientRequest } from 'node:http';
@@ -9,12 +9,12 @@ import type { Duplex } from 'node:stream';
 
 import { isRead } from '../hedging.ts';
 
-/** Node links a socket to its current request, and keeps the serialised head. Its types declare neither. */
+/** A socket with two private fields of Node: its current request, and that request's serialised headers. */
 export type RequestSocket = Socket & {
   readonly _httpMessage?: (ClientRequest & { readonly _header?: string | null }) | null;
 };
 
-/** Returns the socket's whole request, if it is a read that consists of nothing but its head. */
+/** Returns the text of the socket's current request, if the request is read-only and has no body. */
 export function resendableHead({ _httpMessage: request }: RequestSocket): string | undefined {
   const head = request?._header;
   if (typeof head !== 'string' || !request?.writableEnded || !isRead(request.method))
@@ -22,7 +22,7 @@ export function resendableHead({ _httpMessage: request }: RequestSocket): string
   return /\r\n(?:content-length|transfer-encoding|upgrade):/i.test(head) ? undefined : head;
 }
 
-/** Writes `head` to the spare. `onTakeOver` is called if the spare is the first to deliver response data. */
+/** Sends the request text `head` over the `spare` connection. Calls `onTakeOver` if the spare responds first. */
 export function resend(
   socket: RequestSocket,
   spare: Duplex,
@@ -32,7 +32,7 @@ export function resend(
   const { _httpMessage: request, bytesRead } = socket;
   const drop = (): void => void spare.destroy();
   request?.once('close', drop);
-  // Until the spare has taken over, its failure leaves the request waiting for the original instance.
+  // If the spare connection fails before it responds, the request keeps waiting for the original instance.
   spare.on('error', () => undefined);
   spare.write(head, 'latin1');
   spare.once('data', (chunk: Buffer) => {
@@ -46,7 +46,7 @@ export function resend(
   });
 }
 
-/** Makes `socket` deliver the data of `spare`, with backpressure, and discard its own. */
+/** Makes `socket` deliver the data from `spare`, with backpressure. The socket's own data is discarded. */
 function feed(socket: Socket, spare: Duplex, first: Buffer): void {
   const push = socket.push.bind(socket);
   const deliver = (chunk: Buffer): void => {

@@ -24,11 +24,11 @@ import { limitRequest } from './limit-request.ts';
 import { observeRequest } from './observe-request.ts';
 import { resend, resendableHead } from './resend.ts';
 
-/** Maximum number of connections that one agent establishes at one time; further requests fail. */
+/** Maximum number of connections that one agent may be establishing at a time. Further requests fail. */
 const connectingMax = 4_096;
 
 export interface ServiceSocketOptions extends ClientOptions {
-  /** The key for rendezvous hashing. All requests of an agent share it. */
+  /** The key for rendezvous hashing. All requests of the agent use the same key. */
   readonly rendezvousKey?: string;
 }
 
@@ -89,8 +89,8 @@ export class ServiceSockets {
       return;
     }
     const given = options.folkmootInstance;
-    // Node's agent copies the options at once. Setting this property and restoring it afterwards is cheaper than a
-    // second copy.
+    // Node's agent copies the options synchronously. So the property is set here and restored below, which is cheaper
+    // than making another copy.
     options.folkmootInstance = given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#key);
     this.#follow(request, chooser);
     observeRequest(request, chooser.target, () =>
@@ -99,15 +99,15 @@ export class ServiceSockets {
     options.folkmootInstance = given;
   }
 
-  /** Chooses an instance that was not `asked` yet. All choices but the first count against the retry budget. */
+  /** Chooses an instance that is not in `asked`. Each choice after the first counts against the retry budget. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     const chooser = this.chooserOf(host);
     return asked.length === 0 ? chooser?.first(this.#key) : chooser?.beside(asked, this.#key);
   }
 
   /**
-   * Connects to the chosen instance, or else to the first that accepts a connection. The request fails with
-   * `ERR_NO_INSTANCE` if none does, and with `ERR_OVERLOAD` if too many connections are being established.
+   * Connects to the chosen instance, and tries other instances if that fails. Rejects with `ERR_NO_INSTANCE` if no
+   * instance accepts, and with `ERR_OVERLOAD` if too many connections are being established.
    */
   connect(chooser: Chooser, options: ChosenOptions, open: Open): Promise<Duplex> {
     this.#connecting += 1;
@@ -134,7 +134,7 @@ export class ServiceSockets {
     this.#router.silences.add(connection);
   }
 
-  /** Stops following the registry, waiting for instances, and connecting. */
+  /** Stops watching the registry. Cancels all waits for an instance and all connection attempts. */
   close(): void {
     const message = 'The agent is destroyed. Make a new one.';
     const reason = new FolkmootError('ERR_STATE', message, { state: 'destroyed' });
@@ -160,7 +160,7 @@ export class ServiceSockets {
     });
   }
 
-  /** If the agent may not open another connection, an instance with an idle connection is preferred. */
+  /** If the agent is at its connection limit, returns an instance that has an idle connection. */
   #idleIfFull(chooser: Chooser): ServiceInstance | undefined {
     if (!isFull(this.#agent)) return undefined;
     for (const { isIdle, instance, chooser: owner } of this.#connections.values()) {
@@ -185,7 +185,7 @@ export class ServiceSockets {
         max: connectingMax,
       });
     }
-    // The request may have waited for a free connection since its instance was chosen.
+    // Check the chosen instance again, because the request may have been queued since it was chosen.
     let instance =
       chosen !== undefined && !this.#isAvoided(chosen) ? chosen : chooser.first(this.#key);
     if (instance === undefined) {
@@ -225,14 +225,14 @@ export class ServiceSockets {
     throw chooser.noInstance(failures);
   }
 
-  /** Sends a written read to a second instance, unless its response has begun. */
+  /** Resends a read-only request to a second instance, unless the first instance has begun to respond. */
   #resend(connection: Connection, open: Open): void {
     const { socket, chooser, instance, received, receivedBefore } = connection;
     if (!(socket instanceof Socket) || received !== receivedBefore) return;
     const head = resendableHead(socket);
     const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
     if (head === undefined || other === undefined) return;
-    // The request is sent again only once. If the original instance answers after all, `release` resets this.
+    // -1 prevents a second resend. If the original instance answers after all, `release` resets the field.
     connection.receivedBefore = -1;
     try {
       const spare = this.#open(chooser, other, open);
@@ -255,7 +255,7 @@ export class ServiceSockets {
       this.#departures.delete(connection);
     };
     socket.once('close', forget);
-    // After an upgrade, the connection belongs to the user, and may be silent for any length of time.
+    // After a protocol upgrade, the connection belongs to the user. Stop watching it, as it may be idle for long.
     socket.once('agentRemove', forget);
     return connection;
   }

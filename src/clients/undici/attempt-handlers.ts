@@ -12,7 +12,7 @@ type Controller = Dispatcher.DispatchController;
 type ArgumentsOf<Method extends keyof Handler> = Parameters<NonNullable<Handler[Method]>>;
 type Headers = ArgumentsOf<'onResponseStart'>[2];
 
-/** The current interface, and the only one of undici 8. */
+/** Implements undici's current handler interface. Undici 8 supports no other interface. */
 export class CurrentAttempt extends Attempt implements Handler {
   onRequestStart(controller: Controller): void {
     this.connected(controller);
@@ -43,7 +43,7 @@ export class CurrentAttempt extends Attempt implements Handler {
   }
 }
 
-/** The legacy interface, which `request` and `fetch` use up to undici 7. A handler pauses by returning `false`. */
+/** Implements the legacy interface, used by `request` and `fetch` up to undici 7. Returning `false` pauses the data. */
 export class LegacyAttempt extends Attempt implements Handler {
   onConnect(abort: (reason?: Error) => void): void {
     this.connected({ abort });

@@ -17,10 +17,10 @@ export interface AttemptOwner {
   readonly handler: Dispatcher.DispatchHandler;
   readonly control: RequestControl;
   readonly body: unknown;
-  /** A response begins. Returns whether the caller gets this response. */
+  /** Called when a response begins. Returns whether this response is passed on to the caller. */
   answered(attempt: Attempt, status: number): boolean;
   upgraded(attempt: Attempt): void;
-  /** The response is complete. `forward` tells the caller. */
+  /** Called when the response is complete. Calling `forward` notifies the caller's handler. */
   ended(forward: () => void): void;
   failed(attempt: Attempt, error: Error): void;
   unreachable(attempt: Attempt): void;
@@ -32,11 +32,11 @@ export abstract class Attempt extends InFlight {
   protected readonly owner: AttemptOwner;
   /** `undefined` until the attempt has a connection. */
   controller: AttemptControl | undefined;
-  /** The number of response heads and chunks. */
+  /** The number of header blocks and body chunks received so far. */
   received = 0;
   /** Set if the attempt was ended because its node had failed. */
   lostError: FolkmootError | undefined;
-  /** Set when the request has no more use for the attempt. Later events are ignored. */
+  /** The reason why the request abandoned this attempt. Once it is set, further events are ignored. */
   abandonedWith: Error | undefined;
   /** `undefined` if outlier detection is off. */
   readonly trial: Trial | undefined;
@@ -73,12 +73,12 @@ export abstract class Attempt extends InFlight {
 
   lost(error: FolkmootError): void {
     this.lostError = error;
-    // Without a connection, undici has nothing that could be aborted.
+    // Undici cannot abort an attempt that has no connection yet, so the failure is reported directly.
     if (this.controller === undefined) this.owner.failed(this, error);
     else this.controller.abort(error);
   }
 
-  /** Aborts the attempt: now, or when it gets a connection and before anything is written. */
+  /** Aborts the attempt. If it has no connection yet, it is aborted on connecting, before anything is written. */
   abandon(result: TrialResult, reason: Error): void {
     this.abandonedWith ??= reason;
     this.trial?.end(result);
@@ -90,7 +90,7 @@ export abstract class Attempt extends InFlight {
     else controller.abort(this.abandonedWith);
   }
 
-  /** Counts a response head or chunk, and returns whether it is still wanted. */
+  /** Counts a header block or body chunk of the response. Returns `false` if the attempt was abandoned. */
   protected receive(): boolean {
     this.received += 1;
     return this.isRunning;
@@ -107,8 +107,8 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // A stream cannot be taken back from undici during a connect. So the attempt counts as active until the connect
-    // timeout ends it.
+    // While undici is connecting, a stream body cannot be moved to another attempt. So report progress, and let the
+    // connect timeout end the attempt.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
       // Undici is already reading the stream, so this listener does not take any data away.

@@ -28,16 +28,15 @@ const brokenCodes: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether an error that came before anything was sent is a failure to connect: refused, unreachable, timed
- * out, or a wrong certificate. Undici's other errors concern the request itself, which would fail at any
- * other instance, too.
+ * Whether an error is a failure to connect: refused, unreachable, timed out, or a wrong certificate. Call this only if
+ * nothing was sent. Undici's other errors are caused by the request itself, so another instance would not help.
  */
 export function isConnectError(error: Error): boolean {
   const code = errorCode(error) ?? '';
   return !code.startsWith('UND_ERR_') || connectionCodes.has(code);
 }
 
-/** Whether an error that came after something was sent is a lost connection. */
+/** Whether an error means that the connection was lost. Call this only after something was sent. */
 export function isBrokenConnection(error: Error): boolean {
   const code = errorCode(error) ?? '';
   return connectionCodes.has(code) || brokenCodes.has(code);

@@ -44,7 +44,7 @@ export type Send = (
   instance: ServiceInstance,
 ) => boolean;
 
-/** What all requests of one dispatcher or interceptor share. */
+/** The state that all requests of one dispatcher or interceptor share. */
 export interface Client {
   readonly options: ResolvedServiceOptions;
   readonly router: Router;
@@ -52,7 +52,7 @@ export interface Client {
   requests: number;
 }
 
-/** All attempts of one request. The caller sees only the attempt that is answered. */
+/** Manages all attempts of one request. The caller sees only the attempt that gets a response. */
 export class Failover implements AttemptOwner {
   readonly handler: Handler;
   readonly control: RequestControl = new RequestControl(this);
@@ -67,11 +67,11 @@ export class Failover implements AttemptOwner {
   readonly #deadline: Deadline | undefined = currentDeadline();
   readonly #operation: ObservedOperation | undefined;
   readonly #failures: FailedAttempt[] = [];
-  /** More than one attempt runs only while a hedged request has no response. */
+  /** Several attempts run at the same time only while a hedged request is waiting for its response. */
   readonly #attempts: Attempt[] = [];
   #stopHedging: (() => void) | undefined;
   #deadlineTimer: NodeJS.Timeout | undefined;
-  /** Set if the request had to wait for an instance. */
+  /** Cancels the wait for an instance. Set only if the request had to wait. */
   #waiting: AbortController | undefined;
   #answered: Attempt | undefined;
   #status: number | undefined;
@@ -113,7 +113,7 @@ export class Failover implements AttemptOwner {
       if (this.#isNotified) return true;
       const instance = this.#chooser.first(this.#key);
       if (instance !== undefined) return this.#sendFirst(instance);
-      // Never rejects.
+      // `#sendLater` never rejects.
       void this.#sendLater();
     } catch (error) {
       this.#fail(error);
@@ -130,7 +130,7 @@ export class Failover implements AttemptOwner {
       this.#abandon(attempt, 'failure', new Error('Another instance may still succeed.'));
       return false;
     }
-    // Informational responses, such as 103, precede the final one.
+    // A status below 200, such as 103, is informational. The final response is still to come.
     if (status >= 200) this.#commit(attempt, status >= 500 ? 'failure' : 'success');
     else this.control.attempt = attempt.controller;
     this.#status = status;
@@ -145,7 +145,7 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // The handler may throw: undici's retry handler does so to start again. Undici then reports an error.
+    // The handler may throw, and undici then reports an error. Undici's retry handler restarts requests this way.
     this.notify(forward);
     this.#isNotified = true;
   }
@@ -162,8 +162,8 @@ export class Failover implements AttemptOwner {
   }
 
   /**
-   * Moves an attempt to another instance if that is safe. `retryNonIdempotent` does not apply, because the instance may
-   * only be paused and still process the request.
+   * Moves an attempt to another instance if that is safe. A non-idempotent request that was sent is never moved, even
+   * with `retryNonIdempotent`, because the first instance may only be paused and still process it.
    */
   unreachable(attempt: Attempt): void {
     if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
@@ -180,7 +180,7 @@ export class Failover implements AttemptOwner {
     }
   }
 
-  /** Undici's handlers for retries and redirects start new requests from their callbacks, and these need the deadline. */
+  /** Restores the deadline, because undici's retry and redirect handlers start new requests in their callbacks. */
   notify<T>(forward: () => T): T {
     return restoreDeadline(this.#deadline, forward);
   }
@@ -193,7 +193,7 @@ export class Failover implements AttemptOwner {
     return this.#attempts.some((other) => other !== attempt && other.isRunning);
   }
 
-  /** Returns `undefined` if another instance would not help, or if the caller has received a part of the response. */
+  /** Classifies an error. `undefined` means no retry: it would not help, or the caller already has response data. */
   #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
     if (this.control.aborted || this.#answered !== undefined) return undefined;
     if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
@@ -253,7 +253,7 @@ export class Failover implements AttemptOwner {
       const instance = this.#chooser.beside(asked, this.#key);
       if (instance !== undefined) this.#sendTo(instance);
     } catch {
-      // A dispatcher that is closing takes no further attempt. The earlier attempts go on.
+      // Sending throws if the dispatcher is closing. The earlier attempts continue.
     }
   }
 

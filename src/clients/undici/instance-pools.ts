@@ -7,7 +7,7 @@ import { Departures } from '../departures.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstanceOptions } from './service-origin.ts';
 
-/** Maximum number of pools. Beyond it, the least recently used pool is closed. */
+/** Maximum number of pools. When another pool is needed, the least recently used pool is closed. */
 const poolsMax = 1_024;
 
 interface InstancePool {
@@ -23,7 +23,7 @@ interface InstancePool {
 export class InstancePools {
   readonly #options: Pool.Options;
   readonly #pools = new Map<string, InstancePool>();
-  /** The pool that each instance used last. It saves building a key for each request. */
+  /** Caches the pool that each instance used last, to avoid building a key for each request. */
   #recent = new WeakMap<ServiceInstance, InstancePool>();
   readonly #departures: Departures<InstancePool>;
   #requests = 0;
@@ -42,7 +42,7 @@ export class InstancePools {
   for(instance: ServiceInstance, { origin, servername }: InstanceOptions): Pool {
     let entry = this.#recent.get(instance);
     if (entry?.origin !== origin || entry.servername !== servername) {
-      // Connections with one TLS server name cannot be used for another name.
+      // The key includes the TLS server name, because a connection for one name cannot be used for another.
       const key = `${instance.service} ${origin} ${servername ?? ''}`;
       entry = this.#pools.get(key) ?? this.#open({ key, instance, origin, servername });
       this.#recent.set(instance, entry);
@@ -51,7 +51,7 @@ export class InstancePools {
     return entry.pool;
   }
 
-  /** Closes all pools after their running requests. */
+  /** Closes all pools once their running requests have finished. */
   async close(): Promise<void> {
     await Promise.all(this.#forget().map((pool) => pool.close()));
   }
@@ -98,8 +98,8 @@ export class InstancePools {
   }
 }
 
-/** Closes a pool after its running requests. */
+/** Closes a pool once its running requests have finished. */
 function closeWhenIdle(pool: Pool): void {
-  // The requests themselves report their errors.
+  // Ignore errors here, because each request reports its own.
   pool.close().catch(() => undefined);
 }

@@ -10,12 +10,12 @@ const { Dispatcher1Wrapper } = undici as {
   readonly Dispatcher1Wrapper?: new (dispatcher: { dispatch: Dispatch }) => Dispatcher;
 };
 
-/** Whether the caller is served through the legacy interface. Undici 7 does less work for it than for the current one. */
+/** Whether to call this handler through the legacy interface, which is faster than the current one in undici 7. */
 export function isLegacy(handler: Dispatcher.DispatchHandler): boolean {
   return Dispatcher1Wrapper === undefined && typeof handler.onConnect === 'function';
 }
 
-/** An interceptor that converts legacy handlers for undici 8. Without it, such a request would never end. */
+/** An interceptor that converts legacy handlers for undici 8. Unconverted, their requests would never end. */
 export function acceptLegacyHandlers(dispatch: Dispatch): Dispatch {
   if (Dispatcher1Wrapper === undefined) return dispatch;
   const converting = new Dispatcher1Wrapper({ dispatch });

@@ -1,4 +1,4 @@
-/** The registry as a dispatcher, for `fetch` and everything else of undici. */
+/** An undici dispatcher that finds services in the registry. It works with `fetch` and all other undici APIs. */
 
 import { Agent, Dispatcher } from 'undici';
 import type { Pool } from 'undici';
@@ -15,21 +15,21 @@ import { ServiceRequests } from './service-requests.ts';
 type Interceptor = Dispatcher.DispatcherComposeInterceptor;
 
 export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
-  /** Maximum number of connections to one instance; further requests wait for a free one. Default 64. */
+  /** Maximum number of connections to one instance. Further requests wait for a free connection. Default 64. */
   readonly connectionsMax?: number;
   /** Undici's options for the connections to instances: TLS (`connect`), timeouts, HTTP/2. */
   readonly pool?: Omit<Pool.Options, 'connections' | 'connectTimeout' | 'factory'>;
   /**
-   * The dispatcher for requests to other hosts. It remains open when this one is closed. Default: a new
-   * `Agent`, which is then closed, too.
+   * The dispatcher for requests to hosts that are not services. Folkmoot never closes a dispatcher that you pass.
+   * Default: a new `Agent`, which is closed together with the registry dispatcher.
    */
   readonly others?: Dispatcher;
 }
 
 /**
- * A dispatcher for `fetch(url, { dispatcher })` or `setGlobalDispatcher`: requests to
- * `http://<service>.service.folkmoot/…` go to an instance of the service, those to other hosts work as usual.
- * It has a pool of connections for each instance, and follows the registry until it is closed.
+ * Creates a dispatcher for `fetch(url, { dispatcher })` or `setGlobalDispatcher`. Requests to
+ * `http://<service>.service.folkmoot/…` go to an instance of the service. Requests to other hosts work as usual. The
+ * dispatcher has a connection pool for each instance, and watches the registry until you close it.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
  */
@@ -133,6 +133,6 @@ function notified(
   listener: (() => void) | undefined,
 ): Promise<void> | void {
   if (listener === undefined) return ending.then(() => undefined);
-  // As in undici, the listener is called at the end, whether closing succeeded or failed.
+  // As in undici, the listener is called whether closing succeeds or fails.
   ending.then(listener, listener);
 }

@@ -1,4 +1,4 @@
-/** The registry as an interceptor, for the user's own dispatcher. */
+/** An interceptor that lets the user's own undici dispatcher find services in the registry. */
 
 import type { Dispatcher } from 'undici';
 
@@ -8,9 +8,8 @@ import type { RegistryInterceptorOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
 
 /**
- * An interceptor for `new Agent().compose(registryInterceptor(registry))`: requests to
- * `<service>.service.folkmoot` go to an instance, through the agent's own connections; others are not
- * changed.
+ * Creates an interceptor for `new Agent().compose(registryInterceptor(registry))`. Requests to
+ * `<service>.service.folkmoot` go to an instance, over the agent's own connections. Other requests are unchanged.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
  */

@@ -12,8 +12,8 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   readonly #source: AsyncIterator<Chunk> | Iterator<Chunk>;
   readonly #keptBytesMax: number;
   /**
-   * All chunks read so far, or only the last chunk once the limit is exceeded. `#keptFrom` is the index of the first
-   * kept chunk.
+   * All chunks read so far. Once they exceed `keptBytesMax`, only the last chunk is kept. `#keptFrom` is the index of
+   * the first kept chunk.
    */
   #kept: Chunk[] = [];
   #keptFrom = 0;
@@ -37,17 +37,17 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     return this.#keptBytes <= this.#keptBytesMax;
   }
 
-  /** Whether reading has not started or has finished. Otherwise a pending read could exceed the limit at any moment. */
+  /** True before the first chunk and after the last. In between, a pending read could exceed `keptBytesMax`. */
   get isAtRest(): boolean {
     return this.#taken === 0 || this.#isDone;
   }
 
-  /** Iterates from the beginning. An abandoned attempt may still be reading the body; the next attempt takes over. */
+  /** Iterates from the first chunk. This is safe even while an abandoned attempt is still reading the body. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Chunk, void, undefined> {
     for (let at = 0; ; at += 1) {
       while (at >= this.#taken && !this.#isDone) await this.#next();
-      // The first chunks are gone, because a read by an abandoned attempt exceeded the limit. Returning here would send
-      // a truncated body.
+      // An abandoned attempt read past `keptBytesMax`, so the first chunks are gone. Throw, because returning would
+      // send a truncated body.
       if (at < this.#keptFrom)
         throw new Error('The body is too long to be sent again. Raise replayBytesMax.');
       const chunk = this.#kept[at - this.#keptFrom];
@@ -85,7 +85,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   }
 }
 
-/** The body for all attempts of one request. A body that can be read only once is wrapped, unless it is a stream. */
+/** Returns the body for all attempts. Read-once bodies, except Node.js streams, are wrapped in `ReplayableBody`. */
 export function replayable(body: unknown, keptBytesMax: number): unknown {
   if (isOnceOnly(body) && !isStream(body)) return new ReplayableBody(body, keptBytesMax);
   return body;
@@ -105,7 +105,7 @@ export function canMove(body: unknown): boolean {
 
 /** Releases a body that will not be read any more. Streams are closed by undici itself. */
 export function discard(body: unknown): void {
-  // An error of the source does not matter any more.
+  // Ignore errors from the body's source, because the request is over.
   if (body instanceof ReplayableBody) body.discard().catch(() => undefined);
 }
 
@@ -115,7 +115,7 @@ function isStream(body: unknown): body is NodeJS.ReadableStream {
 
 function isOnceOnly(body: unknown): body is AsyncIterable<Chunk> | Iterable<Chunk> {
   if (typeof body !== 'object' || body === null || ArrayBuffer.isView(body)) return false;
-  // FormData can be iterated as well, but undici encodes it anew for each attempt.
+  // FormData is iterable too, but needs no wrapper, because undici encodes it again for each attempt.
   if (Symbol.toStringTag in body && body[Symbol.toStringTag] === 'FormData') return false;
   return Symbol.asyncIterator in body || Symbol.iterator in body;
 }

@@ -1,4 +1,4 @@
-/** The controller that the caller of a request gets: it remains the same for all attempts. */
+/** The controller that the caller of a request gets. One controller serves all attempts of the request. */
 
 import type { Dispatcher } from 'undici';
 

@@ -13,21 +13,18 @@ import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
-  /**
-   * The key for rendezvous hashing, from a header or a function. For a request without a key, the other
-   * options apply.
-   */
+  /** Takes the key for rendezvous hashing from a header or a function. Requests without a key use the other options. */
   readonly rendezvousKey?:
     | { readonly header: string }
     | ((request: Dispatcher.DispatchOptions, service: string) => string | undefined);
   /**
-   * Whether to send a request with a non-idempotent method (POST, PATCH) again when the connection breaks
-   * after it may have been sent. It may then be carried out twice. Default false.
+   * Whether to resend a non-idempotent request (POST, PATCH) if its connection breaks. The first instance may already
+   * have received the request, so it could be processed twice. Default false.
    */
   readonly retryNonIdempotent?: boolean;
   /**
-   * Also sends a GET, HEAD or OPTIONS request without a body to another instance if the response is late. The first
-   * response wins. Default `false`.
+   * If the response is late, also sends the request to another instance. The first response wins. Applies only to GET,
+   * HEAD and OPTIONS requests without a body. Default `false`.
    */
   readonly hedging?: HedgingOptions | false;
   /**
@@ -39,9 +36,9 @@ export interface RegistryInterceptorOptions extends ClientOptions {
   /** The name against which certificates are verified. Default: the host name in the URL. */
   readonly servername?:
     string | ((instance: ServiceInstance, url: ServiceHost) => string | undefined);
-  /** Maximum number of bytes that are kept for a retry when the body can be read only once. Default 65,536. */
+  /** Maximum number of bytes of a read-once request body that are kept for a retry. Default 65,536. */
   readonly replayBytesMax?: number;
-  /** Maximum number of requests at one time; further ones fail with `ERR_OVERLOAD`. Default 10,000. */
+  /** Maximum number of concurrent requests. Further requests fail with `ERR_OVERLOAD`. Default 10,000. */
   readonly requestsMax?: number;
 }
 
@@ -82,7 +79,7 @@ export function resolveServiceOptions(
   return {
     ...resolveClientOptions(options),
     rendezvousKey: options.rendezvousKey,
-    // The string 'false' would count as true, and a POST could then be processed twice.
+    // Require a real boolean. The string 'false' is truthy, and would let a POST be processed twice.
     retryNonIdempotent: parseBoolean('retryNonIdempotent', options.retryNonIdempotent ?? false),
     hedging: hedging === false ? undefined : resolveHedging(hedging),
     host: options.host ?? 'service',
@@ -93,8 +90,8 @@ export function resolveServiceOptions(
 }
 
 /**
- * Checks the options that are not numbers. An invalid one would be noticed only by a request, or silently
- * have the wrong effect.
+ * Validates the non-numeric options. Otherwise a bad value would fail only during a request, or silently have the wrong
+ * effect.
  */
 function demandForms(options: RegistryInterceptorOptions): void {
   const { rendezvousKey: key, host, servername } = options;

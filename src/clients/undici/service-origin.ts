@@ -1,4 +1,4 @@
-/** An origin that stands for a service, such as `http://log.service.folkmoot`, and the requests to its instances. */
+/** Represents a service origin such as `http://log.service.folkmoot`, and builds the requests to its instances. */
 
 import type { Dispatcher } from 'undici';
 
@@ -46,7 +46,7 @@ export class ServiceOrigin {
   ): InstanceOptions {
     const { host, servername } = this.#options;
     const { target } = this.chooser;
-    // V8 is slow to add a property to an object that was made by the spread syntax.
+    // `Object.assign` is used because V8 is slow to add properties to an object created with spread syntax.
     const options = Object.assign({}, request) as InstanceOptions;
     options.origin = this.#originOf(instance);
     if (body !== request.body) options.body = body as NonNullable<Options['body']>;
@@ -59,7 +59,7 @@ export class ServiceOrigin {
     }
     const name =
       this.#isTls && typeof servername === 'function' ? servername(instance, target) : servername;
-    // Plain HTTP ignores the server name, but undici would otherwise derive one from the `Host` header.
+    // Set a server name even for plain HTTP, or undici wastes time deriving one from the `Host` header.
     options.servername = this.#isTls && typeof name === 'string' ? name : target.host;
     return options;
   }

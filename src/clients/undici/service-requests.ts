@@ -13,7 +13,7 @@ import { ServiceOrigin } from './service-origin.ts';
 
 type Dispatch = Dispatcher['dispatch'];
 
-/** Maximum number of origins that are kept in parsed form. Beyond it, the oldest origin is forgotten. */
+/** Maximum number of parsed origins in the cache. When the cache is full, the oldest origin is dropped. */
 const originsMax = 1_024;
 
 export class ServiceRequests {
@@ -25,7 +25,7 @@ export class ServiceRequests {
     this.#client = { options, router: new Router(registry, options), requests: 0 };
   }
 
-  /** Returns a `dispatch` function. It passes attempts at services to `send`, and all other requests to `others`. */
+  /** Returns a `dispatch` function. Requests to services go through `send`, and all other requests go to `others`. */
   dispatcher(send: Send, others: Dispatch): Dispatch {
     return acceptLegacyHandlers((options, handler) => {
       const origin = this.#originOf(String(options.origin));
