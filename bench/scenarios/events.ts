@@ -17,7 +17,7 @@ export const events: Scenario = {
   title: 'User events: spread',
   about:
     'The members take turns to emit sixty events of 64 bytes. The table shows the time until half of the members, and all of them, have an event. An event counts as lost if any member still lacks it after 5 s.',
-  kinds: ['go', 'ours', 'mixed'],
+  kinds: ['go', 'released', 'ours', 'mixed'],
   figures: {
     'at half, p50': delay,
     'at all, p50': delay,

@@ -17,7 +17,7 @@ export const idle: Scenario = {
   title: 'At rest: CPU and memory of an agent',
   about:
     'The measurement lasts 30 s, and begins 30 s after all agents have joined. "The first minute" begins at that join. Proportional memory (PSS) divides shared pages, such as the binary of Node or Serf, among the processes. "Bare Node" is one process with an idle thread and idle sockets.',
-  kinds: ['go', 'ours', 'bare'],
+  kinds: ['go', 'released', 'ours', 'bare'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },
     'CPU in the first minute': { unit: 'ms', better: 'lower' },
