@@ -1,4 +1,4 @@
-/** Network addresses in the form in which the protocol compares them: a canonical IP string and a port. */
+/** Network addresses as the protocol compares them: a canonical IP string and a port. */
 
 import ipaddr from 'ipaddr.js';
 
@@ -12,8 +12,8 @@ export interface Address {
 /**
  * Formats 4 or 16 bytes as an IP address. Returns `undefined` for any other length.
  *
- * An IPv4 address in its 16-byte mapped form keeps the prefix `::ffff:`. Go compares addresses as bytes, so the two
- * forms are different addresses on the wire.
+ * An IPv4-mapped address (16 bytes) keeps its prefix `::ffff:`. Go compares addresses as bytes, so the protocol treats
+ * the 4-byte form and the 16-byte form as different addresses.
  */
 export function ipFromBytes(bytes: Uint8Array): string | undefined {
   if (bytes.length === 4) return `${bytes[0]}.${bytes[1]}.${bytes[2]}.${bytes[3]}`;
@@ -29,7 +29,7 @@ export function ipToBytes(ip: string): Uint8Array {
   return Uint8Array.from(ipaddr.parse(ip).toByteArray());
 }
 
-/** Returns an IP address in canonical form, without its zone (`%eth0`). Returns `undefined` for any other string. */
+/** Returns an IP address in canonical form, without its zone (`%eth0`). Returns `undefined` if `text` is no IP. */
 export function parseIp(text: string): string | undefined {
   const bare = text.replace(/%.*$/, '');
   if (ipaddr.IPv4.isValidFourPartDecimal(bare)) return ipFromBytes(ipToBytes(bare));
@@ -61,7 +61,7 @@ export function sameAddress(a: Address, b: Address): boolean {
 /** A CIDR block, parsed. */
 export type Cidr = readonly [ip: string, prefixLength: number];
 
-/** Parses `10.0.0.0/8`; `undefined` if it is not a CIDR block. */
+/** Parses a CIDR block such as `10.0.0.0/8`. Returns `undefined` if the text is invalid. */
 export function parseCidr(text: string): Cidr | undefined {
   if (!ipaddr.isValidCIDR(text)) return undefined;
   const [ip, prefixLength] = ipaddr.parseCIDR(text);

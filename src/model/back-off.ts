@@ -3,15 +3,15 @@
 import type { Random } from './random.ts';
 
 export interface BackOff {
-  /** The longest delay after the first failure. */
+  /** Maximum delay after the first failure. */
   readonly firstMs: number;
-  /** The longest delay after any number of failures. */
+  /** Maximum delay after any number of failures. */
   readonly maxMs: number;
 }
 
 /**
- * The delay after `failures` failures in a row, counted from 1. It doubles with each failure. With `random`, the result
- * is between half the delay and the full delay, so that processes that failed together do not retry together.
+ * Returns the delay after `failures` consecutive failures (1 or more). The delay doubles with each failure. `random`
+ * shortens it by up to half, so that processes that failed together do not retry together.
  */
 export function backOffMs(failures: number, { firstMs, maxMs }: BackOff, random?: Random): number {
   const ms = Math.min(maxMs, firstMs * 2 ** (failures - 1));

@@ -1,18 +1,18 @@
 /**
- * The table of the kinds of health checks. To add a kind, add a row. The compiler then asks for the rest: its
- * types (`CheckInput`, `CheckProbe`), its parser (`registry/probe-options.ts`) and its runner (`checks/`).
+ * The table of the kinds of health checks. To add a kind, add a row. The compiler then reports what is missing: the
+ * types (`CheckInput`, `CheckProbe`), the parser (`registry/probe-options.ts`) and the runner (`checks/`).
  */
 
 /**
- * Where the result of a check comes from: a network connection, a child process, a function on the main
- * thread, a measurement beside the engine, or a report. A check that gets reports never runs.
+ * Where a check's result comes from: a network connection, a child process, a function on the main thread, or a
+ * measurement in the engine's thread. A `report` check is never run, because its status is reported from outside.
  */
 type CheckSource = 'network' | 'process' | 'main' | 'engine' | 'report';
 
 interface CheckKindRow {
   /** The option that selects this kind. */
   readonly key: string;
-  /** The options that only this kind takes, apart from `key`. */
+  /** The options that are specific to this kind, not including `key`. */
   readonly options: readonly string[];
   readonly source: CheckSource;
 }

@@ -1,4 +1,4 @@
-/** Interprets the results of user-defined checks, in the same way everywhere. */
+/** Interprets the results of user-defined checks, so that all parts of Folkmoot treat them alike. */
 
 import type { CheckStatus } from './service.ts';
 
@@ -13,7 +13,7 @@ export type CheckResult =
   | (string & {})
   | { readonly status: CheckStatus | (string & {}) | boolean; readonly output?: string };
 
-/** The words for a status in other systems: Consul, health+json, Spring Boot and Terminus. */
+/** The status names that other systems use: Consul, health+json, Spring Boot and Terminus. */
 const words: ReadonlyMap<string, CheckStatus> = new Map([
   ...['passing', 'pass', 'ok', 'up', 'healthy'].map((word) => [word, 'passing'] as const),
   ...['warning', 'warn', 'degraded'].map((word) => [word, 'warning'] as const),
@@ -57,7 +57,7 @@ function judgeWord(said: unknown): CheckJudgement {
   const status = checkStatusOf(said);
   if (status === 'passing' || status === 'warning') return { status, output: '' };
   if (said === false) return { status: 'critical', output: '' };
-  // Any other string describes the problem.
+  // A string that is not a status is a description of the problem.
   if (typeof said === 'string' && said !== '') return { status: 'critical', output: said };
   const what = said === '' ? 'an empty string' : shown(said);
   const remedy =
@@ -94,7 +94,6 @@ function shown(value: unknown): string {
   return typeof value === 'function' ? 'a function' : String(value);
 }
 
-/** Converts any value to a string. */
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
   try {

@@ -3,10 +3,10 @@
 /** The highest port number. */
 export const portMax = 65_535;
 
-/** Gossip, by UDP and TCP. */
+/** The default port for gossip, for both UDP and TCP. */
 export const gossipPort = 7_946;
 
-/** The gossip of Consul's LAN pool. */
+/** The default port for gossip in Consul's LAN pool. */
 export const consulGossipPort = 8_301;
 
 export const rpcPort = 7_373;

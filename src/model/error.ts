@@ -1,12 +1,12 @@
-/** The error class of Folkmoot, and all its codes. Invalid data from the network never causes an error. */
+/** The error class of Folkmoot, and all error codes. Invalid data from the network never makes Folkmoot throw. */
 
 /** The codes of a {@link FolkmootError}. */
 export type ErrorCode =
   /** An option or argument is invalid. The message says how to correct it. `details`: `{ option, value }`. */
   | 'ERR_OPTION'
   /**
-   * The node cannot listen on the address: it is in use, belongs to another machine, or is not permitted. `details`: `{
-   * address, reason }`.
+   * The node cannot listen on the address. The address is in use, belongs to another machine, or is not permitted.
+   * `details`: `{ address, reason }`.
    */
   | 'ERR_BIND'
   /**
@@ -52,9 +52,7 @@ export type ErrorCode =
   | 'ERR_OVERLOAD'
   /** An operation did not finish in time. `details`: `{ timeoutMs }`. */
   | 'ERR_TIMEOUT'
-  /**
-   * Another node has the same name, and the members voted for that node. `details`: `{ name, matching, responses }`.
-   */
+  /** Another node has the same name, and won the members' vote on it. `details`: `{ name, matching, responses }`. */
   | 'ERR_NAME_CONFLICT'
   /** The node's worker thread did not start, or has died. `details`: `{ restarts }`. */
   | 'ERR_WORKER';

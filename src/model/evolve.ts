@@ -8,10 +8,10 @@ import { memberStatus } from './member.ts';
 import type { LamportTime } from './lamport.ts';
 import type { Member, MemberState, NodeState } from './member.ts';
 
-/** All known nodes by name. A change replaces a record, and never modifies it. */
+/** All known nodes by name. Records are immutable, so each change stores a new record. */
 export type Members = Map<string, Member>;
 
-/** Applies a fact. A fact about an unknown node has no effect, unless it is `node-joined`. */
+/** Applies a fact (a recorded change). For an unknown node, only `node-joined` has an effect. */
 export function evolve(members: Members, fact: Fact): void {
   const before = members.get(fact.name);
   if (before === undefined) {
@@ -49,8 +49,8 @@ function newMember(name: string, description: NodeDescription, at: number): Memb
 }
 
 /**
- * Copies a record field by field, so that all records have the same object shape in V8. Spread copies would have
- * several shapes. That would slow down reading records, which is most of the engine's work.
+ * Copies a record field by field, so that all records have the same object shape in V8. The spread syntax would create
+ * several shapes, which slows down property access. The engine spends most of its time reading records.
  */
 function draftOf(member: Member): Draft {
   return {
@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact changes the record. The record stores neither confirmations nor name conflicts. For `member-updated`,
- * an earlier fact has already stored the new tags.
+ * Whether a fact changes the member's record. Records do not store confirmed suspicions or name conflicts.
+ * `member-updated` changes nothing either, because an earlier fact has already stored the new tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,7 +108,7 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // A forced leave keeps the time of the failure, so that it does not delay the reaping.
+      // A forced leave keeps the time of the failure, so that the member is not reaped later than planned.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

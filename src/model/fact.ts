@@ -1,16 +1,16 @@
 /**
- * Facts: the changes in what a node knows about its cluster. The engine creates them, `evolve` applies them, and the
- * journal stores them.
+ * A fact is a recorded change in what a node knows about its cluster. The engine creates facts, `evolve` applies them,
+ * and the journal stores them.
  */
 
 import type { Address } from './address.ts';
 import type { LamportTime } from './lamport.ts';
 import type { NodeState, Tags, Versions } from './member.ts';
 
-/** The result from one member that was asked to probe a node indirectly. */
+/** The result of an indirect probe through one relay (a member that pings the target for this node). */
 export interface RelayReport {
   readonly name: string;
-  /** `nack` if the member reported that it got no ack either. `silent` if the member itself did not answer. */
+  /** `nack`: the relay reported that the target did not answer. `silent`: the relay itself did not answer. */
   readonly outcome: 'silent' | 'nack';
 }
 
@@ -27,28 +27,28 @@ export interface ProbeReport {
   readonly awareness: number;
 }
 
-/** The earlier events that led to a fact. Every kind of {@link Cause} can have these fields. */
+/** The earlier events that led to a change. Every kind of {@link Cause} can have these fields. */
 export interface Grounds {
-  /** The names of the nodes that suspected the member: first the accuser, then the nodes that confirmed it. */
+  /** The names of the nodes that suspected the member. The first one raised the suspicion; the rest confirmed it. */
   readonly accusers?: readonly string[];
   /** The node that suspects the member or declared it failed. */
   readonly by?: string;
   /** The member's earlier leave intent: its Lamport time, and the `ip:port` of the node that forwarded it. */
   readonly intent?: { readonly time: LamportTime; readonly via: string | undefined };
-  /** Whether `forceLeave` caused this fact. */
+  /** Whether `forceLeave` caused this change. */
   readonly forced?: boolean;
 }
 
-/** Why a fact happened. */
+/** Why a change happened. */
 export type Cause = Grounds & CauseKind;
 
 type CauseKind =
-  /** This node learnt of it by gossip. `via` is the `ip:port` of the sender. */
+  /** This node learnt of the change by gossip. `via` is the `ip:port` of the sender. */
   | { readonly kind: 'gossip'; readonly via: string }
   | { readonly kind: 'push-pull'; readonly via: string }
-  /** A probe of this node was not answered. */
+  /** This node probed the member, and got no answer. */
   | { readonly kind: 'probe'; readonly report: ProbeReport }
-  /** A suspicion has timed out. `wanted` is the number of confirmations that gives the shortest timeout. */
+  /** A suspicion has timed out. `wanted` confirmations would have reduced the timeout to its minimum. */
   | {
       readonly kind: 'suspicion-timeout';
       readonly accusers: readonly string[];
@@ -58,8 +58,8 @@ type CauseKind =
       readonly awareness: number;
     }
   /**
-   * The member's process is gone. For each witness, the member answered no ping and refused two connections within
-   * `checkedForMs`. The first witness is this node.
+   * The member's process has died. `witnesses` are the nodes that checked this, starting with this node. Within
+   * `checkedForMs`, each witness had two connections refused and got no answer to its pings.
    */
   | {
       readonly kind: 'process-gone';
@@ -75,18 +75,18 @@ type CauseKind =
   | { readonly kind: 'intent'; readonly time: LamportTime; readonly via: string }
   /** This node refuted a false message about itself. */
   | { readonly kind: 'refutation'; readonly accuser: string; readonly claim: NodeState }
-  /** The record of a failed or left member was removed after `afterMs`. */
+  /** The record of a member was removed `afterMs` after the member had failed or left. */
   | { readonly kind: 'expiry'; readonly afterMs: number }
-  /** The main thread missed the original fact, and derived this one by comparing two member lists. */
+  /** The main thread missed the original change, and derived it by comparing two member lists. */
   | { readonly kind: 'checkpoint' }
   /**
-   * The fact follows from another fact about the same node. This cause occurs only inside the engine: `member$`,
-   * `status$` and the journal report the cause of the other fact.
+   * The change follows from an earlier change of the same node. This cause occurs only inside the engine. `member$`,
+   * `status$` and the journal report the cause of the earlier change instead.
    */
   | { readonly kind: 'consequence' };
 
 interface FactAbout {
-  /** The node that the fact is about. */
+  /** The name of the node that has changed. */
   readonly name: string;
   /** When the change happened, in Unix milliseconds by this node's clock. */
   readonly at: number;
@@ -117,7 +117,7 @@ export interface NodeRefuted extends FactAbout, NodeDescription {
   readonly kind: 'node-refuted';
 }
 
-/** SWIM: `from` is the first to suspect the node. */
+/** SWIM: the node is newly suspected. `from` raised the suspicion. */
 export interface NodeSuspected extends FactAbout {
   readonly kind: 'node-suspected';
   readonly incarnation: number;
@@ -138,25 +138,25 @@ export interface NodeFailed extends FactAbout {
   readonly from: string;
 }
 
-/** SWIM: the node itself announced that it leaves. */
+/** SWIM: the node itself announced that it is leaving. */
 export interface NodeLeft extends FactAbout {
   readonly kind: 'node-left';
   readonly incarnation: number;
 }
 
-/** SWIM: the record of a node that had failed or left long ago was removed. */
+/** SWIM: the node's record was removed, because the node failed or left long ago. */
 export interface NodeForgotten extends FactAbout {
   readonly kind: 'node-forgotten';
 }
 
-/** SWIM: an alive message for a known name had another address, and was rejected. */
+/** SWIM: an alive message was rejected, because it gave a different address for a known name. */
 export interface NameConflicted extends FactAbout {
   readonly kind: 'name-conflicted';
   readonly existing: Address;
   readonly other: Address;
 }
 
-/** Serf: the member joined; `memberState` is `leaving` if its leave intent was received first. */
+/** Serf: the member has joined. `memberState` is `leaving` if its leave intent arrived before the join. */
 export interface MemberJoined extends FactAbout {
   readonly kind: 'member-joined';
   readonly memberState: 'alive' | 'leaving';
@@ -169,7 +169,7 @@ export interface MemberUpdated extends FactAbout {
   readonly previousTags: Tags;
 }
 
-/** Serf: the member announced that it leaves, or was force-left. */
+/** Serf: the member announced that it is leaving, or another node forced it to leave. */
 export interface MemberLeaving extends FactAbout {
   readonly kind: 'member-leaving';
   readonly statusTime: LamportTime;
@@ -181,7 +181,7 @@ export interface MemberStayed extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a newer intent did not change the status, but intents older than `statusTime` are ignored from now on. */
+/** Serf: a newer intent arrived, but the status is unchanged. Intents older than `statusTime` are ignored. */
 export interface MemberTimeAdvanced extends FactAbout {
   readonly kind: 'member-time-advanced';
   readonly statusTime: LamportTime;
@@ -205,7 +205,7 @@ export interface MemberReaped extends FactAbout {
   readonly reason: 'failed-timeout' | 'tombstone-timeout' | 'prune';
 }
 
-/** Facts about nodes, decided by the node machine. */
+/** The changes of a node in SWIM, the failure detector. The node's state machine decides them. */
 export type NodeFact =
   | NodeJoined
   | NodeRefreshed
@@ -217,7 +217,7 @@ export type NodeFact =
   | NodeForgotten
   | NameConflicted;
 
-/** Facts about members, decided by the member machine. */
+/** The changes of a member in Serf. The member's state machine decides them. */
 export type MemberFact =
   | MemberJoined
   | MemberUpdated

@@ -1,6 +1,6 @@
 /** Durations as Go writes them: `1m30s`, `250ms`, `1.5h`. */
 
-/** Milliseconds of each unit. */
+/** The length of each unit in milliseconds. */
 const units: ReadonlyMap<string, number> = new Map([
   ['ns', 1e-6],
   ['us', 1e-3],
@@ -15,7 +15,7 @@ const units: ReadonlyMap<string, number> = new Map([
 const wholePattern = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/;
 const partPattern = /(?<number>\d+(?:\.\d*)?|\.\d+)(?<unit>ns|us|µs|μs|ms|s|m|h)/g;
 
-/** Returns the duration in milliseconds, or `undefined` if the string is invalid. `0` needs no unit. */
+/** Returns the duration in milliseconds, or `undefined` if the string is invalid. Only `0` may omit the unit. */
 export function parseGoDuration(text: string): number | undefined {
   if (/^[+-]?0$/.test(text)) return 0;
   if (!wholePattern.test(text)) return undefined;

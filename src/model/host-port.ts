@@ -10,8 +10,8 @@ export interface HostPort {
 }
 
 /**
- * Whether a host is an incomplete IPv4 address, such as `7946` (a port without its colon) or `10.0.1`. Resolvers would
- * silently read these as 0.0.31.10 and 10.0.0.1. `127.1` is allowed, because it is a common short form.
+ * Whether a host is an incomplete IPv4 address. The system would silently read `7946` (a port without its colon) as
+ * 0.0.31.10, and `10.0.1` as 10.0.0.1. `127.1` counts as complete, because it is a common short form.
  */
 export function isPartOfAddress(host: string | undefined): boolean {
   return host !== undefined && /^(?!127\.)\d{1,10}(?:\.\d+){0,2}$/.test(host);

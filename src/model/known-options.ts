@@ -1,4 +1,4 @@
-/** Refuses unknown options by name, and suggests the one that was probably meant. */
+/** Refuses unknown option names, and suggests the name that was probably meant. */
 
 import { FolkmootError } from './error.ts';
 import { optionError } from './option-error.ts';
@@ -16,7 +16,7 @@ export function refuseUnknown(group: string, input: object, known: readonly stri
   }
 }
 
-/** Returns the fields of an option that is an object. Throws `ERR_OPTION` for other values and for unknown fields. */
+/** Returns the fields of an object option. Throws `ERR_OPTION` if it is not an object, or has an unknown field. */
 export function fieldsOf<Name extends string>(
   option: string,
   input: unknown,
@@ -31,7 +31,7 @@ export function fieldsOf<Name extends string>(
 
 /**
  * Throws `ERR_OPTION` only for names that look like a typo of a known option. Use it where other names must stay
- * allowed: for options that go to another library, and for methods that accepted any argument in 0.1.0.
+ * allowed. Examples are options for another library, and methods that accepted any argument in 0.1.0.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
   if (typeof input !== 'object') return;

@@ -3,19 +3,19 @@
 declare const lamportTime: unique symbol;
 
 /**
- * A logical time, as a safe integer of at least 0. Serf sends 64-bit times, but {@link LamportClock.accepts} refuses
- * those that are too large.
+ * A logical time: a non-negative safe integer. Serf sends 64-bit times, so {@link LamportClock.accepts} refuses times
+ * that are too large.
  */
 export type LamportTime = number & { readonly [lamportTime]?: never };
 
 /**
- * How far a time from the network may be ahead of this node's clock. Without this limit, one malicious packet with a
- * time near 2^63 would break every clock permanently. A join ignores the limit, because an old cluster may really be
- * that far ahead.
+ * Maximum amount by which a received time may exceed this node's clock. Without this limit, one malicious packet with a
+ * time near 2^63 would break every clock permanently. The limit does not apply during a join, because a long-running
+ * cluster may really be that far ahead.
  */
 export const lamportJumpMax = 2 ** 32;
 
-/** The highest time that is accepted. It leaves a clock room to keep counting within the safe integers. */
+/** Maximum time that is accepted. Above it, a clock still has room to count within the safe integers. */
 export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
 /** A clock that only moves forward. Starts at 0, like Serf's. */
@@ -41,7 +41,7 @@ export class LamportClock {
     if (seen >= this.#time) this.#time = seen + 1;
   }
 
-  /** Whether this clock may witness a time from the network. */
+  /** Whether a time from the network is in the range that may be passed to `witness`. */
   accepts(seen: number | bigint): seen is LamportTime {
     return (
       typeof seen === 'number' && seen <= Math.min(this.#time + lamportJumpMax, lastLamportTime)

@@ -1,4 +1,4 @@
-/** The servers of the cluster, as this node sees them. */
+/** The members (servers) of the cluster, as this node sees them. */
 
 import type { Address } from './address.ts';
 import type { LamportTime } from './lamport.ts';
@@ -12,7 +12,7 @@ export type MemberState = 'none' | 'alive' | 'leaving' | 'left' | 'failed';
 /** The status of a member. It combines {@link NodeState} and {@link MemberState}. */
 export type MemberStatus = 'alive' | 'suspect' | 'leaving' | 'left' | 'failed';
 
-/** The protocol versions that a node supports. `protocol…` are memberlist's versions, and `delegate…` are Serf's. */
+/** The protocol versions that a node supports. The `protocol…` fields are memberlist's; `delegate…` are Serf's. */
 export interface Versions {
   readonly protocolMin: number;
   readonly protocolMax: number;
@@ -47,7 +47,7 @@ export interface Member extends Address {
   readonly meta: Uint8Array;
 }
 
-/** memberlist's wire numbers for {@link NodeState}. */
+/** The numbers that stand for each {@link NodeState} in memberlist's messages. */
 export const nodeStateNumbers = { alive: 0, suspect: 1, failed: 2, left: 3 } as const;
 
 /** Combines the states of SWIM and Serf into one status. A leaving member stays `leaving` while it is suspected. */

@@ -1,9 +1,9 @@
 /** The fixed size limits of Serf and memberlist. */
 
-/** Serf's hard limit on the size of user events, whatever its configuration. */
+/** Maximum size of a user event in Serf. No configuration can raise it. */
 export const userEventBytesHardMax = 9216;
 
-/** How many members can relay a copy of an answer; the number is encoded in one byte. */
+/** Maximum number of members that relay a copy of a query's answer. The count is encoded in one byte. */
 export const relayFactorMax = 255;
 
 /** Maximum number of parts in a compound message. The count is encoded in one byte. */

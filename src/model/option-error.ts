@@ -1,10 +1,10 @@
-/** The error for an invalid option, for all parts of the package. */
+/** Creates the error for an invalid option. All parts of the package use it. */
 
 import { FolkmootError } from './error.ts';
 
 /**
- * Creates an `ERR_OPTION` that names the option, its value and the remedy. For a secret, pass `'(hidden)'` as the
- * value.
+ * Creates an `ERR_OPTION` that names the option, its value and the remedy. If the value is a secret, pass `'(hidden)'`
+ * instead.
  */
 export function optionError(option: string, value: unknown, remedy: string): FolkmootError {
   const message = `Option ${option} is not valid: ${show(value)}. ${remedy}`;

@@ -22,8 +22,8 @@ export function shuffle<T>(items: T[], random: Random): T[] {
 /**
  * Chooses up to `count` distinct items that `accept` allows, each with the same probability.
  *
- * It draws at random first, and scans the array only if too few draws were accepted. So choosing 3 of 10,000 items does
- * not take 10,000 steps. Unlike memberlist's kRandomNodes, it returns fewer items only if no more exist.
+ * It first tries random items, and scans the whole array only if too few of them were accepted. So choosing 3 of 10,000
+ * items does not take 10,000 steps. It always returns `count` items if enough exist, unlike memberlist's kRandomNodes.
  */
 export function sample<T>(
   items: readonly T[],

@@ -1,6 +1,6 @@
-/** The message by which a Folkmoot node reports that a process seems to have died. Serf agents never get it. */
+/** The message that reports that a node's process seems to have died. Serf agents never receive it. */
 
-/** Reports that `node` has refused connections. The receivers check this too. If two nodes agree, `node` has failed. */
+/** Reports that `node` refuses connections. Receivers try to connect too. If two nodes agree, `node` has failed. */
 export interface RefusalReport {
   readonly kind: 'refusal-report';
   /** The reporting node. */

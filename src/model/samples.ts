@@ -1,4 +1,4 @@
-/** Repeated measurements: their total number and the latest values. Reading does not reset them. */
+/** Keeps the count and the latest values of a repeated measurement. Reading does not reset them. */
 
 /** Maximum number of values that a sampler keeps. A reader that polls too rarely misses older values. */
 export const samplesKeptMax = 128;
@@ -28,7 +28,7 @@ export class Sampler {
   }
 }
 
-/** The values that were added since `before` was read and are still kept. After a restart of the count, all values. */
+/** Returns the values in `now` that are newer than `before`. If the count was reset, returns all values. */
 export function samplesSince(before: Samples | undefined, now: Samples): readonly number[] {
   const known = before !== undefined && before.count <= now.count ? before.count : 0;
   const fresh = now.count - known;

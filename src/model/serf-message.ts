@@ -1,10 +1,10 @@
-/** The messages of Serf, which travel inside memberlist's user messages, as values. */
+/** The types of Serf's messages. On the wire, they travel inside memberlist's user messages. */
 
 import type { CatalogueMessage } from './catalogue-message.ts';
 import type { Bytes, Uint64 } from './message.ts';
 import type { RefusalReport } from './refusal-report.ts';
 
-/** Announces that `node` has joined, or is not leaving after all. `time` is from the Lamport clock for members. */
+/** Announces that `node` has joined, or has cancelled its leave. `time` is from the Lamport clock for members. */
 export interface JoinIntent {
   readonly kind: 'join-intent';
   readonly time: Uint64;
@@ -19,7 +19,7 @@ export interface LeaveIntent {
   readonly prune: boolean;
 }
 
-/** The user events that have the same Lamport time, as a push/pull carries them. */
+/** A group of user events with the same Lamport time, as it is sent in a push/pull. */
 export interface EventSlot {
   readonly time: Uint64;
   readonly events: readonly { readonly name: string; readonly payload: Bytes | null }[] | null;
@@ -36,7 +36,7 @@ export interface SerfState {
   readonly queryTime: Uint64;
 }
 
-/** A user event at `time` of the event clock. */
+/** A user event. `time` is from the Lamport clock for events. */
 export interface UserEventMessage {
   readonly kind: 'user-event';
   readonly time: Uint64;
@@ -45,7 +45,7 @@ export interface UserEventMessage {
   readonly coalesce: boolean;
 }
 
-/** A query to the cluster. `time` is its Lamport time, and the timeout starts when a node receives it. */
+/** A query to the cluster. `time` is its Lamport time. Each node starts the timeout when it receives the query. */
 export interface Query {
   readonly kind: 'query';
   readonly time: Uint64;
@@ -61,7 +61,7 @@ export interface Query {
   readonly payload: Bytes | null;
 }
 
-/** A response to a query, or its ack (by a flag), sent directly to the asking node. */
+/** A response to a query, or an ack if the `ack` flag is set. It is sent directly to the node that asked. */
 export interface QueryResponse {
   readonly kind: 'query-response';
   readonly time: Uint64;
@@ -71,7 +71,7 @@ export interface QueryResponse {
   readonly payload: Bytes | null;
 }
 
-/** Bits of a query's and a response's `flags`. */
+/** The bits of the field `flags` in queries and responses. */
 export const queryFlags = { ack: 1, noBroadcast: 2 } as const;
 
 /** The record of a member, as it is sent in the vote on a name conflict. `status` is Serf's number, from 0 to 4. */
@@ -89,7 +89,7 @@ export interface ConflictMember {
   readonly delegateCurrent: number;
 }
 
-/** The answer to `_serf_conflict`; `null` if the name is unknown. */
+/** The answer to the query `_serf_conflict`. Its member is `null` if the name is unknown. */
 export interface ConflictResponse {
   readonly kind: 'conflict-response';
   readonly member: ConflictMember | null;
@@ -134,7 +134,7 @@ export type SerfMessage =
   | CatalogueMessage
   | RefusalReport;
 
-/** A condition on the members that should answer a query; all filters of the query must hold. */
+/** A filter that selects which members answer a query. A member must match all filters of the query. */
 export type QueryFilter =
   | { readonly kind: 'nodes'; readonly names: readonly string[] }
   | { readonly kind: 'tag'; readonly tag: string; readonly expression: string };

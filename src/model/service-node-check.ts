@@ -1,6 +1,6 @@
 /**
- * Encodes `nodeHealth` as one extra check of each service. Releases before 0.3.0 do not know that field, but this way
- * they too stop using a service whose node is critical.
+ * Encodes `nodeHealth` (the status of the node's own checks) as one extra check of each service. Releases before 0.3.0
+ * do not know the field. The extra check makes them, too, stop using the services of a critical node.
  */
 
 import type { CheckSummary, ServiceRecord } from './service.ts';
@@ -14,7 +14,7 @@ export function writtenChecks({
   nodeHealth,
 }: Pick<ServiceRecord, 'checks' | 'nodeHealth'>): readonly CheckSummary[] {
   if (nodeHealth === undefined) return checks;
-  // The service may already have a check with this name.
+  // The service may already have a check with this name, so find a free name.
   let name: string = nodeCheck;
   while (checks.some((check) => check.name === name)) name = `_${name}`;
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];

@@ -12,7 +12,7 @@ export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
   readonly isStale?: boolean;
 }
 
-/** The levels from worst to best. `down` means that no instance is usable, and `degraded` that only some are. */
+/** The health levels of a service, worst first. `down`: no instance is usable. `degraded`: only some are. */
 export const serviceLevels = ['down', 'degraded', 'warning', 'passing'] as const;
 export type ServiceLevel = (typeof serviceLevels)[number];
 
@@ -25,7 +25,7 @@ export interface ServiceCondition {
   readonly trouble: string;
 }
 
-/** Maximum number of instances whose problems a summary names. */
+/** Maximum number of instances that a summary lists with their problems. */
 const namedMax = 2;
 
 /** Summarises a service. `usable` is the number of instances that `resolve` returns. */

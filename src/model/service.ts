@@ -1,6 +1,6 @@
-/** The record of a service instance, which the node that offers it announces to the cluster. */
+/** The record that describes a service instance. The instance's node announces it to the cluster. */
 
-/** The status of a health check. The order is Consul's: from best to worst. */
+/** The status of a health check, listed from best to worst as in Consul. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
 /** The description and the status of a check, as all nodes see them. For its output, call `registry.outputs`. */
@@ -10,7 +10,7 @@ export interface CheckSummary {
   readonly status: CheckStatus;
   /** The kind of check, such as `http` or `ttl`. Absent if the check's node is older than 0.3.0. */
   readonly kind?: string;
-  /** The id of the check, unique on its node. Absent if it equals the name. */
+  /** The id of the check, unique on its node. Absent if the id equals the name. */
   readonly id?: string;
   /** A display name. */
   readonly title?: string;
@@ -19,8 +19,8 @@ export interface CheckSummary {
 }
 
 /**
- * Whether an instance wants requests. By default, `resolve` skips instances that are `draining` or in `maintenance`,
- * even if their checks pass.
+ * Whether an instance is meant to get requests. By default, `resolve` skips instances that are `draining` or in
+ * `maintenance`, even if their checks pass.
  */
 export type ServiceMode = 'serving' | 'draining' | 'maintenance';
 
@@ -64,7 +64,7 @@ export interface ServiceRecord {
   readonly maintenanceReason?: string;
   /** The reason why the instance's whole node is in maintenance, which may be empty. Absent outside of maintenance. */
   readonly nodeMaintenanceReason?: string;
-  /** The worst status among the checks of its node. Absent while they all pass. */
+  /** The worst status among the checks of the instance's node. Absent while all those checks pass. */
   readonly nodeHealth?: Exclude<CheckStatus, 'passing'>;
 }
 
@@ -73,7 +73,7 @@ export const reservedIdPrefix = '_folkmoot-';
 
 /**
  * The service name and the id of the "node record". This extra record carries the checks and the maintenance state of
- * the node itself. It is not a service, so it is never resolved or listed.
+ * the node itself. The record is not a service, so it is never resolved or listed.
  */
 export const nodeRecordService = '';
 export const nodeRecordId = `${reservedIdPrefix}node`;
@@ -86,7 +86,7 @@ export interface CheckOutput extends Pick<CheckSummary, 'name' | 'status'> {
   readonly output: string;
   /** When the check last ran, in Unix milliseconds by its node's clock. `undefined` if it has not run yet. */
   readonly ranAt: number | undefined;
-  /** The duration of that run in milliseconds. */
+  /** The duration of the last run, in milliseconds. */
   readonly tookMs: number;
 }
 
@@ -113,12 +113,12 @@ export function weightOf(
   return status === 'warning' ? warningWeight : weight;
 }
 
-/** The key by which names of services, tags and nodes are compared, so that letter case is ignored. */
+/** Converts the name of a service, tag or node to a key for case-insensitive comparison. */
 export function nameKey(name: string): string {
   return name.toLowerCase();
 }
 
-/** Finds the key of `named` that equals `name` if letter case is ignored. Returns `name` if there is no such key. */
+/** Returns the key of the map `named` that matches `name` case-insensitively, or `name` if no key matches. */
 export function spellingIn(named: ReadonlyMap<string, unknown>, name: string): string {
   if (named.has(name)) return name;
   const key = nameKey(name);

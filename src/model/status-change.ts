@@ -3,10 +3,10 @@
 import type { Cause } from './fact.ts';
 import type { Member, MemberStatus } from './member.ts';
 
-/** The status of a member, or `none` for a node that is not a member: it is unknown, reaped or pruned. */
+/** The status of a member. `none` means that the node is not a member, because it is unknown or was removed. */
 export type LifecycleState = MemberStatus | 'none';
 
-/** What `status$` emits: a member went from one status to another. */
+/** A change of a member's status, as `status$` emits it. */
 export interface StatusChange {
   /** The member after the change. If `to` is `none`, this is its last record. */
   readonly member: Member;

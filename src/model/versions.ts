@@ -1,4 +1,4 @@
-/** The version vector that alive messages and push/pulls carry: six bytes. */
+/** The six bytes of protocol versions (the "version vector") in alive messages and push/pulls. */
 
 import { sameBytes } from './bytes.ts';
 import type { Versions } from './member.ts';
@@ -15,7 +15,7 @@ export const ownVersions: Versions = {
 
 const ownBytes = write(ownVersions);
 
-/** Decodes a version vector. Missing bytes count as 0, as in memberlist. Folkmoot's own vector is never copied. */
+/** Decodes a version vector, reusing `ownVersions` if they are equal. Missing bytes are 0, as in memberlist. */
 export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   if (sameBytes(bytes, ownBytes)) return ownVersions;
   const at = (index: number): number => bytes?.[index] ?? 0;
@@ -29,7 +29,7 @@ export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   };
 }
 
-/** Encodes a version vector. For Folkmoot's own versions the result is shared, so do not modify it. */
+/** Encodes a version vector. Do not modify the result, because it may be a shared array. */
 export function versionsToBytes(versions: Versions): Uint8Array {
   return versions === ownVersions ? ownBytes : write(versions);
 }
