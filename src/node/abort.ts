@@ -10,8 +10,8 @@ export interface WaitOptions {
 }
 
 /**
- * Validates a signal before a wait. As in `fetch`, `null` means no signal. If the signal is already aborted, this
- * throws the signal's reason.
+ * Validates a signal before a wait, and throws the signal's reason if it is already aborted. As in `fetch`, `null`
+ * means no signal.
  *
  * @throws FolkmootError `ERR_OPTION` if the value is not a signal.
  */

@@ -20,7 +20,7 @@ export interface ResolvedTarget {
 export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
-  /** Set if the look-up itself failed, so the name may still exist. */
+  /** Set if the DNS look-up itself failed. The host name may then exist after all. */
   readonly isInDoubt?: true;
 }
 
@@ -35,9 +35,9 @@ export interface AddressOptions {
   readonly portDefault: number;
   readonly signal?: AbortSignal | undefined;
   readonly resolver: NameResolver;
-  /** Looks up the target of an SRV record. By default it is resolved like any other host name. */
+  /** Looks up the host name in an SRV record. Default: the same look-up as for any other host name. */
   readonly lookUpTarget?: (host: string, port: number) => Promise<readonly string[]>;
-  /** Maximum number of addresses for one name. Default {@link hostAddressesMax}. */
+  /** Maximum number of IP addresses for one host name. Default {@link hostAddressesMax}. */
   readonly ipsMax?: number;
 }
 
@@ -47,7 +47,7 @@ const joinAddressesMax = 1_024;
 /** Maximum number of IP addresses that are tried for one host name. A name may list thousands of machines. */
 export const hostAddressesMax = 64;
 
-/** How long resolved addresses wait for slower look-ups, so that they can be joined in one batch. */
+/** Time for which resolved addresses wait for slower look-ups, so that all are joined in one batch. */
 const batchMs = 100;
 
 /** Matches `_service._tcp.domain`. Ordinary host names do not contain such underscores. */
@@ -55,8 +55,8 @@ const srvName = /^_[^.]+\._(?:tcp|udp)(?:\.|$)/i;
 
 /**
  * Resolves `host`, `host:port`, `[v6]:port`, a bare IPv6 address or an SRV name, each with an optional prefix
- * `nodename/`. All names are looked up in parallel, and each IP address becomes a target. Usually there is one batch,
- * in the order of `addresses`. The result of a slow look-up comes in a later batch.
+ * `nodename/`. All names are looked up in parallel. Each IP address becomes one target to join. Usually all targets are
+ * yielded in one batch, in the order of `addresses`. Slow look-ups are yielded in later batches.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid address.
  */
@@ -87,7 +87,7 @@ function merged(parts: readonly Resolution[]): Resolution {
   };
 }
 
-/** Resolves one address. Never rejects: a failed look-up is reported in `unknown`. */
+/** Resolves one address. Never rejects: a failed look-up is reported in the result's field `unknown`. */
 async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promise<Resolution> {
   const { resolver, portDefault, lookUpTarget = resolver.ips, ipsMax = hostAddressesMax } = options;
   const { host, port = portDefault } = wanted;
@@ -179,11 +179,11 @@ export function isJoinable(text: string): boolean {
 }
 
 /**
- * Filters out invalid addresses, so that one bad entry does not prevent a join, as in Serf's agent. If no entry is
- * valid, it returns all of them, so that `join` reports the error.
+ * Removes invalid addresses, as Serf's agent does, so that one bad entry does not prevent a join. If no address is
+ * valid, the list is returned unchanged, so that `join` reports the error.
  */
 export function joinable(texts: readonly string[]): readonly string[] {
-  // `join` refuses an array this long, and parsing it first would block the process.
+  // Skip the parsing, which would block the process. `join` refuses such a long array anyway.
   if (texts.length > joinAddressesMax) return texts;
   const addresses = texts.filter(isJoinable);
   return addresses.length === 0 ? texts : addresses;

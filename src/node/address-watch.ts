@@ -11,13 +11,13 @@ export class AddressWatch {
   #isGone = false;
   readonly #timer: NodeJS.Timeout | undefined;
 
-  /** Does nothing if the machine does not have the address at the start, as with the public address of a NAT. */
+  /** Does not watch an address that the machine lacks from the start, such as the public address of a NAT. */
   constructor(advertised: string, interfaces: () => Interfaces, log: NodeLogger) {
     const ip = unmapIp(advertised);
     if (isLoopback(ip) || !ipsOf(interfaces).has(ip)) return;
     this.#timer = setInterval(() => {
       const ips = ipsOf(interfaces);
-      // An empty set means that the interfaces could not be read, because every machine has a loopback address.
+      // Every machine has a loopback address, so an empty set means that the interfaces could not be read.
       if (ips.size === 0 || ips.has(ip) !== this.#isGone) return;
       this.#isGone = !this.#isGone;
       if (!this.#isGone) return log.info({ address: ip }, 'the advertised address is back');

@@ -14,16 +14,16 @@ import { FolkmootError } from '../model/error.ts';
 /** The machine's interfaces, in the form of `os.networkInterfaces()`. */
 export type Interfaces = NodeJS.Dict<readonly NetworkInterfaceInfo[]>;
 
-/** Ranges for private networks. */
+/** The names of the IP ranges for private networks. */
 const privateRanges: readonly string[] = ['private', 'carrierGradeNat', 'uniqueLocal'];
 
 /**
- * Other ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Pod networks use
- * them when private addresses run out. They are only the second choice, because VPNs and proxies use them too.
+ * Other IP ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Pod networks use
+ * them when private addresses run out. Private ranges are preferred, because VPNs and proxies use these ranges too.
  */
 const reservedRanges: readonly string[] = ['reserved', 'benchmarking', 'deprecatedSiteLocal'];
 
-/** Ranges that the internet cannot reach, so that no warning about a public address is needed. */
+/** IP ranges that the internet cannot reach. They need no warning about a public address. */
 const unroutedRanges: ReadonlySet<string> = new Set([
   ...privateRanges,
   ...reservedRanges,
@@ -75,7 +75,7 @@ function remedyFor(publicIps: readonly string[]): string {
   );
 }
 
-/** The machine's interfaces. The interface of the default route comes first, because others are often virtual. */
+/** Lists the machine's interfaces. The default route's interface is first, because others are often virtual. */
 function systemInterfaces(): Interfaces {
   const interfaces = networkInterfaces();
   const name = defaultInterface();

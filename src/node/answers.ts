@@ -19,7 +19,7 @@ import { optionError } from './option-values.ts';
 import { encodeFor, payloadBytes } from './payload-codec.ts';
 import type { PayloadInput } from './payload-codec.ts';
 
-/** Maximum number of handlers that run at once. Further queries are counted, but not answered. */
+/** Maximum number of query handlers that run at once. Further queries are counted, but not answered. */
 export const answersRunningMax = 1_024;
 
 /** A query that this node has received. */
@@ -37,7 +37,7 @@ export interface IncomingQuery<T = Uint8Array> extends Omit<ReceivedQuery, 'id' 
 
 /** A registered query handler. */
 export interface AnswerHandle extends Disposable {
-  /** Removes the handler. Queries that it is already processing are still answered. */
+  /** Removes the handler. Queries that the handler is already processing are still answered. */
   unsubscribe(): void;
 }
 
@@ -168,7 +168,7 @@ export class Answers {
     enginesLost: number,
     payload: Uint8Array,
   ): Promise<void> {
-    // A restarted engine numbers its queries anew, so this id may now belong to another query.
+    // A restarted engine reuses query ids, so this id may belong to another query.
     if (enginesLost !== this.#inbox.enginesLost) {
       const message = `The query ${name} came before the thread of this node was restarted, and cannot be answered any more.`;
       throw new FolkmootError('ERR_QUERY_CLOSED', message, { id });

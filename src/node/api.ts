@@ -42,7 +42,7 @@ export interface ForceLeaveOptions extends WaitOptions {
 
 /** The options of `stop` on a node, a registry or a served service. */
 export interface StopOptions {
-  /** The maximum duration of the whole stop, in milliseconds. Default 25,000. */
+  /** Maximum time for the whole stop, in milliseconds. Default 25,000. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -56,11 +56,11 @@ export interface JoinResult {
 
 /** The result of `node.leave`. */
 export interface LeaveResult {
-  /** `false` if `broadcastTimeoutMs` passed before the leave message was sent as often as planned. */
+  /** Whether the leave message was gossiped as often as planned. `false` if `broadcastTimeoutMs` passed first. */
   readonly complete: boolean;
 }
 
-/** A read-only view of the journal. It has the latest facts, and in `base` the members before the oldest fact. */
+/** A read-only view of the journal: the latest membership changes. `base` is the member list before them. */
 export type JournalView = Pick<
   Journal,
   'lastIndex' | 'base' | 'entries' | 'since' | 'about' | 'replay'
@@ -93,7 +93,7 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   readonly bound: Address;
   /**
    * All members by name, in any status, including this node. The map is live: it changes just before `member$` emits.
-   * Each member is immutable, so a change creates a new object.
+   * The member objects are immutable, so each change creates a new object.
    */
   readonly members: ReadonlyMap<string, Member>;
   /**
@@ -112,11 +112,11 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    */
   readonly member$: Observable<MemberEvent>;
   /**
-   * Emits each change of a member's status, just before `member$` emits. The status `none` means that the node is not a
-   * member yet, or no longer. Completes at shutdown.
+   * Emits each change of a member's status, just before `member$` emits. The status `none` means that the node is not
+   * in the member list. Completes at shutdown.
    */
   readonly status$: Observable<StatusChange>;
-  /** Emits when a member is suspected of having failed, and when it refutes this. Most suspicions are refuted. */
+  /** Emits when a member is suspected of failure, and when it refutes the suspicion. Most suspicions are refuted. */
   readonly suspicion$: Observable<SuspicionEvent>;
   /**
    * The latest changes of the membership ("facts"), each with its cause. It keeps at most `journalEntriesMax` facts.
@@ -129,11 +129,11 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /** Resolves when the node is shut down, for whatever reason. Never rejects. */
   readonly closed: Promise<CloseReason>;
   /**
-   * Whether this node knows its cluster. Until then, a member may exist even though `members` lacks it.
+   * Whether this node knows its cluster. While this is `false`, `members` may be incomplete.
    *
    * A node is ready when it has joined a cluster, or has tried all seeds and found that it is the first member. It must
-   * also know `minMembers` live members. A node without seeds, a snapshot and `minMembers` is ready at once. The value
-   * stays `true` after the node has left; `state` tells you about that.
+   * also know `minMembers` live members. A node is ready at once if it has no seeds, no snapshot and no `minMembers`.
+   * The value stays `true` after the node has left, so read `state` to detect a leave.
    */
   readonly isReady: boolean;
 
@@ -150,18 +150,18 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * `nodename/`. The default port is this node's own port, or 8301 with the option `consul`. The node tries every IP
    * address of every name. It skips its own addresses, so all machines can use the same list.
    *
-   * Resolves if at least one node answered. If the list contains this node and no other node answered, it resolves with
-   * an empty `joined`, because this node may be the first. With an open registry, it also waits for the cluster's
-   * services.
+   * Resolves if at least one node answered. If the list contains this node, the call resolves even without an answer,
+   * because this node may be the first member. `joined` is then empty. If a registry is open, the call also waits for
+   * the cluster's services.
    *
    * @throws FolkmootError `ERR_JOIN` if no node answered and the list does not contain this node; `details.failures`
    * has a {@link FailedAddress} for each address. `ERR_OPTION` if an address is invalid; then no address is tried.
    */
   join(addresses: readonly string[], options?: JoinOptions): Promise<JoinResult>;
   /**
-   * Calls `follower` once for each other member: for the current members, and for each member that joins later. The
-   * follower's signal is aborted when that member fails or leaves, and when this node leaves. `follower` is called
-   * again if the member's address changes. If `follower` throws, it is retried with back-off.
+   * Calls the function `follower` once for each other member, current or future. The signal that `follower` receives is
+   * aborted when that member fails or leaves, and when this node leaves. `follower` is called again if the member's
+   * address changes. If `follower` throws, it is retried with back-off.
    */
   follow(follower: Follower<Member>, options?: FollowOptions): Following<Member>;
   /**
@@ -171,16 +171,16 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    */
   leave(options?: WaitOptions): Promise<LeaveResult>;
   /**
-   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. It is
-   * faster than `leave`, because it does not wait for gossip once it has told every member directly. If a step fails or
-   * takes too long, it is logged and the stop continues. Further calls wait for the same stop.
+   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. This is
+   * faster than `leave`: once every member has been notified directly, `stop` does not wait for gossip. If a step fails
+   * or takes too long, the problem is logged and the stop continues. Further calls wait for the same stop.
    */
   stop(options?: StopOptions): Promise<void>;
   /** Stops at once, without leaving the cluster. The other members see a crash. It is safe to call this twice. */
   shutdown(): Promise<void>;
   /**
-   * Changes the status of a failed member to `left`. If the member is in fact alive, it refutes this and stays. As in
-   * Serf, the leave message is broadcast even for an unknown name; `known` is then `false`.
+   * Changes the status of a failed member to `left`. A member that is in fact alive refutes the leave, and stays. As in
+   * Serf, the leave message is broadcast even for an unknown name. The result then has `known: false`.
    *
    * @throws FolkmootError `ERR_TIMEOUT` if the message was not sent within `broadcastTimeoutMs`.
    */
@@ -193,7 +193,7 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * `ERR_TIMEOUT` if the update was not sent within `broadcastTimeoutMs`; the tags have still changed.
    */
   setTags(tags: TagsInput, options?: WaitOptions): Promise<void>;
-  /** Returns the counters of the protocol, the sockets, the seeds and dropped input. */
+  /** Returns statistics about the protocol, the sockets, the seeds and the input that was dropped. */
   stats(): Promise<NodeStats>;
   /** Makes the node keep the process alive. This is the default, so call it only to undo `unref`. */
   ref(): void;

@@ -10,7 +10,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
   #taken = 0;
   readonly #waiting: Deferred<IteratorResult<T, undefined>>[] = [];
   #hasEnded = false;
-  /** The error that the consumer still has to get. */
+  /** The error to throw to the consumer, if it has not been thrown yet. */
   #failure: { readonly error: unknown } | undefined;
 
   /** `abandoned` is called when the consumer stops before the end, for example by `break`. */
@@ -19,7 +19,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
     this.#abandoned = abandoned;
   }
 
-  /** Adds an item. Returns `false` if the queue is full and drops the item. After the end, it ignores items. */
+  /** Adds an item. Returns `false`, and drops the item, if the queue is full. An ended queue ignores the call. */
   push(item: T): boolean {
     if (this.#hasEnded) return true;
     const waiting = this.#waiting.shift();
@@ -39,7 +39,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
       waiting.resolve({ done: true, value: undefined });
   }
 
-  /** Ends the queue with an error, which the consumer gets after the items in the queue. */
+  /** Ends the queue with an error. The consumer gets the remaining items first, and then the error. */
   fail(error: unknown): void {
     if (this.#hasEnded) return;
     const waiting = this.#waiting.shift();
@@ -82,8 +82,8 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
   }
 
   /**
-   * Compacts the array only when half of it has been taken, so that taking an item has a constant cost on
-   * average.
+   * Takes the next item. The array is compacted only when half of its items have been taken, so that the average cost
+   * per item is constant.
    */
   #take(): T {
     const item = this.#items[this.#taken] as T; // The caller checked that there is an item.

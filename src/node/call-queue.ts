@@ -1,6 +1,6 @@
 /** Runs async calls one after the other, in the order in which they were made. */
 
-/** Returns a function that queues a call. It rejects with `tooMany()` while `callsMax` calls are pending. */
+/** Returns a function that queues a call. If `callsMax` calls are pending, new calls reject with `tooMany()`. */
 export function callQueue(callsMax: number, tooMany: () => Error) {
   let last: Promise<unknown> = Promise.resolve();
   let pending = 0;

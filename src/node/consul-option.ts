@@ -1,4 +1,4 @@
-/** The option `consul`: membership in the LAN pool of a Consul cluster, as one of its client agents. */
+/** The option `consul`, which makes this node a client agent in the LAN gossip pool of a Consul cluster. */
 
 import { createHash } from 'node:crypto';
 
@@ -50,7 +50,7 @@ const fixedTags = {
   vsn: '2',
   vsn_min: '2',
   vsn_max: '3',
-  // From Consul 1.16.1 on, a member without a version number in this tag never enters the catalog.
+  // Consul 1.16.1 and later add a member to the catalog only if this tag contains a version number.
   build: '1.8.0-folkmoot',
 };
 
@@ -99,7 +99,7 @@ export function withConsulTags(own: Tags, consul: ConsulMembership | undefined):
   return new Map([...own, ...consul.tags]);
 }
 
-/** Removes Consul's tags from a node's tags, which leaves the user's tags. */
+/** Returns a node's tags without those of Consul, so that only the user's tags remain. */
 export function withoutConsulTags(tags: Tags, consul: ConsulMemberInput | undefined): Tags {
   return consul === undefined ? tags : new Map([...tags].filter(([name]) => !tagNames.has(name)));
 }

@@ -35,11 +35,11 @@ export interface CoordinateApi {
    */
   rtt(a: string, b?: string): Promise<number | undefined>;
   /**
-   * Sorts the named members by round-trip time, nearest first. Members at an unknown distance come last. Without
-   * `names`, it sorts all alive members except `options.from`.
+   * Sorts the members in `names` by round-trip time, nearest first. Members at an unknown distance come last. Without
+   * `names`, the method sorts all alive members except `options.from`.
    */
   nearest(names?: Iterable<string>, options?: NearestOptions): Promise<readonly NearMember[]>;
-  /** The coordinate that a member last reported, in seconds. `name` defaults to this node. */
+  /** The network coordinate that a member last reported. Its unit is seconds. `name` defaults to this node. */
   coordinate(name?: string): Promise<Coordinate | undefined>;
 }
 

@@ -5,13 +5,13 @@ import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from './option-values.ts';
 
-/** The name and the payload type of a user event, as `defineEvent` returns them. It works with any node. */
+/** The result of `defineEvent`: the name and the payload type of a user event. Any node can use it. */
 export interface EventDefinition<In, Out = In> extends ResolvedCodec<In, Out> {
   readonly kind: 'event';
   readonly name: string;
 }
 
-/** The name and the payload types of a query, as `defineQuery` returns them. It works with any node. */
+/** The result of `defineQuery`: the name and the payload types of a query. Any node can use it. */
 export interface QueryDefinition<
   RequestIn,
   RequestOut = RequestIn,
@@ -81,7 +81,7 @@ export function defineQuery<
   });
 }
 
-/** The name of an event or a query that is given by its name or its definition. Throws `ERR_OPTION` otherwise. */
+/** Returns the name of an event or query, given a name or a definition. Throws `ERR_OPTION` for other values. */
 export function nameOf(kind: 'event' | 'query', target: unknown): string {
   const name = isObject(target) && target['kind'] === kind ? target['name'] : target;
   if (typeof name === 'string') return name;
@@ -89,7 +89,7 @@ export function nameOf(kind: 'event' | 'query', target: unknown): string {
   throw optionError(kind, target, `Give a name, or the result of ${define}.`);
 }
 
-/** Without a declaration, In and Out are `unknown`, which is the type of parsed JSON. */
+/** Without `payloads`, the JSON codec is used. `In` and `Out` are then `unknown`, so the cast is safe. */
 function codecOf<In, Out>(payloads: Payloads<In, Out> | undefined): ResolvedCodec<In, Out> {
   if (payloads !== undefined) return resolveCodec(payloads);
   return jsonCodec as ResolvedCodec<In, Out>;

@@ -21,7 +21,7 @@ import { defaultLimits } from './profiles.ts';
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** Tells a delegate where the information about its candidates came from. */
+/** Tells a delegate how this node learnt of the candidates (the nodes that the delegate has to decide on). */
 export interface CandidateOrigin {
   /** `ip:port` of the node that sent the message about the candidates. */
   readonly via: string;
@@ -36,12 +36,12 @@ export interface CandidateOrigin {
 export interface Delegates {
   /**
    * Decides whether this node may merge another node's member list with its own. It is called when this node joins
-   * another node, and when another node joins this one. It is not called for the regular push/pulls.
+   * another node, and when another node joins this one. It is not called for the periodic push/pulls.
    *
-   * `candidates` are the alive nodes in the other list, which may include this node. After a refusal, this node's
-   * `join` rejects with the reason. A refused remote node is not notified, as in Serf.
+   * `candidates` are the alive nodes in the other list, which may include this node. If the delegate refuses, this
+   * node's `join` rejects with the reason. As in Serf, the other node is not told of the refusal.
    *
-   * If `alive` is not set, `merge` is also called for single nodes, because a refused node can still arrive by gossip.
+   * A refused node can still become known by gossip. So if `alive` is not set, `merge` is also called for single nodes.
    */
   readonly merge?:
     | ((
@@ -50,9 +50,9 @@ export interface Delegates {
       ) => DelegateVerdict | Promise<DelegateVerdict>)
     | undefined;
   /**
-   * Decides whether a node may be a member. It is called when the node is new, has returned, has moved to another
-   * address or has changed its tags. This node does not list a refused node, and does not forward its alive message.
-   * The delegate is called again at the refused node's next alive message.
+   * Decides whether a node may be a member. It is called when a node is new, has returned, or has changed its address
+   * or tags. A refused node is not added to the member list, and its alive message is not forwarded. The delegate is
+   * called again at the refused node's next alive message.
    */
   readonly alive?:
     | ((
@@ -62,9 +62,7 @@ export interface Delegates {
     | undefined;
   /** How long to wait for `merge` and `alive`, in milliseconds. Default 5,000. */
   readonly timeoutMs?: number | undefined;
-  /**
-   * The result if `merge` or `alive` does not answer in time. Default `'refuse'`, because a refused node tries again.
-   */
+  /** The decision if `merge` or `alive` times out. Default `'refuse'`, which is safe because a refused node retries. */
   readonly onTimeout?: 'accept' | 'refuse' | undefined;
   /**
    * Returns how long to keep a member that has failed or left, in milliseconds. `defaultMs` is the value of
@@ -79,7 +77,7 @@ export interface Delegates {
    * acknowledges a query.
    */
   readonly validateMessage?: ((message: MessageToValidate) => boolean) | undefined;
-  /** Called when two nodes use the same name. It decides nothing, and gets the same reports as `conflict$`. */
+  /** Called when two nodes use the same name. It is only a notification, with the same reports as `conflict$`. */
   readonly nameConflict?: ((conflict: NameConflict) => void) | undefined;
 }
 
@@ -91,7 +89,7 @@ const functions = [
   'nameConflict',
 ] as const;
 
-/** Maximum of `timeoutMs`: one hour. */
+/** Maximum value of `timeoutMs`: one hour. */
 const verdictMsMax = 60 * 60 * 1_000;
 
 /**
@@ -131,7 +129,7 @@ export function resolveDelegates(input: unknown): {
   };
 }
 
-/** Calls the delegate that the request is for. Never rejects: if the delegate throws, that counts as a refusal. */
+/** Calls the delegate that the engine requested. Never rejects: an exception counts as a refusal. */
 export async function judge(
   delegates: Delegates,
   request: DelegateRequest,

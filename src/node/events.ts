@@ -20,7 +20,7 @@ import type { PayloadInput } from './payload-codec.ts';
 
 /** The options of `node.emit`. */
 export interface EmitOptions extends WaitOptions {
-  /** Whether receivers may keep only the latest event of a burst with this name. Default `false`. */
+  /** Whether receivers may drop all but the latest of a burst of events with this name. Default `false`. */
   readonly coalesce?: boolean | undefined;
 }
 
@@ -48,8 +48,8 @@ export interface EventApi {
   /** Emits each user event at most once, in the order of arrival, with its payload as bytes. Completes at shutdown. */
   readonly event$: Observable<UserEvent>;
   /**
-   * Emits the events with one name. A definition decodes their payloads, and events that it cannot decode go to
-   * `invalid$`. With a plain name, the payloads are bytes.
+   * Emits the events with one name. If `event` is a definition, the payloads are decoded, and events that cannot be
+   * decoded go to `invalid$`. If `event` is a plain name, the payloads are bytes.
    *
    * @throws FolkmootError `ERR_OPTION` if `event` is neither a name nor a result of `defineEvent`.
    */
@@ -65,7 +65,7 @@ export interface EventApi {
 type AnyEvent = EventDefinition<never, unknown>;
 
 export function eventsOf({ commands, inbox }: NodeParts): EventApi {
-  /** One stream for each definition, so that each event is decoded, and counted, once. */
+  /** Subscribers of one definition share a stream, so that each event is decoded and counted only once. */
   const streams = new WeakMap<AnyEvent, Observable<UserEvent<unknown>>>();
 
   async function emit(

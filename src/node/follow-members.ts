@@ -1,4 +1,4 @@
-/** `node.follow`: follows every other member until it has failed or left. */
+/** Implements `node.follow`, which runs a function for each other member until that member fails or leaves. */
 
 import { Subscription } from 'rxjs';
 import type { Observable } from 'rxjs';

@@ -1,4 +1,4 @@
-/** Runs a user's function once for each peer, and aborts it when the peer goes away. */
+/** Runs a user's function (a "follower") once for each peer, and aborts the call when the peer goes away. */
 
 import { backOffMs } from '../model/back-off.ts';
 import { optionError } from '../model/option-error.ts';
@@ -6,9 +6,9 @@ import { admitSignal } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
 /**
- * What `follow` runs for each peer: a function, or a {@link PeerHandler}. `signal` is aborted when the peer goes away
- * or moves, and when the following stops. If the function throws, `signal` is aborted, and the call is retried with
- * back-off.
+ * What `follow` runs for each peer: a function, or a {@link PeerHandler}. `signal` is aborted when the peer goes away,
+ * when the peer's address changes, and when `follow` is stopped. If the function throws, `signal` is aborted, and the
+ * call is retried with back-off.
  */
 export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | PeerHandler<Peer>;
 
@@ -16,13 +16,13 @@ export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | Pe
 export interface PeerHandler<Peer> {
   /** Called for each peer, in the same way as a function that is passed to `follow`. */
   join(peer: Peer, signal: AbortSignal): unknown;
-  /** Called once for each `join` that did not throw, when its peer goes away. The peer's next `join` waits for it. */
+  /** Called when the peer goes away, unless its `join` threw. The peer's next `join` waits for this call. */
   leave(peer: Peer): unknown;
 }
 
 /** The options of `node.follow`. */
 export interface FollowOptions {
-  /** Stops the following when it is aborted. */
+  /** Aborting this signal has the same effect as calling `stop` on the result of `follow`. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -36,10 +36,10 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** A call that ran for this long before it failed counts as a success, so the back-off starts again. */
+/** If a call runs for this long before it fails, the back-off is reset. */
 const workedAfterMs = 10_000;
 
-/** The first failures are not warnings, because a peer that stops closes its connections before it is reported gone. */
+/** Earlier failures log no warning, because a stopping peer closes its connections before it is reported gone. */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
 
@@ -48,7 +48,7 @@ interface Run<Peer> {
   peer: Peer;
   readonly location: string;
   failures: number;
-  /** The call that is running or has returned. `undefined` before the first call and after a failure. */
+  /** The latest call, whether running or finished. `undefined` before the first call and after a failure. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
   retry: NodeJS.Timeout | undefined;
 }
@@ -72,7 +72,7 @@ export class Followers<Peer> implements Following<Peer> {
     return Array.from(this.#runs.values(), ({ peer }) => peer);
   }
 
-  /** Calls `cleanUp` when the following stops, or at once if it has already stopped. */
+  /** Calls `cleanUp` when `stop` is called, or at once if `stop` was called before. */
   onStop(cleanUp: () => void): void {
     const { signal } = this.#stopped;
     if (signal.aborted) cleanUp();

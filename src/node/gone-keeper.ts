@@ -1,17 +1,17 @@
-/** Calls the delegate `reconnectTimeoutMs`, and tells the engine how long to keep each failed or left member. */
+/** Calls the delegate `reconnectTimeoutMs`, and tells the engine how long to keep members that failed or left. */
 
 import { pairwise } from 'rxjs';
 
 import type { Member } from '../model/member.ts';
 import type { NodeParts } from './node-parts.ts';
 
-/** Maximum number of results that are being sent to the engine at once. */
+/** Maximum number of concurrent commands that send a result of the delegate to the engine. */
 const sendingMax = 32;
 
-/** Runs until the node shuts down. */
+/** Calls the delegate for each member that fails or leaves, until the node shuts down. */
 export function keepGoneMembers(parts: NodeParts): void {
   const { view, lifecycle } = parts.projection;
-  /** The members whose result has not been sent yet. The number of members bounds this set. */
+  /** The members that still wait for a call of the delegate. The set cannot grow beyond the number of members. */
   const pending = new Set<string>();
   let sending = 0;
   const send = async (name: string, forMs: number): Promise<void> => {
@@ -36,7 +36,7 @@ export function keepGoneMembers(parts: NodeParts): void {
     if (kind === 'member-failed' || kind === 'member-leave') enqueue(members);
   });
   lifecycle.state$.pipe(pairwise()).subscribe(([before, state]) => {
-    // A restarted engine has lost the earlier results.
+    // A restarted engine has lost the delegate's results, so send them again.
     if (before === 'restarting' && state === 'alive') enqueue(view.members.values());
   });
 }

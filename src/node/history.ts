@@ -1,4 +1,4 @@
-/** Queries of the journal: past facts, and the member list at an earlier time. */
+/** Reads the journal: past facts (recorded changes), and the member list at an earlier time. */
 
 import type { Journal, JournalEntry } from '../diagnostics/journal/journal.ts';
 import { timeText } from '../diagnostics/journal/time-text.ts';
@@ -8,13 +8,13 @@ import type { Member } from '../model/member.ts';
 import { shownMap } from '../streams/json.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
-/** The filters of `node.history`. A fact must match all of them. */
+/** The filters of `node.history`. A fact (a recorded change) must match all filters. */
 export interface HistoryOptions {
-  /** Only facts about the node with this name. */
+  /** Selects only the changes of the node with this name. */
   readonly name?: string | undefined;
-  /** Only facts from this time on: a `Date`, or milliseconds since the Unix epoch. */
+  /** Selects only the changes from this time on: a `Date`, or Unix milliseconds. */
   readonly since?: Date | number | undefined;
-  /** Only facts of these kinds. */
+  /** Selects only the changes of these kinds. */
   readonly kinds?: readonly FactKind[] | undefined;
 }
 

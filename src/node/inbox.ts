@@ -1,6 +1,6 @@
 /**
- * Receives user events, queries and name conflicts from the engine: validates and counts them, and emits them
- * to subscribers.
+ * Receives user events, queries and name conflicts from the engine. Each message is validated, counted, and emitted to
+ * the subscribers.
  */
 
 import { Subject } from 'rxjs';
@@ -32,7 +32,7 @@ export type MessageToValidate = Pick<InvalidMessage, 'kind' | 'name' | 'payload'
 /** A report that two nodes use the same name. This node has ignored the alive message of the second node. */
 export interface NameConflict {
   readonly name: string;
-  /** Whether the name is this node's own. If so, the members vote, and the node that loses shuts down. */
+  /** Whether the conflict is about this node's name. If so, the members vote, and the losing node shuts down. */
   readonly isLocal: boolean;
   /** The address that this node has stored for the name. */
   readonly existing: Address;
@@ -89,10 +89,7 @@ export class Inbox {
     return { ...this.#stats };
   }
 
-  /**
-   * How often the engine has been restarted. Each engine numbers its queries from the start, so an id is only valid
-   * while this count stays the same.
-   */
+  /** The number of engine restarts. A new engine reuses query ids, so an id is valid only until this number changes. */
   get enginesLost(): number {
     return this.#enginesLost;
   }
@@ -151,7 +148,6 @@ export class Inbox {
     this.#stats[what] += 1;
   }
 
-  /** Completes all streams. */
   close(): void {
     for (const subject of [this.#event, this.#query, this.#invalid, this.#conflict]) {
       subject.complete();

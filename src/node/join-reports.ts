@@ -1,4 +1,4 @@
-/** The reports that users get about the addresses that a join or a seed source has tried. */
+/** Reports for users about the addresses that were tried by `join` or by the search for seeds. */
 
 import type { ExchangeFailure } from '../core/input.ts';
 import type { Address } from '../model/address.ts';
@@ -26,7 +26,7 @@ export interface SeedStats {
   readonly source: string;
   readonly lookUps: number;
   readonly lookUpFailures: number;
-  /** The number of dials that a member answered. Addresses of live members are never dialled. */
+  /** The number of successful joins through this source. Addresses of live members are never dialled. */
   readonly joins: number;
   readonly joinFailures: number;
   /** The number of addresses that the last look-up returned. */

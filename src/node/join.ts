@@ -10,15 +10,15 @@ import type { ResolvedTarget, UnresolvedAddress } from './address-resolver.ts';
 import type { FailedAddress } from './api.ts';
 import type { ResolvedOptions } from './options.ts';
 
-/** The failure of an address whose host name could not be resolved. */
+/** Creates the report for an address whose host name could not be resolved. */
 export function unknownAddress({ address, text }: UnresolvedAddress): FailedAddress {
   const reason = 'address-unknown';
   return { address, dialled: undefined, reason, text, remedy: remedies[reason] };
 }
 
 /**
- * The default port of addresses to join. In a Consul pool it is 8301, because this node may listen on another port to
- * avoid a local Consul agent.
+ * The default port for addresses to join. In a Consul pool, the default is 8301 rather than this node's own port,
+ * because this node may use another port to avoid a clash with a local Consul agent.
  */
 export function portToJoin({ consul }: Pick<ResolvedOptions, 'consul'>, bound: Address): number {
   return consul === undefined ? bound.port : consulGossipPort;
@@ -31,7 +31,6 @@ export function joinError(failures: readonly FailedAddress[]): FolkmootError {
   return new FolkmootError('ERR_JOIN', message, { failures });
 }
 
-/** Describes a failure in one line. */
 export function describeFailure({ address, dialled, text, remedy }: FailedAddress): string {
   const at = dialled === undefined ? '' : formatAddress(dialled);
   const where = at === '' || at === address ? address : `${address} (${at})`;
@@ -47,7 +46,7 @@ export function failedAddress(
   const asked = targets.find((candidate) => isSame(candidate.target, target));
   const dialled = { ip: target.ip, port: target.port };
   const address = asked?.address ?? formatAddress(target);
-  // For a closed connection, `text` only says which part of the answer is missing, which does not help the user.
+  // For a closed connection, `text` only names the missing part of the answer, so use a more helpful text.
   const said = reason === 'closed' ? 'it closed the connection instead of answering' : text;
   return { address, dialled, reason, text: said, remedy: remedies[reason] };
 }

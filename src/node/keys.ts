@@ -18,19 +18,19 @@ export const keyOperationsMax = 64;
 export interface KeyOptions extends WaitOptions {
   /** How many other members relay a copy of each answer, from 0 to 255. Default 0. */
   readonly relayFactor?: number | undefined;
-  /** Whether to resolve with the report instead of rejecting with `ERR_KEYS` if some members fail. Default `false`. */
+  /** If `true`, a failure on some members resolves with the report instead of throwing `ERR_KEYS`. Default `false`. */
   readonly allowPartial?: boolean | undefined;
 }
 
 /**
  * Key operations, as in `serf keys`. Each operation goes to every member, and resolves when all have completed it.
- * Operations run one after the other. Pass keys as bytes or base64; reports contain them in base64.
+ * Operations run one after the other. Pass keys as bytes or base64. Reports contain the keys in base64.
  *
  * To rotate a key, install the new key, use it, and remove the old key. Start each step only after the previous step
  * has succeeded.
  *
- * @throws FolkmootError `ERR_KEYS` if a member failed, did not answer or truncated its list. `details` is the {@link
- * KeyReport}, and the other members keep the change. `ERR_OPTION` for an invalid key.
+ * @throws FolkmootError `ERR_KEYS` if a member failed, did not answer or truncated its list of keys. The other members
+ * keep the change, and `details` is the {@link KeyReport}. `ERR_OPTION` for an invalid key.
  */
 export interface NodeKeys {
   /** Adds a key to every keyring, so that members accept messages encrypted with it. */
@@ -39,7 +39,7 @@ export interface NodeKeys {
   use(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
   /** Removes a key from every keyring. The primary key cannot be removed. */
   remove(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
-  /** Lists the keys. For each key, the report counts the members that have it, and those that use it as primary. */
+  /** Lists the keys. For each key, the report says how many members have it, and how many use it as primary key. */
   list(options?: KeyOptions): Promise<KeyReport>;
 }
 
@@ -81,7 +81,7 @@ function demandSuccess(report: KeyReport): void {
   throw new FolkmootError('ERR_KEYS', message, { ...report });
 }
 
-/** Maximum number of names in an error message; the report has all of them. */
+/** Maximum number of member names in an error message. The report has all names. */
 const namesShownMax = 5;
 
 function reasons({ messages, truncated }: KeyReport): string {

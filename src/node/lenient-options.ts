@@ -1,4 +1,4 @@
-/** Checks the options of methods that accepted any argument in 0.1.0, as in `process.on('SIGTERM', node.leave)`. */
+/** Checks options leniently, for methods that took any argument in 0.1.0, as in `process.on('SIGTERM', node.leave)`. */
 
 import { refuseMistyped } from '../model/known-options.ts';
 import type { NodeLogger } from './logger.ts';

@@ -1,4 +1,4 @@
-/** The lifecycle of the local node: an actor of its state machine, and the state that users see. */
+/** The lifecycle of the local node. It runs the XState machine, and exposes the state that users see. */
 
 import { BehaviorSubject, filter, firstValueFrom } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -31,7 +31,7 @@ export class Lifecycle {
     return this.#state.asObservable();
   }
 
-  /** Whether the node has left the cluster gracefully, even if it was shut down since. */
+  /** Whether the node has left the cluster gracefully. It stays `true` after shutdown. */
   get hasLeft(): boolean {
     return this.#hasLeft;
   }
@@ -57,7 +57,7 @@ export class Lifecycle {
   async settled(): Promise<void> {
     await firstValueFrom(
       this.#state.pipe(filter((state) => state !== 'restarting')),
-      // The stream completes without a value when the node is shut down.
+      // If the node is shut down, the stream completes without a value, so a default is needed.
       { defaultValue: undefined },
     );
   }

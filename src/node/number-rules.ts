@@ -9,7 +9,7 @@ import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, parseChoice } from './option-values.ts';
 import { defaultLimits, profiles } from './profiles.ts';
 
-/** Maximum of the durations that are not used for timers, and so may exceed a timer's limit: ten years. */
+/** Maximum value of durations that never set a timer: ten years. The limit of timers does not apply to them. */
 const ageMsMax = 10 * 365 * 24 * 60 * 60 * 1_000;
 /** Maximum size of a packet: the size of the largest UDP datagram, minus room for headers. */
 export const packetBytesHardMax = 65_000;
@@ -74,12 +74,12 @@ export function resolveTiming(profile: unknown): ProtocolTiming {
 }
 
 export function resolveLimits(input: unknown): Limits {
-  // These two are set by options of their own.
+  // These two fields cannot be set through `limits`, because they come from other options.
   const { allowedCidrs, consults, ...defaults } = defaultLimits;
   return { ...resolveSettings('limits', input, defaults, limitRules), allowedCidrs, consults };
 }
 
-/** Validates an object of settings, and fills in its defaults. A setting that has no rule is a boolean. */
+/** Validates an object of settings, and fills in its defaults. Settings without a numeric rule must be booleans. */
 function resolveSettings<Settings extends object>(
   option: string,
   input: unknown,

@@ -1,7 +1,4 @@
-/**
- * The part of a node that explains what it has seen: its history, earlier states, reasons for a status,
- * recordings.
- */
+/** The methods that explain what a node has seen: history, earlier member lists, reasons for a status, recordings. */
 
 import type { JournalEntry } from '../diagnostics/journal/journal.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -17,8 +14,8 @@ import type { Explanation } from './why.ts';
 /** The options of `node.recording`. */
 export interface RecordingOptions {
   /**
-   * Which recording to return. `'present'` (default) is that of the running engine. `'lost'` is that of the last engine
-   * that crashed, and ends with the input that made it throw.
+   * Which recording to return. `'present'` (default) selects the running engine. `'lost'` selects the last engine that
+   * crashed; its recording ends with the input that caused the crash.
    */
   readonly of?: 'present' | 'lost' | undefined;
 }
@@ -26,14 +23,14 @@ export interface RecordingOptions {
 /** The methods of a node that explain what has happened in the cluster. See docs/OBSERVING.md. */
 export interface ObservingApi {
   /**
-   * Returns the facts in the journal, oldest first. Each entry has its cause and its sequence number.
+   * Returns the facts (recorded changes) in the journal, oldest first. Each has a cause and a sequence number.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid filter.
    */
   history(options?: HistoryOptions): readonly JournalEntry[];
   /**
-   * Returns `members` as they were at a given time: a `Date`, or Unix milliseconds. A fact that this node learnt late
-   * counts from the time at which it happened. For a time before the node started, the map is empty.
+   * Returns `members` as they were at a given time: a `Date`, or Unix milliseconds. Each change counts from the time
+   * when it happened, even if this node learnt of it later. For a time before the node started, the map is empty.
    *
    * @throws FolkmootError `ERR_OPTION` if the time is older than the journal. `details.reachesBackTo` is the earliest
    * time that the journal covers; raise `journalEntriesMax` to cover more.
@@ -41,8 +38,8 @@ export interface ObservingApi {
   at(time: Date | number): ReadonlyMap<string, Member>;
   /**
    * Explains why a member has its status: for example, which probe failed, and which nodes suspected the member. The
-   * result has the steps as data in `chain`, and converts to a string for people. It never throws; for an unknown name,
-   * the result says so.
+   * result's `chain` has the steps as data, and `String(result)` gives readable text. The method never throws. If the
+   * name is unknown, the result says so.
    */
   why(name: string): Explanation;
   /**

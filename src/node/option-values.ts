@@ -1,4 +1,4 @@
-/** Parses single option values; errors name what is wrong and how to correct it. */
+/** Parses single option values. Each error says what is wrong and how to correct it. */
 
 import type { Address, Cidr } from '../model/address.ts';
 import { parseCidr, parseIp } from '../model/address.ts';
@@ -45,8 +45,8 @@ export function parseSocketAddress(
 }
 
 /**
- * Validates the name of this node. Serf accepts any name by default. Folkmoot refuses an empty name, which no other
- * node could address, and a name above 128 bytes, which would take too much room in packets.
+ * Validates the name of this node. Serf accepts any name by default, but Folkmoot has two rules. The name must not be
+ * empty, because no node could address it. It must fit in 128 bytes, to save room in packets.
  */
 export function parseName(name: unknown): string {
   if (typeof name !== 'string' || name === '') {
@@ -76,9 +76,9 @@ export function parseTags(input: unknown): Tags {
   throw new FolkmootError('ERR_TAGS_SIZE', message, { bytes, bytesMax: metaBytesMax });
 }
 
-/** Copies an object or `Map` of strings into a new `Map`. It serves both for tags and for tag filters. */
+/** Copies an object or `Map` of strings into a new `Map`. It is used for both tags and tag filters. */
 export function parseTagTexts(input: unknown): Tags {
-  // The items of an array or a set would become wrong tags, or none.
+  // Refuse arrays and sets, because copying them would give wrong tags or no tags.
   if (!isObject(input) || input instanceof Set) {
     throw optionError('tags', input, "Give an object or Map of strings, such as { role: 'web' }.");
   }
@@ -108,7 +108,6 @@ export function parseKeys(primary: KeyInput | undefined, others: unknown): reado
   return [...keys.values()];
 }
 
-/** Parses the option `allowedCidrs`. */
 export function parseCidrs(texts: unknown): readonly Cidr[] {
   if (!Array.isArray(texts)) {
     throw optionError('allowedCidrs', texts, "Give a list such as ['10.0.0.0/8'].");
@@ -135,7 +134,7 @@ export function parseChoice<T extends string>(
 export function parseKey(option: string, input: unknown): Uint8Array {
   const sizes = `${keySizes.slice(0, -1).join(', ')} or ${keySizes.at(-1)} bytes`;
   const remedy = `Give ${sizes}, or the same in base64.`;
-  // A key that was read from a file ends with a line break.
+  // Trim the key, because a key that was read from a file ends with a line break.
   const text = typeof input === 'string' ? input.trim() : undefined;
   const bytes = text === undefined ? input : Buffer.from(text, 'base64');
   // `Buffer.from` skips invalid characters, so only a round trip shows that the string was valid base64.

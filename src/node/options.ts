@@ -74,12 +74,12 @@ export interface NodeOptions {
    */
   readonly seeds?: readonly Seed[] | undefined;
   /**
-   * The time between two look-ups of the seeds in a stable cluster, in milliseconds. With 0, the node looks them up
-   * only while it is alone. Default 60,000. More: docs/SEEDS.md#healing.
+   * The time between two look-ups of the seeds in a stable cluster, in milliseconds. With 0, the node looks up the
+   * seeds only while it has no live peer. Default 60,000. More: docs/SEEDS.md#healing.
    */
   readonly seedIntervalMs?: number | undefined;
   /**
-   * The number of live members, including this node, that the node must know to be ready. Default 1. More:
+   * Minimum number of live members, including this node, that the node must know before it is ready. Default 1. More:
    * docs/SEEDS.md#ready.
    */
   readonly minMembers?: number | undefined;
@@ -97,8 +97,8 @@ export interface NodeOptions {
    */
   readonly encryptKey?: KeyInput | undefined;
   /**
-   * Up to 64 additional keys for decrypting messages. Without `encryptKey`, the first of them encrypts. Default: none.
-   * More: docs/MESSAGING.md#keys.
+   * Up to 64 additional keys for decrypting messages. Without `encryptKey`, the first of these keys is used for
+   * encryption. Default: none. More: docs/MESSAGING.md#keys.
    */
   readonly keys?: readonly KeyInput[] | undefined;
   /**
@@ -121,8 +121,8 @@ export interface NodeOptions {
    */
   readonly consul?: ConsulMemberInput | undefined;
   /**
-   * The path of a Unix socket through which several processes act as one member. The first process runs the protocol,
-   * and another process takes over when it exits. Default: none. More: docs/PROCESSES.md.
+   * The path of a Unix socket through which several processes act as one member. The first process runs the protocol.
+   * When that process exits, another takes over. Default: none. More: docs/PROCESSES.md.
    */
   readonly sharedSocket?: string | undefined;
   /**
@@ -131,24 +131,24 @@ export interface NodeOptions {
    */
   readonly label?: string | undefined;
   /**
-   * Allows unencrypted messages while you add a key to a running cluster: `{ incoming, outgoing }`. Default: both
-   * `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   * Whether `{ incoming, outgoing }` messages must be encrypted. Use `false` while you add a key to a running cluster.
+   * Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly encryptVerify?: VerifyInput | undefined;
   /**
-   * Allows messages without a label while you add a label to a running cluster: `{ incoming, outgoing }`. Default: both
-   * `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   * Whether `{ incoming, outgoing }` messages must have the label. Use `false` while you add a label to a running
+   * cluster. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly labelVerify?: VerifyInput | undefined;
   /**
-   * `true` compresses every message that gets smaller, as Serf does, and `false` compresses nothing. The node always
+   * `true` compresses every message if that makes it smaller, as Serf does. `false` compresses nothing. The node always
    * accepts compressed messages. Default: only TCP messages of 64 KiB to 2 MiB. More:
    * docs/internals/adr/0014-packets-are-not-compressed.md.
    */
   readonly compression?: boolean | undefined;
   /**
-   * The networks in which members may be, such as `['10.0.0.0/8']`. Messages about other addresses are dropped, and
-   * counted as `not-allowed`. Default: all networks.
+   * The networks that members' addresses must belong to, such as `['10.0.0.0/8']`. Messages about other addresses are
+   * dropped, and counted as `not-allowed`. Default: all networks.
    */
   readonly allowedCidrs?: readonly string[] | undefined;
   /**
@@ -177,7 +177,7 @@ export interface NodeOptions {
    * shows the real size. Default 4 MiB.
    */
   readonly receiveBufferBytes?: number | undefined;
-  /** How many membership changes the journal keeps. Default 10,000. More: docs/OBSERVING.md. */
+  /** Maximum number of membership changes that the journal keeps. Default 10,000. More: docs/OBSERVING.md. */
   readonly journalEntriesMax?: number | undefined;
   /**
    * Records the latest inputs of the protocol, so that you can replay them: `true`, or `{ inputsMax, bytesMax }`. This
@@ -281,7 +281,7 @@ function resolveConsul({ consul, label }: NodeOptions, name: string): ConsulMemb
 }
 
 /**
- * Minimum size of compressed messages if the option `compression` is not set
+ * Minimum size from which a message is compressed if the option `compression` is not set
  * (docs/internals/adr/0014-packets-are-not-compressed.md).
  */
 export const compressedBytesMinDefault = 64 * 1024;

@@ -32,14 +32,13 @@ export function ownAddresses(
   };
 }
 
-/** The IP addresses of this machine. */
 export function ipsOf(interfaces: () => Interfaces): ReadonlySet<string> {
   try {
     const all = Object.values(interfaces()).flatMap((list) => list ?? []);
     return new Set(all.map(({ address }) => parseIp(address) ?? ''));
   } catch {
-    // Listing the interfaces fails if the process has no free file descriptors. If the node then dials itself, the
-    // engine still notices.
+    // Listing the interfaces fails if the process has no free file descriptors. An empty set is safe, because the
+    // engine still notices when the node dials itself.
     return new Set();
   }
 }

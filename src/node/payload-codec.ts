@@ -12,9 +12,9 @@ export interface PayloadCodec<In, Out = In> {
 }
 
 /**
- * A validator that follows Standard Schema (https://standardschema.dev), such as those of Zod, Valibot and ArkType. The
- * payload on the wire is the validator's input as JSON. The validator must be synchronous, because events are delivered
- * in their order of arrival.
+ * A validator that follows Standard Schema (https://standardschema.dev), such as a schema of Zod, Valibot or ArkType.
+ * The validator's input is what gets sent, as JSON. The validator must be synchronous, because events are delivered in
+ * their order of arrival.
  */
 export interface StandardSchema<In = unknown, Out = In> {
   readonly '~standard': {
@@ -117,7 +117,7 @@ export function checkedBySchema<Out>(schema: StandardSchema<unknown, Out>, value
 }
 
 function checked<Out>(result: SchemaResult<Out> | Promise<SchemaResult<Out>>): Out {
-  // Testing for `then` also detects promises of other libraries. They have no `issues`, and would look like success.
+  // Test for `then`, to detect promises of any library. A promise has no `issues`, so it would pass as valid.
   if ('then' in result) {
     result.then(undefined, () => undefined); // The result comes too late; a rejection must not remain unhandled.
     throw new TypeError('the schema returned a promise, but payloads need a synchronous schema');

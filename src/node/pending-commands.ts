@@ -1,4 +1,4 @@
-/** Runs the commands of a node: waits until they may start, and rejects them if the node ends first. */
+/** Runs the commands of a node. Each command waits until it may start, and is rejected if the node ends first. */
 
 import type { Command } from '../core/input.ts';
 import type { CommandValue } from '../core/output.ts';
@@ -47,7 +47,7 @@ export class PendingCommands {
     throw new Error(`the runtime answered ${command.kind} with ${value.kind}`);
   }
 
-  /** Runs `work`, which keeps the process alive until it is settled. Rejects if the node ends first. */
+  /** Runs `work`, and keeps the process alive until `work` has settled. Rejects if the node ends first. */
   async during<T>(work: () => Promise<T>): Promise<T> {
     const { promise: ended, reject } = new Deferred<never>();
     this.#rejects.add(reject);
@@ -65,7 +65,7 @@ export class PendingCommands {
     for (const reject of this.#rejects) reject(error);
   }
 
-  /** Sets whether the runtime keeps the process alive between commands. */
+  /** Sets whether the node keeps the process alive while no command is running. */
   reference(isReferenced: boolean): void {
     this.#isReferenced = isReferenced;
     if (isReferenced) this.#runtime.ref();

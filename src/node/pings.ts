@@ -1,4 +1,4 @@
-/** Pings a single member, by a packet or a stream of a chosen size, to find network problems. */
+/** Pings a single member by UDP or TCP, with a message of a chosen size, to find network problems. */
 
 import type { ExchangeFailure } from '../core/input.ts';
 import { abortable } from './abort.ts';
@@ -10,11 +10,11 @@ import { optionError, parseChoice, refuseUnknown } from './option-values.ts';
 
 /** The options of `node.ping`. */
 export interface PingOptions extends WaitOptions {
-  /** The transport: `'udp'` (default) as for gossip, or `'tcp'` as for push/pulls. */
+  /** The transport: `'udp'` (default), which gossip uses, or `'tcp'`, which push/pulls use. */
   readonly over?: 'udp' | 'tcp' | undefined;
   /**
-   * The size of the ping in bytes, from 1 to 65,000. A UDP ping is at most `limits.packetBytesMax` long, and never
-   * shorter than a ping without padding. Default: `limits.packetBytesMax` (1,400).
+   * The size of the ping in bytes, from 1 to 65,000. A UDP ping is at most `limits.packetBytesMax` long. It is never
+   * shorter than an unpadded ping. Default: `limits.packetBytesMax` (1,400).
    */
   readonly bytes?: number | undefined;
   /** How long to wait for the ack, in milliseconds. Default 2,000. */

@@ -31,7 +31,7 @@ export interface ProjectionOptions {
   readonly log: NodeLogger;
   readonly inbox: Inbox;
   readonly delegates: Delegates;
-  /** Whether several processes share the node. Losing the engine is then normal, and no reason for a warning. */
+  /** Whether several processes share the node. If so, losing the engine is normal, and logs no warning. */
   readonly isShared: boolean;
 }
 
@@ -39,9 +39,9 @@ export class Projection implements RuntimeListener {
   readonly view: MemberView;
   readonly journal: Journal;
   readonly lifecycle = new Lifecycle();
-  /** The runtime's reports on services, for the registry. */
+  /** Passes the runtime's reports about services to the registry. */
   readonly feed: RegistryFeed;
-  /** Resolved when this node is in its own member view. */
+  /** Resolves when this node first appears in its own member list. */
   readonly arrival = new Deferred();
   readonly #options: ProjectionOptions;
   readonly #reports = {
@@ -60,7 +60,7 @@ export class Projection implements RuntimeListener {
     this.feed = { ...this.#reports, members$, cause, runCheck: undefined };
   }
 
-  /** The last known record of this node, even if it was pruned from the view. `undefined` until `arrival`. */
+  /** The last known record of this node, even after it was pruned. `undefined` until `arrival` resolves. */
   get local(): Member | undefined {
     return this.view.members.get(this.#options.name) ?? this.#local;
   }
@@ -149,7 +149,6 @@ export class Projection implements RuntimeListener {
     }
   }
 
-  /** Completes all streams of the node. */
   close(): void {
     this.view.close();
     this.#options.inbox.close();

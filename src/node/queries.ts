@@ -51,7 +51,7 @@ export function queriesOf(parts: NodeParts): QueryApi {
         const name = nameOf('query', target);
         inbox.undecodable({ kind: 'query-response', name, payload, from }, error);
       },
-      // If this command fails, the query ends by its timeout, or with the node.
+      // A failure of this command is harmless, because the query also ends at its timeout or at shutdown.
       endQuery: (id) =>
         void commands.run({ kind: 'end-query', command: id }).catch(() => undefined),
     });
@@ -67,7 +67,7 @@ interface QueryCall<T> {
   readonly options: QueryOptions;
 }
 
-/** Sends a query, and passes its answers to `asked` until it has ended. */
+/** Sends a query, and passes the answers to `asked` until the query ends. */
 async function send<T>(
   { commands, inbox }: NodeParts,
   asked: AskedQuery<T>,

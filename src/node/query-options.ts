@@ -33,7 +33,7 @@ type QueryParameters = Pick<
   'filters' | 'requestAck' | 'relayFactor' | 'timeoutMs'
 >;
 
-/** Maximum of `timeoutMs`: one hour. */
+/** Maximum value of `timeoutMs`: one hour. */
 const queryTimeoutMsMax = 60 * 60 * 1_000;
 
 /** @throws FolkmootError `ERR_OPTION` */
@@ -74,7 +74,7 @@ function nodeFilter(nodes: unknown): readonly QueryFilter[] {
 async function tagFilters(tags: TagsInput | undefined): Promise<readonly QueryFilter[]> {
   if (tags === undefined) return [];
   const expressions = parseTagTexts(tags);
-  // This import loads RE2, which most nodes never need on the main thread.
+  // Import lazily, because this module loads RE2, which most nodes never need on the main thread.
   const { isUsableExpression } = await import('../wire/filters.ts');
   return Array.from(expressions, ([tag, expression]) => {
     if (isUsableExpression(expression)) return { kind: 'tag', tag, expression };

@@ -1,4 +1,4 @@
-/** Tracks whether a node knows its cluster yet. Each part that is still searching holds the node in "not ready". */
+/** Tracks whether a node knows its cluster yet. The node is not ready while any component is still searching. */
 
 import { BehaviorSubject, filter, firstValueFrom } from 'rxjs';
 
@@ -9,9 +9,7 @@ export class Readiness {
     return this.#holds.value === 0;
   }
 
-  /**
-   * Keeps the node from being ready until the returned function is called. Calling that function again does nothing.
-   */
+  /** Keeps the node from being ready until the returned function is called. Further calls have no effect. */
   hold(): () => void {
     let isHeld = true;
     this.#holds.next(this.#holds.value + 1);
@@ -21,7 +19,7 @@ export class Readiness {
     };
   }
 
-  /** Resolves when every hold has been released. */
+  /** Resolves when every call of `hold` has been released. */
   async reached(): Promise<void> {
     await firstValueFrom(this.#holds.pipe(filter((holds) => holds === 0)));
   }

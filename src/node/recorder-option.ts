@@ -8,7 +8,7 @@ import { optionError, refuseUnknown } from './option-values.ts';
 /** The type of the option `recorder`. With `true`, it keeps up to 100,000 inputs or 16 MiB. */
 export type RecorderInput = boolean | Partial<RecorderBounds>;
 
-/** The smallest allowed `bytesMax`. A single push/pull may need this much. */
+/** Minimum value of `bytesMax`. Recording a single push/pull may need this much. */
 const bytesMin = 64 * 1024;
 
 /** Parses the option; `undefined` means that the recorder is off. */

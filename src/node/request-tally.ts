@@ -5,7 +5,7 @@ export class RequestTally {
   readonly http = new Map<string, number>();
   /** The number of DNS responses by response code. */
   readonly dns = new Map<string, number>();
-  /** One function for each open HTTP server. It returns the number of blocking queries that are waiting. */
+  /** One function for each open HTTP server. Each returns the number of that server's waiting blocking queries. */
   readonly waiting = new Set<() => number>();
 
   answered(by: 'http' | 'dns', code: string): void {

@@ -1,4 +1,4 @@
-/** Carries out `node.join`: resolves the addresses, and joins each as soon as it is known. */
+/** Implements `node.join`. Each address is joined as soon as its host name has been resolved. */
 
 import type { Address } from '../model/address.ts';
 import { abortable } from './abort.ts';

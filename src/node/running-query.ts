@@ -5,14 +5,14 @@ import { Deferred } from '../model/deferred.ts';
 import { shownRecord } from '../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
-/** Maximum number of unread answers of one query, and also of unread acks. Further ones are dropped. */
+/** Maximum number of unread answers of one query. Acks have the same limit. Any excess is dropped. */
 export const answersWaitingMax = 16_384;
 
 /** One member's answer. */
 export interface QueryAnswer<T = Uint8Array> {
   /** The member's name. */
   readonly from: string;
-  /** The answer, decoded by the query's definition. For a query without a definition, the bytes. */
+  /** The answer, decoded by the query's definition. For a query without a definition, it is the raw bytes. */
   readonly value: T;
   /** The bytes of the answer. */
   readonly payload: Uint8Array;
@@ -35,8 +35,8 @@ export interface QuerySummary extends QueryOutcome {
  */
 export interface RunningQuery<T = Uint8Array> extends AsyncIterable<QueryAnswer<T>> {
   /**
-   * Yields the name of each member that acknowledges the query. This needs the option `requestAck`. Leaving this loop
-   * does not end the query.
+   * Yields the name of each member that acknowledges the query. This needs the option `requestAck`. Breaking out of a
+   * loop over `acks` does not end the query.
    */
   readonly acks: AsyncIterable<string>;
   /** Resolves when the node has accepted the query for sending. Rejects if the node refuses it. */
@@ -58,7 +58,6 @@ export interface AskedQueryOptions<T> {
   endQuery(id: number): void;
 }
 
-/** The implementation of {@link RunningQuery}. */
 export class AskedQuery<T> implements RunningQuery<T> {
   readonly #options: AskedQueryOptions<T>;
   readonly #answers = new BoundedQueue<QueryAnswer<T>>(answersWaitingMax, () => this.end());
@@ -95,7 +94,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
   /** Sets the id under which the engine runs the query. */
   numbered(id: number): void {
     this.#id = id;
-    // The caller may have ended the query already. The engine must get the query's command first.
+    // If the caller has already ended the query, tell the engine, but only after the command that starts it.
     if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import type { RuntimeOptions } from '../workers/runtime.ts';
 import { optionError } from './option-values.ts';
 
-/** The longest socket path that macOS allows. Linux allows 107 bytes. Both silently truncate a longer path. */
+/** Maximum length of a socket path on macOS. Linux allows 107 bytes. Both silently truncate a longer path. */
 export const socketPathBytesMax = 103;
 
 interface SharingInput {

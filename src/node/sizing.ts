@@ -1,6 +1,6 @@
 /**
- * Estimates what a member costs in an idle cluster, for the table in docs/COSTS.md and for `folkmoot doctor`. `npm run
- * stress -- sizing` checks the factors against real processes.
+ * Estimates the resources that a member uses in an idle cluster, for docs/COSTS.md and `folkmoot doctor`. `npm run
+ * stress -- sizing` checks the factors in this file against real processes.
  */
 
 import type { ProtocolTiming } from '../core/options.ts';
@@ -20,7 +20,7 @@ export interface RestingCost {
   readonly bytesPerSecond: number;
 }
 
-/** The cost of each periodic task, including the answer to the same task of another member. */
+/** The cost of one run of each periodic task, plus the cost of answering one such run by another member. */
 const probe = { bytes: 240, cpuMs: 1.9 };
 const gossipInterval = { bytes: 28, cpuMs: 0.15 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };

@@ -16,8 +16,8 @@ export interface SnapshotInput {
    */
   readonly rejoinAfterLeave?: boolean | undefined;
   /**
-   * The longest delay until a change is written, in milliseconds. A `kill -9` loses at most the changes of this period.
-   * From 10 ms to one hour. Default 500, as in Serf.
+   * Maximum delay until a change is written, in milliseconds, from 10 ms to one hour. A `kill -9` loses at most the
+   * changes of this period. Default 500, as in Serf.
    */
   readonly flushIntervalMs?: number | undefined;
 }
@@ -25,7 +25,7 @@ export interface SnapshotInput {
 /** The range of `flushIntervalMs`. Shorter intervals would write each change separately, and block the thread. */
 const flushRule = { min: 10, max: 60 * 60 * 1_000 };
 
-/** Parses the option; a string is the path. */
+/** Parses the option `snapshot`. A plain string is taken as the path. */
 export function parseSnapshot(input: unknown): SnapshotSettings {
   if (typeof input !== 'object' || input === null) return parseSnapshot({ path: input });
   refuseUnknown('snapshot', input, ['path', 'rejoinAfterLeave', 'flushIntervalMs']);

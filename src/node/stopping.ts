@@ -1,4 +1,4 @@
-/** Stops a node in order: first its servers and followers, then it leaves the cluster. */
+/** Stops a node gracefully. It first stops the servers and the calls of `follow`, and then leaves the cluster. */
 
 import { refuseMistyped } from '../model/known-options.ts';
 import { parseInteger } from '../model/parse-option.ts';
@@ -6,18 +6,18 @@ import { timerMsMax } from '../model/timer.ts';
 import { abortable } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
-/** Work that must finish before the node leaves. `deadline` is aborted when its time is up. */
+/** Work that must finish before the node leaves. The signal `deadline` is aborted when the time is up. */
 export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
 
 /** The default of `timeoutMs`. Kubernetes kills a pod 30 s after SIGTERM. */
 export const stopTimeoutMsDefault = 25_000;
 
-/** Maximum part of the timeout that is reserved for the leave, in case the earlier steps use all their time. */
+/** Maximum time that is reserved for leaving the cluster, so that earlier steps cannot use the whole timeout. */
 const leaveReserveMsMax = 1_000;
 
 /** Validates the options of a stop, and returns its timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // Other names are allowed: as a signal handler, `stop` is called with the name of the signal.
+  // Refuse only typos, because `stop` may be a signal handler, which gets the signal's name as its argument.
   refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });
@@ -29,7 +29,7 @@ export interface StopSteps {
   readonly log: NodeLogger;
 }
 
-/** Resolves when the node can be shut down, within `timeoutMs`. Never rejects. */
+/** Runs the steps of a stop. Resolves within `timeoutMs`, when the node can be shut down. Never rejects. */
 export async function windDown(steps: StopSteps, timeoutMs: number): Promise<void> {
   const reserveMs = Math.min(leaveReserveMsMax, timeoutMs / 4);
   const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];

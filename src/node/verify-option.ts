@@ -1,4 +1,4 @@
-/** The options `encryptVerify` and `labelVerify`, by which a key or a label is turned on in stages. */
+/** The options `encryptVerify` and `labelVerify`, which let a running cluster adopt a key or a label in stages. */
 
 import { fieldsOf } from '../model/known-options.ts';
 import type { Stage } from '../wire/security.ts';
@@ -13,7 +13,7 @@ import { optionError } from './option-values.ts';
 export interface VerifyInput {
   /** Whether to refuse messages that lack the key or the label. Default `true`. */
   readonly incoming?: boolean | undefined;
-  /** Whether to send messages with the key or the label. `false` also needs `incoming: false`. Default `true`. */
+  /** Whether to use the key or the label for sending. Set `false` only with `incoming: false`. Default `true`. */
   readonly outgoing?: boolean | undefined;
 }
 
@@ -26,7 +26,7 @@ export function parseStages(
 ): Stages {
   const keyStage = stageOf('encryptVerify', options.encryptVerify);
   const labelStage = stageOf('labelVerify', options.labelVerify);
-  // As in Consul, these options have no effect without a key or a label. So they can be deployed before the key.
+  // As in Consul, these options have no effect without a key or a label. So you can deploy the options first.
   return {
     ...(keyStage !== undefined && keys.length > 0 && { keyStage }),
     ...(labelStage !== undefined && label !== '' && { labelStage }),
