@@ -28,7 +28,7 @@ export class CatalogueReadiness {
   constructor(options: CatalogueReadinessOptions) {
     this.#options = options;
     this.#first = this.#begin();
-    // This promise rejects only if the node ends, and `ready` reports that error.
+    // Ignore a rejection here. It happens only if the node ends, and `ready` reports that error.
     this.#first.catch(() => undefined);
   }
 
@@ -41,11 +41,11 @@ export class CatalogueReadiness {
     await abortable(this.#first, signal);
   }
 
-  /** Resolves when the services of all current members have arrived, or cannot be fetched. */
+  /** Resolves when each current member's services have either arrived or turned out to be unavailable. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
     let heads = await abortable(this.#headsOfEngine(), signal);
-    // The engine sends a large catalogue to this thread in several batches, which may arrive after the list of heads.
+    // Wait until this thread has the versions in `heads`, because a large catalogue arrives in several batches.
     await waitUntil(
       {
         changed$: merge(catalogue.owners$, internals.feed.members$),
@@ -62,10 +62,10 @@ export class CatalogueReadiness {
     );
   }
 
-  /** If the node is ready and no other member has a registry, the registry is ready at once. */
+  /** Waits until the node is ready. If another member has a registry, it then waits for the services. */
   async #begin(): Promise<void> {
     const { node, internals } = this.#options;
-    // Unlike `node.ready()`, this does not keep the process alive.
+    // Unlike `node.ready()`, this wait does not keep the process alive.
     if (!node.isReady) await internals.readiness.reached();
     if ([...node.members.keys()].some((name) => this.#epochOf(name) !== undefined)) {
       await this.catchUp();
@@ -73,7 +73,7 @@ export class CatalogueReadiness {
     this.#hasCaughtUp = true;
   }
 
-  /** Retries only after a restart of the engine, so the limit on restarts also ends this loop. */
+  /** Gets each owner's latest version. The loop is finite: it retries only after a restart, and those are limited. */
   async #headsOfEngine(): Promise<readonly OwnerHead[]> {
     const { commands } = this.#options.internals;
     for (;;) {
@@ -92,7 +92,7 @@ export class CatalogueReadiness {
     return isAhead(head, this.#options.catalogue.store.part(head.owner) ?? noVersion);
   }
 
-  /** The epoch of another live member that has a registry. */
+  /** The epoch (run id) of a member's registry. `undefined` for this node, a gone member, or one without registry. */
   #epochOf(name: string): number | undefined {
     const { node } = this.#options;
     const member = node.members.get(name);

@@ -1,4 +1,4 @@
-/** The services of every owner, as this node knows them: the result of all deltas that the engine has reported. */
+/** This node's copy of the services of all members. It is built from the deltas that the engine reports. */
 
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import type { ServiceRecord } from '../model/service.ts';
@@ -11,12 +11,12 @@ export interface KnownService {
   readonly record: ServiceRecord;
 }
 
-/** The services of one owner: exactly its state at `(epoch, version)`. */
+/** The services of one owner (the member that offers them), exactly as they were at `(epoch, version)`. */
 export interface OwnerPart {
   readonly epoch: number;
   readonly version: number;
   readonly services: ReadonlyMap<string, KnownService>;
-  /** The ids of records that are corrupt, or need a newer Folkmoot. They are counted, but not shown. */
+  /** The ids of records that are corrupt or need a newer Folkmoot. Such records are counted, but not shown. */
   readonly unreadable: ReadonlySet<string>;
 }
 
@@ -42,7 +42,7 @@ export class CatalogueStore {
     this.#decode = decode;
   }
 
-  /** Number of records that could not be read since the start. */
+  /** The total number of records that could not be decoded. */
   get recordsUnreadable(): number {
     return this.#recordsUnreadable;
   }
@@ -70,8 +70,8 @@ export class CatalogueStore {
   }
 
   /**
-   * Applies one delta, and returns whether anything changed. The engine only sends newer deltas, but may repeat some
-   * after a restart; those are skipped. A complete state with epoch 0 removes the owner.
+   * Applies one delta, and returns whether anything changed. After a restart, the engine may repeat deltas, which are
+   * skipped. A delta with a complete state and epoch 0 removes the owner.
    */
   #take(delta: OwnerDelta): boolean {
     const { owner, epoch, from, to } = delta;
@@ -89,7 +89,7 @@ export class CatalogueStore {
     return true;
   }
 
-  /** Replaces the state of an owner. Complete states arrive repeatedly, so unchanged services keep their objects. */
+  /** Replaces all services of an owner. Unchanged services keep their objects, because complete states often repeat. */
   #replace({ owner, epoch, to, entries }: OwnerDelta, before: OwnerPart | undefined): void {
     const part: MutablePart = {
       epoch,

@@ -14,7 +14,6 @@ type Alias = Extract<CheckProbe, { kind: 'alias' }>;
 
 /** Access to the services and nodes that alias checks refer to. */
 export interface AliasTargets {
-  /** The name of this node. */
   readonly self: string;
   /** Whether a node is a member that has neither failed nor left. */
   isAlive(this: void, node: string): boolean;
@@ -25,17 +24,15 @@ export interface AliasTargets {
 }
 
 /**
- * Reports each change of a target's status to its alias checks, until the streams complete. `aliased` contains the
- * registrations that have alias checks, and `aliased$` emits when their checks change.
+ * Updates each alias check whenever the status of its target changes, until the streams complete. `aliased` contains
+ * the registrations that have alias checks. `aliased$` emits when the checks of such a registration change.
  */
 export function followAliases(
   aliased: ReadonlySet<LocalRegistration>,
   aliased$: Observable<unknown>,
   targets: AliasTargets,
 ): void {
-  /**
-   * The last outcome reported to each alias. Updating a service creates new probes, so the outcome is reported again.
-   */
+  /** The last outcome sent to each alias check. Updating a service creates new keys, so the outcome is sent again. */
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {
     for (const registration of aliased) {
@@ -53,7 +50,7 @@ export function followAliases(
   });
 }
 
-/** As in Consul, an alias has the worst status among the checks of its target and the target's node, except itself. */
+/** As in Consul, an alias gets the worst status of the target's checks and its node's checks, ignoring `itself`. */
 function aliasOutcome(
   alias: Alias,
   { self, isAlive, instance, nodeRecord }: AliasTargets,

@@ -1,4 +1,4 @@
-/** Gives each check of a node an id that no other check of that node has. */
+/** Assigns ids to checks, so that each id is unique on the node. */
 
 import type { CheckSpec } from '../checks/check-spec.ts';
 import { optionError } from '../node/option-values.ts';
@@ -29,10 +29,10 @@ export class CheckIds {
   }
 
   /**
-   * Assigns an id to each check of a service. It takes the first of these that is available: the check's given id, its
-   * id in `before`, its given name, or an id in Consul's form, such as `service:web`.
+   * Assigns an id to each check of a service. The id is the first that is available of: the id that the user gave, the
+   * check's id in `before`, the name that the user gave, and an id in Consul's form, such as `service:web`.
    *
-   * @throws FolkmootError `ERR_OPTION` if a given id belongs to another check.
+   * @throws FolkmootError `ERR_OPTION` if an id that the user gave belongs to another check.
    */
   identified(
     resolved: ResolvedService,

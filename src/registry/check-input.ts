@@ -6,36 +6,38 @@ import type { CheckStatus } from '../model/service.ts';
 
 /** The options that all kinds of checks share. Their defaults are in `checkDefaults`. */
 export interface CheckOptions {
-  /** Unique among the checks of the service. Default: the kind, numbered if there are several. */
+  /** A name that is unique within the service. Default: the kind of check, numbered if there are several. */
   readonly name?: string;
   /**
-   * Unique among the checks of the node. This is Consul's `CheckID`. Default: the given `name` if no other check has
-   * that id, otherwise `service:ID`, or `service:ID:NAME` if the service has several checks.
+   * An id that is unique on the node, like Consul's `CheckID`. Default: the given `name`. If that is missing or in use
+   * as an id, the default is `service:ID`, or `service:ID:NAME` for a service with several checks.
    */
   readonly id?: string;
   /** A name for people, which all nodes see. */
   readonly title?: string;
   /** A description for people, which all nodes see. */
   readonly notes?: string;
-  /** How many bytes of the check's output are kept. Default and maximum 4,096. */
+  /** Maximum number of bytes that are kept of the check's output. Default and maximum 4,096. */
   readonly outputBytesMax?: number;
   /** The time between two runs. Default 10,000; for `eventLoop` 1,000. At least 100. */
   readonly intervalMs?: number;
   /** The timeout of one run. Default 5,000, or the interval if that is shorter. */
   readonly timeoutMs?: number;
-  /** The fraction of the interval by which runs are shifted at random, to spread the load. Default 0.1. */
+  /** The random variation of the interval, as a fraction of it. This spreads the load. Default 0.1. */
   readonly jitter?: number;
   /** How many good results in a row make a critical check recover. Default 2; for `ttl` 1. */
   readonly rise?: number;
   /** How many bad results in a row make a check critical. Default 3; for `ttl` 1. */
   readonly fall?: number;
-  /** The number of bad results in a row after which a passing check warns, until `fall` is reached. Default: never. */
+  /** How many bad results in a row turn a passing check to `warning`. `fall` still applies. Default: never. */
   readonly fallToWarning?: number;
-  /** The status before the first result. That result ignores `rise` and `fall`. Default `critical`. */
+  /**
+   * The status before the first result. The first result applies at once, without `rise` or `fall`. Default `critical`.
+   */
   readonly initialStatus?: CheckStatus;
   /**
-   * Deregisters the service when the check has been critical for this long. The time counts from a critical
-   * result, not from the initial status. Default: never.
+   * Deregisters the service when the check has been critical for this long. A critical `initialStatus` does not start
+   * this timer; only a critical result does. Default: never.
    */
   readonly deregisterCriticalAfterMs?: number;
 }
@@ -50,7 +52,7 @@ export interface CheckTlsInput extends Omit<CheckTls, 'ca' | 'cert' | 'key'> {
   readonly key?: Pem;
 }
 
-/** A health check: its options, and exactly one of these kinds. */
+/** A health check. It has the common options, and exactly one of the following kinds. */
 export type CheckInput = CheckOptions &
   (
     | {
@@ -62,7 +64,7 @@ export type CheckInput = CheckOptions &
         readonly method?: string;
         readonly headers?: Readonly<Record<string, string>>;
         readonly body?: string;
-        /** Status codes that pass. Default: 2xx pass, 429 warns. */
+        /** The HTTP status codes that count as passing. Default: 2xx is passing, and 429 is a warning. */
         readonly statuses?: readonly number[];
         /** A regular expression in RE2 syntax that must match some part of the body. */
         readonly match?: string;
@@ -83,13 +85,13 @@ export type CheckInput = CheckOptions &
         readonly env?: Readonly<Record<string, string>>;
       }
     /**
-     * The service must report its status at least once within this many milliseconds. Has no interval,
-     * timeout or jitter.
+     * The service must report its status at least once within this many milliseconds. This kind of check has no
+     * interval, timeout or jitter.
      */
     | { readonly ttlMs: number }
     /**
-     * Copies the status of the service with the id `service`, or of a node if `service` is omitted. `node` defaults to
-     * this node. Has no interval, timeout or jitter.
+     * Copies the status of the service with the id `service`. If `service` is omitted, it copies the status of the
+     * node. `node` defaults to this node. This kind of check has no interval, timeout or jitter.
      */
     | { readonly alias: { readonly service?: string; readonly node?: string } }
     /**
@@ -97,11 +99,11 @@ export type CheckInput = CheckOptions &
      * aborted at the timeout.
      */
     | { readonly run: (signal: AbortSignal) => CheckResult | Promise<CheckResult> }
-    /** Measures the delay of the main thread's event loop. `true`: warning from 500 ms, critical from 2,000 ms. */
+    /** Measures the delay of the main thread's event loop. With `true`, 500 ms is a warning and 2,000 ms critical. */
     | { readonly eventLoop: true | { readonly warningMs?: number; readonly criticalMs?: number } }
   );
 
-/** The defaults of all kinds of checks except `ttl`. A check of the event loop runs each second. */
+/** The defaults of checks. TTL and alias checks override some. An event-loop check runs every second. */
 export const checkDefaults: CheckTiming = Object.freeze({
   intervalMs: 10_000,
   timeoutMs: 5_000,

@@ -27,7 +27,7 @@ export interface ResolvedChecks {
 
 const intervalMsMin = 100;
 const nameRule = { bytesMin: 1, bytesMax: limits.checkNameBytesMax };
-/** Maximum of `rise` and `fall`. */
+/** Maximum value of `rise` and `fall`. */
 export const checkRunsMax = 1_000;
 
 export const checkStatuses: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
@@ -107,7 +107,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   const { intervalMs = defaults.intervalMs, jitter = jitterDefault } = given;
   parseInteger(`${option}.intervalMs`, intervalMs, { min: intervalMsMin, max: checkTimeMsMax });
   const { timeoutMs = Math.min(timeoutDefault, intervalMs) } = given;
-  // The timeout of a function check must fit into one timer of Node.js.
+  // A function check uses a single Node.js timer, so its timeout cannot exceed the maximum delay of a timer.
   const max = 'run' in given ? timerMsMax : checkTimeMsMax;
   parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max });
   if (!(typeof jitter === 'number' && jitter >= 0 && jitter <= 1)) {
@@ -170,7 +170,7 @@ function descriptionOf(
   };
 }
 
-/** The given name, or else the kind of the check, with a number if another check has that name already. */
+/** Returns the check's given name, or else its kind. A number is appended to the kind if that name is in use. */
 function nameOf(
   option: string,
   given: string | undefined,

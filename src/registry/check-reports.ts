@@ -1,4 +1,4 @@
-/** Remembers the last report to each TTL check of one service, and when it came. */
+/** Remembers the last report to each TTL check of one service, and the time of that report. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -19,8 +19,8 @@ export class CheckReports {
   #byCheck = new Map<string, Report>();
 
   /**
-   * Called when these checks are registered. As in the registrar, the TTL restarts if a check has changed or is in
-   * `starts`.
+   * Called when these checks are registered. A check's TTL restarts if the check has changed or is listed in `starts`.
+   * The registrar follows the same rule.
    */
   registered(specs: readonly CheckSpec[], starts: readonly CheckStart[], now: number): void {
     this.revision += 1;

@@ -1,4 +1,4 @@
-/** Runs check functions on the main thread, at the registrar's request. */
+/** Runs check functions on the main thread when the registrar (the scheduler of checks) requests it. */
 
 import type { CheckRun, CheckRunResult } from '../checks/registrar-protocol.ts';
 import { judgeCall } from '../model/check-result.ts';
@@ -10,14 +10,14 @@ export const functionOutputLengthMax = 4_096;
 
 export class CheckRuns {
   readonly #find: (id: string, check: string) => CheckFunction | undefined;
-  /** The functions that are still running, by check. Several checks may share one function. */
+  /** The functions that are still running. The key is the check, because several checks may share one function. */
   readonly #running = new Map<string, CheckFunction>();
 
   constructor(find: (id: string, check: string) => CheckFunction | undefined) {
     this.#find = find;
   }
 
-  /** Runs the function of a check. Never rejects; resolves at the timeout at the latest. */
+  /** Runs the function of a check. Never rejects, and resolves no later than the check's timeout. */
   async run({ run, id, check, timeoutMs }: CheckRun): Promise<CheckRunResult> {
     const probe = this.#find(id, check);
     if (probe === undefined) return { run, ...critical('there is no such check function') };

@@ -3,7 +3,7 @@
 import { processNow } from '../system/process-now.ts';
 
 export interface Clock {
-  /** The time in Unix milliseconds, by the same clock as facts. It does not jump when the system time is changed. */
+  /** The time in Unix milliseconds, by the journal's clock. It does not jump when the system time is changed. */
   now(): number;
   /** Calls `run` once after `ms`, without keeping the process alive. Returns a function that cancels the call. */
   after(ms: number, run: () => void): () => void;

@@ -1,6 +1,6 @@
 /**
- * Compares the services of two registries. Two instances correspond if they have the same service, address and port.
- * Their node names and ids may differ, because each registry has its own.
+ * Compares the services of two registries. Two instances match if they have the same service, address and port. Node
+ * names and ids are not used for matching, because each registry assigns its own.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -28,10 +28,10 @@ export interface Difference {
 /** The metadata key that marks a copy written by `folkmoot mirror`. Its value is the node of the original instance. */
 export const mirrorMark = 'mirrored-from';
 
-/** The service that mirrors register, so that they can find each other. */
+/** The name of the service that each `folkmoot mirror` registers, so that mirrors can find each other. */
 export const mirrorService = 'folkmoot-mirror';
 
-/** The services that Consul and the mirrors register for themselves. They exist on one side only. */
+/** The services that Consul and the mirrors register for themselves. Each exists in only one of the registries. */
 const ownServices: ReadonlySet<string> = new Set(['consul', mirrorService]);
 
 /** Whether an instance is expected in both registries. */
@@ -95,7 +95,7 @@ function compareTexts(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** Chooses one instance for each endpoint. There can briefly be several, such as a copy and its original. */
+/** Chooses one instance for each endpoint. An endpoint may briefly have several, such as a copy and its original. */
 export function byEndpoint(
   instances: readonly ServiceInstance[],
 ): ReadonlyMap<string, ServiceInstance> {

@@ -3,7 +3,7 @@
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Clock } from './clock.ts';
 
-/** Maximum age of the cached coordinates, which change slowly. The first read after that fetches them again. */
+/** Maximum age of the cached coordinates, which change slowly. Reading older coordinates triggers a refresh. */
 export const coordinatesAgeMsMax = 10_000;
 
 export class CoordinateCache {
@@ -28,15 +28,15 @@ export class CoordinateCache {
   }
 
   /**
-   * Fetches the coordinates. If that fails, the old ones are kept: they only affect the order of instances.
-   * Never rejects.
+   * Fetches the coordinates. Never rejects. After a failure, the old coordinates are kept, which is harmless because
+   * they only affect the order of instances.
    */
   async refresh(): Promise<void> {
     this.#isFetching = true;
     try {
       this.#view = await this.#fetch();
     } catch {
-      // The thread is being restarted, or the node is shut down.
+      // The worker thread is restarting, or the node is shut down. Keep the old coordinates.
     } finally {
       this.#fetchedAt = this.#clock.now();
       this.#isFetching = false;

@@ -10,8 +10,8 @@ import { instancesMax, parseServiceName } from './service-values.ts';
 
 /**
  * Defines a service by its name and the schema of its metadata. Pass the result to `register`, `resolve` or `watch` to
- * get typed metadata. Look-ups by the definition skip instances whose metadata does not match the schema, and count
- * them in `metasRefused` of `registry.stats()`.
+ * get typed metadata. Such look-ups skip any instance whose metadata does not match the schema. `registry.stats()`
+ * counts the skipped instances in `metasRefused`.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
  */

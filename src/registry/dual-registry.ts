@@ -1,4 +1,4 @@
-/** Combines two registries for a migration. Services are registered in both, and lookups are answered by one. */
+/** Combines two registries for a migration. Services are registered in both, but only one answers lookups. */
 
 import type { Server } from 'node:net';
 
@@ -32,11 +32,11 @@ import type { Difference } from './comparison.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 
 export interface DualRegistryOptions {
-  /** The registry that answers all lookups. If it refuses a registration, the dual registry refuses it too. */
+  /** The registry that answers all lookups. A registration fails if this registry refuses it. */
   readonly read: Registry;
   /**
-   * The registry that gets the same registrations, but is read only for comparison. Its errors are reported on
-   * `disagreement$`, not thrown.
+   * The second registry. It gets the same registrations, but its lookups serve only for comparison. Its errors are
+   * emitted on `disagreement$` instead of being thrown.
    */
   readonly shadow: Registry;
 }
@@ -262,7 +262,7 @@ interface RegistrationTools {
   ended(this: void): void;
 }
 
-/** One service in both registries. `second` is missing if the shadow has refused it. */
+/** One service in both registries. `second` is missing if the shadow registry refused the service. */
 class TwoRegistrations implements Registration {
   readonly #first: Registration;
   readonly #second: Registration | undefined;

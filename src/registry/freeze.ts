@@ -10,7 +10,7 @@ import type { FreezeEvent, FreezeOptions } from '../machines/freeze-machine.ts';
 import type { Freeze } from './api.ts';
 import type { Clock } from './clock.ts';
 
-/** The shortest pause of this process that freezes the registry. Shorter pauses are normal on a busy machine. */
+/** Minimum length of a pause of this process that freezes the registry. Short pauses are normal under load. */
 export const pauseMsMin = 1_000;
 
 interface Failure {
@@ -30,15 +30,15 @@ export interface FreezeGuardOptions extends FreezeOptions {
 const steady: Freeze = { isFrozen: false };
 
 /**
- * Decides which failed members are held, so that their services are kept. The methods return the members that they have
- * just held or released. The caller updates the services of these members, and then calls `emitState`.
+ * Decides which failed members are "held", which means that their services are kept. Each method returns the members
+ * that it has just held or released. The caller must update the services of these members, and then call `emitState`.
  */
 export class FreezeGuard {
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   #next: Freeze = steady;
   readonly #options: FreezeGuardOptions;
   readonly #actor: ActorRefFrom<typeof freezeMachine>;
-  /** The members that failed within the window and have not returned, oldest failure first. */
+  /** The members that failed within `freezeWindowMs` and have not returned, oldest failure first. */
   readonly #failures = new Map<string, Failure>();
   readonly #held = new Set<string>();
   #pausedForMs = 0;
@@ -61,7 +61,7 @@ export class FreezeGuard {
     return this.#freeze.value;
   }
 
-  /** Whether failed members are held now. */
+  /** Whether the registry is frozen, so that it keeps the services of failed members. */
   get isFrozen(): boolean {
     return this.#actor.getSnapshot().value === 'frozen';
   }
@@ -95,7 +95,7 @@ export class FreezeGuard {
     return added;
   }
 
-  /** Holds a failed member if the registry is already frozen. Its failure does not count towards a new freeze. */
+  /** Holds a failed member if the registry is already frozen. This failure does not count towards a new freeze. */
   holdIfFrozen(name: string): readonly string[] {
     if (!this.isFrozen) return [];
     this.#held.add(name);
@@ -138,7 +138,7 @@ export class FreezeGuard {
     this.#freeze.complete();
   }
 
-  /** Forgets old failures. It stops at the first newer one, because failures normally arrive in time order. */
+  /** Forgets failures before `time`. It stops at the first later failure, because failures are normally in order. */
   #forgetBefore(time: number): void {
     for (const [name, { at }] of this.#failures) {
       if (at >= time) return;
@@ -162,7 +162,7 @@ export class FreezeGuard {
     });
   }
 
-  /** Ends the freeze if the remaining failures are no longer a mass failure. Returns the released members. */
+  /** Ends the freeze if too few members are still failed. Returns the members that are no longer held. */
   #fewerFailed(): readonly string[] {
     this.#send({ type: 'returned', failed: this.#held.size + this.#options.suspects() });
     return this.isFrozen ? [] : this.#thaw();

@@ -1,4 +1,4 @@
-/** The sorted instances of one service, with their totals. Both are updated incrementally. */
+/** The sorted instances of one service, and their counts. Both are updated incrementally. */
 
 import type { ServiceInstance } from './api.ts';
 import { isHealthy } from './selection.ts';
@@ -12,15 +12,13 @@ export class InstanceList {
   readonly #tagged = new Map<string, number>();
   #tags: readonly string[] | undefined;
 
-  /**
-   * The instances, ordered by node and id. A returned array is never modified, and is reused until something changes.
-   */
+  /** The instances, ordered by node and id. The same array is returned until a change, and is never modified. */
   get instances(): readonly ServiceInstance[] {
     this.#isShared = true;
     return this.#instances;
   }
 
-  /** The name of the service, in the letter case of its first instance. */
+  /** The name of the service, with the upper and lower case that its first instance uses. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -47,7 +45,7 @@ export class InstanceList {
     const old = instances[index];
     const isKnown = old !== undefined && byNodeAndId(old, instance) === 0;
     instances.splice(index, isKnown ? 1 : 0, instance);
-    // Count the new instance first. Otherwise a tag that both have would briefly drop to zero, and invalidate `#tags`.
+    // Count the new instance first. Otherwise a shared tag's count would briefly be 0, which clears `#tags`.
     this.#count(instance, 1);
     if (isKnown) this.#count(old, -1);
   }

@@ -1,4 +1,4 @@
-/** One service of this node. It stores the desired state, and sends each change to the registrar in order. */
+/** One service of this node. It stores the desired state, and sends each change in order to the registrar. */
 
 import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -45,7 +45,7 @@ export interface RegistrationSetting {
   readonly ask: AskRegistrar;
   /** Validates a service. Throws if it is invalid. */
   resolve(input: ServiceInput): ResolvedService;
-  /** The instance with this id, as all nodes see it. */
+  /** Returns the instance with this id, in the form that is published to all nodes. */
   instance(id: string): ServiceInstance | undefined;
   readonly checkIds: CheckIds;
   readonly recordBytesMax?: number;
@@ -55,7 +55,7 @@ export interface RegistrationSetting {
   now(): number;
   /** Why the whole node is in maintenance; `undefined` if it is not. */
   nodeMaintenance(): string | undefined;
-  /** Called and awaited after each change of the saved state. `isRenewal` means that only a TTL was renewed. */
+  /** Called and awaited after each change of the state to save. `isRenewal` means that only a TTL was renewed. */
   changed(isRenewal: boolean): Promise<void>;
   /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
   watchMain(): Promise<void>;
@@ -67,7 +67,7 @@ export interface RegistrationSetting {
   pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
-/** A check as the user gave it, plus the name that it was assigned. */
+/** A check as the user gave it, plus its assigned name. */
 export type NamedCheck = CheckInput & { readonly name: string };
 
 /** A service whose checks all have names. */
@@ -76,20 +76,20 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
   readonly checks: readonly NamedCheck[];
 };
 
-/** What happens to the checks when a registration is created or edited. */
+/** Extra information about the checks, for creating or editing a registration. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
-  /** The names of checks to record in `added` of the saved service. */
+  /** The names of checks that were added by `put` or `putCheck`. They are saved in `SavedService.added`. */
   readonly added?: readonly string[];
 }
 
-/** The state from an earlier registration or process that a new registration resumes. */
+/** The state that a new registration takes over from an earlier registration or process. */
 export interface Earlier extends CheckChanges {
   readonly state?: Omit<SavedService, 'input'> | undefined;
 }
 
 export interface Edit extends CheckChanges {
-  /** Computes the new input from the current one. It is called after all earlier calls have finished. */
+  /** Computes the new options from the current options. It runs after all earlier queued calls have finished. */
   input(this: void, before: NamedService): ServiceInput;
   readonly mode?: ServiceMode | undefined;
 }
@@ -106,9 +106,7 @@ export class LocalRegistration implements Registration {
   readonly #reports = new CheckReports();
   #added: readonly string[] = [];
   #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
-  /**
-   * `#wasKnown` is set once any registrar has accepted the service. `#isKnown` refers to the current registrar only.
-   */
+  /** `#wasKnown`: some registrar has accepted the service. `#isKnown`: the current registrar has accepted it. */
   #wasKnown = false;
   #isKnown = false;
   #hasEnded = false;
@@ -157,12 +155,12 @@ export class LocalRegistration implements Registration {
     const isOfNode = this.service === nodeRecordService;
     const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
     const verdicts = this.instance?.checks;
-    // The inputs of the cached value. The input of the service is covered too, because an update raises `revision`.
+    // The values that the cache depends on. The options need no entry, because an update raises `revision`.
     const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
     if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
     const { mode, ...input } = this.input;
     const value = {
-      // Save `draining` only if it was set as an option. The drain of a graceful stop must not survive the restart.
+      // Save `draining` only if the user set it as an option. A drain for a graceful stop must end at the restart.
       input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
       added: this.#added,
       ...(maintenance !== undefined && { maintenance }),
@@ -205,7 +203,7 @@ export class LocalRegistration implements Registration {
     await this.edit({ input: () => ({ ...this.#input, ...given(change) }), mode: change.mode });
   }
 
-  /** Replaces the options of the service. The edit is computed after all earlier calls have finished. */
+  /** Replaces the options of the service. The new options are computed after all earlier queued calls. */
   async edit({ input: edited, mode, ...changes }: Edit): Promise<void> {
     await this.#inOrder(async () => {
       this.#demandLive('update');
@@ -299,7 +297,7 @@ export class LocalRegistration implements Registration {
     return this.deregister();
   }
 
-  /** Like `deregister`, but does not save the change. With `awaitSpread`, it waits until the broadcast is complete. */
+  /** Like `deregister`, but does not save the change. With `awaitSpread`, also waits for the broadcast to finish. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
@@ -308,7 +306,7 @@ export class LocalRegistration implements Registration {
     return this.#deregistration;
   }
 
-  /** Registers the service again with a new registrar, including the last status of its checks. */
+  /** Registers the service again after the registrar has restarted. The checks keep their last status. */
   async restore(): Promise<void> {
     this.#isKnown = false;
     await this.#inOrder(async () => {
@@ -327,7 +325,7 @@ export class LocalRegistration implements Registration {
     await this.#inOrder(async () => {
       if (this.#hasEnded) return;
       await this.#sendDeregistration(awaitSpread).catch((error: unknown) => {
-        // If the node has ended, its services have ended for all members as well.
+        // Ignore `ERR_STATE`: the node has ended, so all members drop its services anyway.
         if (errorCode(error) !== 'ERR_STATE') throw error;
       });
       this.end();
@@ -379,7 +377,7 @@ export class LocalRegistration implements Registration {
       },
     );
     if (this.#hasEnded) {
-      // The service has expired while it was being registered again.
+      // The service expired while it was being registered again, so undo the registration.
       await this.#sendDeregistration(false);
       this.#demandLive('register');
     }

@@ -1,4 +1,4 @@
-/** Combines the catalogue with the member list, to give the index the services of each member. */
+/** Combines the catalogue with the member list, and supplies each member's services to the service index. */
 
 import { capableEpoch } from '../catalogue/capability.ts';
 import { unmapIp } from '../model/address.ts';
@@ -7,11 +7,10 @@ import type { OwnerPart } from './catalogue-store.ts';
 import type { EpochOffer } from './restart-grace.ts';
 
 export interface MemberSources {
-  /** The name of this node. */
   readonly self: string;
   readonly members: ReadonlyMap<string, Member>;
   part(this: void, owner: string): OwnerPart | undefined;
-  /** Whether a freeze holds a failed member, so that its services are kept. */
+  /** Whether the services of a failed member are kept because the registry is frozen. */
   isHeld(this: void, owner: string): boolean;
 }
 
@@ -38,8 +37,8 @@ export function memberOffers({
 }
 
 /**
- * Whether `part` belongs to an earlier process of a member that has restarted. This check hides the old services at the
- * moment of the restart. The catalogue itself removes them slightly later.
+ * Whether the services in `part` belong to an earlier run of a member that has restarted. This test hides the old
+ * services as soon as the member restarts, because the catalogue removes them only slightly later.
  */
 function isOfFormerEpoch(part: OwnerPart, { tags }: Member): boolean {
   const epoch = capableEpoch(tags);

@@ -1,4 +1,4 @@
-/** The catalogue of one node on the main thread. It is opened once, and outlives each registry of the node. */
+/** The main thread's copy of a node's catalogue. It is opened once, and stays open when a registry is closed. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -21,10 +21,10 @@ export class NodeCatalogue {
   readonly #internals: NodeInternals;
   #opening: { readonly limits: CatalogueLimits; readonly done: Promise<void> } | undefined;
   #isTaken = false;
-  /** Releases the previous, closed registry when a new registry takes the catalogue. */
+  /** Stops updating the view of the previous, closed registry. Called when a new registry is created. */
   #release: () => void = () => undefined;
 
-  /** Subscribes to the feed at once, so that no delta is missed while no registry is open. */
+  /** Subscribes to the engine's deltas at once, so that none is missed while no registry is open. */
   constructor(node: NodeInternals) {
     this.#internals = node;
     node.feed.catalogue$.subscribe({
@@ -64,7 +64,7 @@ export class NodeCatalogue {
   /**
    * Makes the engine start exchanging services with other nodes. Later calls only wait for the first call.
    *
-   * @throws FolkmootError `ERR_OPTION` if the catalogue was opened with other limits, or an error from the engine.
+   * @throws FolkmootError `ERR_OPTION` if the catalogue was opened with other limits. Also any error from the engine.
    */
   async open(
     { limits, narrow }: Pick<CatalogueStart, 'limits' | 'narrow'>,
@@ -94,7 +94,7 @@ export class NodeCatalogue {
   }
 }
 
-/** The catalogue of a node, created at the first call. */
+/** Returns the catalogue of a node. The first call creates it. */
 export function catalogueOf(node: NodeInternals): NodeCatalogue {
   if (node.registry instanceof NodeCatalogue) return node.registry;
   const catalogue = new NodeCatalogue(node);

@@ -1,4 +1,4 @@
-/** Derives the mode of a local service from its drain, its own maintenance and the maintenance of its node. */
+/** Derives a local service's mode from whether it is draining, and whether it or its node is in maintenance. */
 
 import type { ModeState } from '../checks/check-spec.ts';
 import type { ServiceMode } from '../model/service.ts';
@@ -7,11 +7,11 @@ import { optionError } from '../node/option-values.ts';
 
 export interface OwnMode {
   readonly isDraining: boolean;
-  /** The reason why the service itself is in maintenance. `undefined` if it is not. */
+  /** The reason why the service itself is in maintenance. `undefined` outside of maintenance. */
   readonly maintenance: string | undefined;
 }
 
-/** Converts the option `mode`. If the service stays in maintenance, it keeps its reason. */
+/** Converts the option `mode`. A service that stays in maintenance keeps its maintenance reason. */
 export function ownModeOf(mode: ServiceMode, before?: OwnMode): OwnMode {
   return {
     isDraining: mode === 'draining',

@@ -1,6 +1,6 @@
 /**
- * The agent's interface to the services and checks of this node. It creates or replaces them by id, as Consul does. It
- * can also save them, so that a later process can resume them.
+ * The agent's interface to the services and checks of this node. As in Consul, they are created or replaced by id. They
+ * can also be saved, so that a later process can resume them.
  */
 
 import { EMPTY, merge } from 'rxjs';
@@ -29,7 +29,7 @@ type Parts = Pick<RegistryParts, 'registrations' | 'view' | 'tools'> &
 
 export class OwnRegistrations {
   readonly #parts: Parts;
-  /** Runs the changes of each service id in order, so that a change sees the result of the previous one. */
+  /** Serialises the changes for each service id, so that each change sees the result of the previous change. */
   readonly #order = new InOrder();
 
   constructor(parts: Parts) {
@@ -39,7 +39,7 @@ export class OwnRegistrations {
     followAliases(registrations.aliased, registrations.aliased$, {
       self: tools.node,
       isAlive: (node) => {
-        // A registry on Consul, etcd or ZooKeeper has no member list, so a node counts as alive if it has services.
+        // Consul, etcd and ZooKeeper give the registry no member list, so a node counts as alive if it has services.
         if (host?.node === undefined) return index.offeredBy(node).length > 0;
         const { status = 'left' } = host.node.members.get(node) ?? {};
         return status !== 'left' && status !== 'failed';
@@ -50,7 +50,7 @@ export class OwnRegistrations {
     });
   }
 
-  /** A listener for changes of {@link saved}. The call that made the change waits for the listener. */
+  /** A listener for changes of {@link saved}. A call that changes the state resolves only after the listener. */
   set onChange(listener: ChangeListener | undefined) {
     this.#parts.registrations.onChange = listener;
   }
@@ -60,7 +60,7 @@ export class OwnRegistrations {
     this.#parts.registrations.restartGraceMs = graceMs;
   }
 
-  /** The reason why the whole node is in maintenance; `undefined` if it is not. */
+  /** The reason why the whole node is in maintenance. `undefined` outside of maintenance. */
   get maintenanceReason(): string | undefined {
     return this.#parts.registrations.maintenanceReason;
   }
@@ -81,9 +81,9 @@ export class OwnRegistrations {
   }
 
   /**
-   * Registers a saved service, or the node's own record, in the state that it had.
+   * Registers a saved service, or the node's own record, and restores its saved state.
    *
-   * @throws FolkmootError as `register`.
+   * @throws FolkmootError the same errors as `register`.
    */
   async resume({ input, ...state }: SavedService): Promise<Registration> {
     const { registrations, resolveService, resolveNodeRecord } = this.#parts;
@@ -95,7 +95,7 @@ export class OwnRegistrations {
     return registrations.register(input, resolveNodeRecord, { state: rest });
   }
 
-  /** Finds a check by its id. Releases before 0.3.0 used names instead, so a name also works if it is unique. */
+  /** Finds a check by its id. A unique name works too, because releases before 0.3.0 identified checks by name. */
   check(id: string): OwnCheck | undefined {
     const byId = this.#checkById(id);
     if (byId !== undefined) return byId;
@@ -106,10 +106,11 @@ export class OwnRegistrations {
   }
 
   /**
-   * Registers a service, or replaces the service with the same id. A replaced service stays in maintenance, and with
-   * `keepChecks` it keeps its other checks. Existing checks keep their status, and their TTL restarts.
+   * Registers a service, or replaces the service with the same id. Replacing does not end maintenance. With
+   * `keepChecks`, old checks that `service` does not list are kept. Existing checks keep their status, and their TTL
+   * restarts.
    *
-   * @throws FolkmootError as `register`. Nothing changes if the service is invalid.
+   * @throws FolkmootError the same errors as `register`. Nothing changes if the service is invalid.
    */
   async put(service: NamedService, { keepChecks }: { keepChecks: boolean }): Promise<void> {
     const { registrations, resolveService } = this.#parts;
@@ -125,7 +126,7 @@ export class OwnRegistrations {
       const added = service.checks.map(({ name }) => name);
       if (known?.service === service.service) {
         await known.edit({
-          // Keep the zone: Consul's API has no such field, so its clients cannot send it again.
+          // Keep the old zone, because Consul's API has no such field, so its clients cannot send one.
           input: ({ zone, checks }) => ({ ...(zone !== undefined && { zone }), ...merged(checks) }),
           starts,
           added,
@@ -142,7 +143,7 @@ export class OwnRegistrations {
   /**
    * Adds a check to a service, or to the node if `serviceId` is empty. It replaces any check with the same id.
    *
-   * @throws FolkmootError as `register`; `ERR_STATE` if there is no such service.
+   * @throws FolkmootError the same errors as `register`. `ERR_STATE` if there is no such service.
    */
   async putCheck(serviceId: string, check: NamedCheck): Promise<void> {
     const { registrations, resolveService, resolveNodeRecord } = this.#parts;
@@ -189,7 +190,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Removes checks with the same ids from other services. Returns the states with which they start in `target`. */
+  /** Removes any check with the id of one of `checks` from other services. Returns the start states for `target`. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,
@@ -228,9 +229,7 @@ export class OwnRegistrations {
 
 const nodeInput: NamedService = { service: nodeRecordService, id: nodeRecordId, checks: [] };
 
-/**
- * Merges `checks` into `before`. A check with the same id or name is replaced in place, and new checks are appended.
- */
+/** Merges `checks` into `before`. A check replaces the one with the same id or name. New checks are appended. */
 function withChecks(
   before: readonly NamedCheck[],
   checks: readonly NamedCheck[],

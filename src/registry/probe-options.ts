@@ -15,7 +15,7 @@ import type { CheckInput } from './check-input.ts';
 import { isText, parseTexts } from './service-values.ts';
 import { parseTls } from './tls-input.ts';
 
-/** The address of the service itself, for checks that use it. */
+/** The address and port of the service, for checks that do not specify their own. */
 export interface OwnAddress {
   readonly address: string;
   readonly port: number;
@@ -33,7 +33,7 @@ type Input<K extends CheckKind> = {
 type ValueOf<T, Key> = Key extends keyof T ? T[Key] : never;
 type Probe<K extends CheckKind> = Extract<CheckProbe, { kind: K }>;
 
-/** Maximum number of arguments of a script, and of status codes that pass. */
+/** Maximum number of arguments of a script check, and of entries in the option `statuses`. */
 export const checkItemsMax = 256;
 
 const parsers: {
@@ -55,14 +55,14 @@ const parsers: {
   'event-loop': eventLoopProbe,
 };
 
-/** Parses an input that has the key of `kind`. Throws `ERR_OPTION`. */
+/** Parses the options of a check whose kind is already known. Throws `ERR_OPTION`. */
 export function probeOf<K extends CheckKind>(
   kind: K,
   option: string,
   input: object,
   own: OwnAddress,
 ): Probe<K> {
-  // Each parser validates the values that it reads.
+  // The cast is safe, because each parser validates the values that it reads.
   return parsers[kind](option, input as Input<K>, own);
 }
 
@@ -183,7 +183,7 @@ function isHttpUrl(url: unknown): url is string {
   return protocol === 'http:' || protocol === 'https:';
 }
 
-/** Parses headers. Errors do not contain the values, since many are secrets. */
+/** Parses HTTP headers. Error messages omit the values, because many values are secrets. */
 function parseHeaders(option: string, input: unknown): Readonly<Record<string, string>> {
   const headers = parseTexts(option, input);
   for (const [name, value] of Object.entries(headers)) {
@@ -208,7 +208,7 @@ function parseMatch(option: string, input: unknown): string {
   try {
     if (isText(input) && compileMatch(input)) return input;
   } catch {
-    // The error is thrown below.
+    // An invalid expression is reported below.
   }
   const remedy = "Give a regular expression in RE2's syntax (no backreferences), not too large.";
   throw optionError(option, input, remedy);

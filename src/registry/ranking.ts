@@ -13,14 +13,14 @@ export interface Ranking<T> {
   /** The instances that match the selection. */
   readonly fit: Levels<T>;
   readonly fitCount: number;
-  /** The instances that match the filters but are unhealthy. `minHealthy` may add them. */
+  /** The instances that match the filters but are unhealthy. They are used only to reach `minHealthy`. */
   readonly others: Levels<T>;
 }
 
 /** Maximum number of cached rankings for one service. At this number, the cache is cleared. */
 const rankingsMax = 100;
 
-/** The cache is keyed by the array of instances, which is replaced at each change. */
+/** The key is the array of instances. Each change creates a new array, so no entry is ever outdated. */
 const rankings = new WeakMap<readonly unknown[], Map<string, Ranking<unknown>>>();
 
 export function ranked<T extends ServiceInstance<unknown>>(

@@ -1,6 +1,4 @@
-/**
- * Sends requests to the registrar, which runs the health checks in the engine's thread. Retries if that thread dies.
- */
+/** Sends requests to the registrar, which runs the health checks in the engine's thread. Retries after a crash. */
 
 import type { RegistrarRequest } from '../checks/registrar-protocol.ts';
 import { errorCode } from '../model/error-message.ts';
@@ -8,7 +6,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { CheckOutput } from '../model/service.ts';
 import type { NodeInternals } from '../node/internals.ts';
 
-/** Maximum number of attempts for one request, if the thread dies each time. */
+/** Maximum number of attempts for one request. A request is retried only if the engine's thread dies. */
 export const registrarTriesMax = 3;
 
 /**
@@ -22,8 +20,8 @@ export type AskRegistrar = (
 ) => Promise<readonly CheckOutput[]>;
 
 /**
- * Creates the function that sends requests. It calls `request` for each attempt, so that the request has the
- * current state; requests are idempotent.
+ * Creates the function that sends requests. Retrying is safe, because requests are idempotent. Each attempt calls
+ * `request` again, so that the current state is sent.
  *
  * @throws FolkmootError the error of the registrar; `ERR_STATE` if the node is not up; `ERR_WORKER`.
  */

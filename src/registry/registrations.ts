@@ -28,7 +28,7 @@ export interface RegistrationsOptions {
   /** The advertised address of the node, without its port. */
   readonly nodeAddress: string;
   instance(this: void, id: string): ServiceInstance | undefined;
-  /** The ids of this node's services in the catalogue, as known here. */
+  /** The ids of this node's services, according to the main thread's copy of the catalogue. */
   ownIds(this: void): Iterable<string>;
   pause(this: void, ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
@@ -39,13 +39,13 @@ export type ChangeListener = (isRenewal: boolean) => Promise<void>;
 export class Registrations {
   readonly #options: RegistrationsOptions;
   readonly #byId = new Map<string, LocalRegistration>();
-  /** The record of the node itself, while it has one. */
+  /** The record with the node's own checks and maintenance state, if there is one. */
   #node: LocalRegistration | undefined;
   readonly #checkIds = new CheckIds();
   readonly #aliased = new Set<LocalRegistration>();
   readonly #aliasedChanged = new Subject<void>();
   readonly #expired = new Subject<Expired>();
-  /** The heartbeat of the main thread. It runs while a check of the event loop is registered. */
+  /** The heartbeat of the main thread. It runs while any event-loop check is registered. */
   #beat: MainBeat | undefined;
   /** The heartbeat that the current registrar watches. */
   #beatKnown: MainBeat | undefined;
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. `resolve` validates it now and at each update, and throws if it is invalid. */
+  /** Registers a service. The function `resolve` validates it now and at each update, and throws if it is invalid. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
@@ -122,7 +122,7 @@ export class Registrations {
     return this.get(id)?.checkFunction(check);
   }
 
-  /** Called when the registrar has deregistered a service by itself. */
+  /** Called when the registrar has deregistered a service, because a check was critical for too long. */
   expire({ id, check }: Expiry): void {
     const registration = this.get(id);
     if (registration === undefined) return;
@@ -133,7 +133,7 @@ export class Registrations {
     this.#expired.next({ service: registration.service, id, check });
   }
 
-  /** Registers all services again after a restart of the engine's thread, and removes those that no longer exist. */
+  /** After a restart of the engine's thread, registers all services again, and deletes obsolete catalogue entries. */
   restore(): void {
     this.#beatKnown = undefined;
     const { ask, log, ownIds } = this.#options;
@@ -161,7 +161,7 @@ export class Registrations {
     await Promise.all([...this.#byId.values()].map((registration) => registration.drain(options)));
   }
 
-  /** Deregisters all services. Resolves when this has been broadcast, or when the node has ended. */
+  /** Deregisters all services. Resolves when the removals have been broadcast, or when the node has ended. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all(this.all.map((registration) => registration.remove(true)));
@@ -177,7 +177,7 @@ export class Registrations {
     this.#expired.complete();
   }
 
-  /** Warns if a service has a loopback address, which other machines cannot reach. Many servers default to loopback. */
+  /** Warns if a service has a loopback address. Many servers default to it, but other machines cannot reach it. */
   #warnOfLoopback({ service, id, instance }: LocalRegistration): void {
     const { log, nodeAddress } = this.#options;
     const address = instance?.address ?? nodeAddress;

@@ -28,8 +28,8 @@ export interface RegistryLimits extends CatalogueLimits {
 /** The options of `createRegistry`. */
 export interface RegistryOptions {
   /**
-   * The zone of this node. It is the default zone of the node's services, and the zone that the strategy `zone-first`
-   * prefers. Default `''`.
+   * The zone of this node. The node's services are in this zone by default, and the strategy `zone-first` prefers
+   * instances in this zone. Default `''`.
    */
   readonly zone?: string;
   /**
@@ -43,8 +43,8 @@ export interface RegistryOptions {
    */
   readonly minHealthy?: Readonly<Record<string, number>>;
   /**
-   * The registry freezes if more than this share of the members fails at once; 1 turns freezing off. At least three
-   * members must fail. A frozen registry keeps the services of failed members. Default 0.3. More:
+   * If more than this share of the members fails at once, the registry freezes: it keeps the services of the failed
+   * members. At least three members must fail. A value of 1 turns freezing off. Default 0.3. More:
    * docs/REGISTRY.md#freezing.
    */
   readonly freezeShare?: number;
@@ -148,7 +148,7 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
   return limits;
 }
 
-/** Before 0.3.0, a limit had to be changed on every node. So older nodes are assumed to share any custom limit. */
+/** The limits assumed for nodes before 0.3.0. They include custom limits, which had to be equal on all nodes. */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>
     limits[name] === catalogueDefaults[name] ? narrowDefaults[name] : limits[name];

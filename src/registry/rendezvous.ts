@@ -2,11 +2,11 @@
 
 import type { ServiceInstance } from './api.ts';
 
-/** The initial values and the multipliers of two 32-bit hashes. The first of each pair is that of FNV-1a. */
+/** The initial values and the multipliers of two 32-bit hashes. The first hash uses the constants of FNV-1a. */
 const offsets = [0x811c9dc5, 0x9e3779b9] as const;
 const primes = [0x01000193, 0x5bd1e995] as const;
 
-/** The number of hash values. With more, a double could not represent a hash value plus 0.5 exactly. */
+/** The number of possible hash values. In a larger range, a double could not store a hash plus 0.5 exactly. */
 const range = 2 ** 52;
 
 /**
@@ -26,8 +26,9 @@ export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'we
 }
 
 /**
- * The score of an instance for a key. The weight is divided by an exponentially distributed value, so each instance
- * wins a share of the keys in proportion to its weight. For weight 0, the score is negative, and so below all others.
+ * The score of an instance for a key: its weight, divided by an exponentially distributed value. This gives each
+ * instance a share of the keys in proportion to its weight. An instance of weight 0 gets a negative score, so it is
+ * last.
  */
 function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weight'>, key: string) {
   const share = rendezvousHash([key, node, id]);
@@ -54,7 +55,7 @@ export function rendezvousHash(texts: readonly string[]): number {
   return (bits + 0.5) / range;
 }
 
-/** The finaliser of murmur3: each bit of the input changes about half of the output's bits. */
+/** The finaliser of murmur3. Flipping one input bit flips about half of the output bits. */
 function mixed(hash: number): number {
   let bits = hash ^ (hash >>> 16);
   bits = Math.imul(bits, 0x85ebca6b);

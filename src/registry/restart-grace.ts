@@ -1,6 +1,6 @@
 /**
- * Keeps services that have `restartGraceMs` while their node restarts. The grace period starts when the node's process
- * is proven dead, or has a new epoch. It ends after `restartGraceMs`, or when the service is registered again.
+ * Keeps a service visible for `restartGraceMs` while its node restarts. This grace period starts when the node's
+ * process is proven dead, or when a new run of the node appears. It ends early if the service is registered again.
  */
 
 import type { Member } from '../model/member.ts';
@@ -8,7 +8,7 @@ import type { KnownService } from './catalogue-store.ts';
 import type { Clock } from './clock.ts';
 import type { InstanceState, Offer } from './service-index.ts';
 
-/** What a member offers in one epoch. */
+/** The services of a member in one epoch (one run of its registry). */
 export interface EpochOffer extends Offer {
   readonly epoch: number;
 }
@@ -30,7 +30,7 @@ interface Kept {
 
 export class RestartGrace {
   readonly #options: RestartGraceOptions;
-  /** What each live member offered when it was last read. */
+  /** The services of each live member, as they were last read. */
   readonly #latest = new Map<string, EpochOffer>();
   /** The services in their grace period, by owner and id. */
   readonly #kept = new Map<string, Map<string, Kept>>();
@@ -41,7 +41,7 @@ export class RestartGrace {
     this.#options = options;
   }
 
-  /** Starts the grace period of an owner's services. Call it before `offer`, which forgets the old services. */
+  /** Starts the grace period of an owner's services. Call it before `offer`, because `offer` forgets those services. */
   processEnded(owner: string): void {
     const offer = this.#latest.get(owner);
     this.#latest.delete(owner);
@@ -71,7 +71,7 @@ export class RestartGrace {
     for (const [id, { known }] of kept) services.set(id, known);
     const stateOf = (known: KnownService): InstanceState => {
       const state = kept.get(known.id)?.state;
-      // A service that is not in its grace period comes from `offer`, so `offer` exists.
+      // The cast is safe: a service outside its grace period was taken from `offer`, so `offer` is defined.
       if (state === undefined) return (offer as Offer).stateOf(known);
       return { ...state, nodeStatus, isStale: true };
     };
@@ -96,7 +96,7 @@ export class RestartGrace {
       this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
   }
 
-  /** Stores an owner's kept services, and sets a timer for the grace period that ends first. */
+  /** Stores an owner's services that are in their grace period, and sets a timer for the earliest expiry. */
   #store(owner: string, kept: Map<string, Kept>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();

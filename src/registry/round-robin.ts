@@ -1,4 +1,4 @@
-/** Counters for the strategy `round-robin`: one for each service and selection. */
+/** The counters of the strategy `round-robin`. Each combination of service and filters has its own counter. */
 
 import { nameKey } from '../model/service.ts';
 import type { Selection } from './selection.ts';
@@ -13,7 +13,7 @@ export class RoundRobin {
   next(service: string, { tags, zone, hasPort, healthy }: Selection): number {
     const key = JSON.stringify([nameKey(service), healthy, zone, hasPort, ...tags]);
     const count = this.#counters.get(key) ?? 0;
-    // Deleted and set again, so that the first key is the least recently used.
+    // Move the key to the end of the map, so that the first key is the least recently used.
     this.#counters.delete(key);
     this.#counters.set(key, count + 1);
     if (this.#counters.size > roundRobinCountersMax) this.#forgetFirst();

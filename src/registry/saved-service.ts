@@ -1,4 +1,4 @@
-/** A registration as plain JSON, from which a later process can continue it. */
+/** A registration as plain JSON, so that a later process can resume the registration. */
 
 import type { CheckSpec, CheckStart } from '../checks/check-spec.ts';
 import type { CheckStatus } from '../model/service.ts';
@@ -9,11 +9,11 @@ export interface SavedService {
   readonly input: ServiceInput & { readonly id: string };
   /** The names of the checks that were added by `put` or `putCheck`. */
   readonly added: readonly string[];
-  /** The reason why the service is in maintenance. Absent if it is not. */
+  /** The reason why the service is in maintenance. Absent outside of maintenance. */
   readonly maintenance?: string;
   /** The state of the TTL checks. */
   readonly reports: readonly SavedReport[];
-  /** The statuses of the other checks. After a restart, each check shows this status until its first result. */
+  /** The statuses of all checks except TTL checks. After a restart, each applies until the check's first result. */
   readonly statuses?: readonly SavedStatus[];
 }
 
@@ -28,7 +28,7 @@ export interface SavedReport extends SavedStatus {
   readonly at: number;
 }
 
-/** The states with which the checks of a saved service resume at the time `now`. */
+/** Computes the initial states of a saved service's checks, for resuming the service at the time `now`. */
 export function startsOf(
   { reports, statuses = [] }: Omit<SavedService, 'input'>,
   specs: readonly CheckSpec[],
@@ -45,7 +45,7 @@ export function startsOf(
   });
 }
 
-/** Merges `starts` into `resumed`. A check that is in `starts` takes the fields given there, and gets its full TTL. */
+/** Merges `starts` into `resumed`. The fields in `starts` take precedence, and the TTL of those checks restarts. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

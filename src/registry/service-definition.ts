@@ -25,6 +25,6 @@ export interface DefineServiceOptions<Schema extends StandardSchema> {
    * A synchronous Standard Schema (Zod, Valibot, ArkType) whose input is an object of strings. Default: any metadata.
    */
   readonly meta?: Schema;
-  /** The default of the option `minHealthy` when this definition is resolved. Default 0. */
+  /** The default of the option `minHealthy` in look-ups with this definition. Default 0. */
   readonly minHealthy?: number;
 }

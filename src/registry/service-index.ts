@@ -7,16 +7,16 @@ import { byNodeAndId, InstanceList } from './instance-list.ts';
 
 /** The fields of an instance that do not come from its record. */
 export interface InstanceState {
-  /** The effective address. Unlike the address in the record, it is never empty. */
+  /** The address to connect to. Unlike the address in the record, it is never empty. */
   readonly address: string;
   readonly epoch: number;
   readonly nodeStatus: ServiceInstance['nodeStatus'];
   readonly isStale: boolean;
 }
 
-/** The current services of one owner. */
+/** The current services of one owner (the member that offers them). */
 export interface Offer {
-  /** The services by id. An unchanged service stays the same object. */
+  /** The services by id. The object of a service is reused until the service changes. */
   readonly services: ReadonlyMap<string, KnownService>;
   stateOf(this: void, service: KnownService): InstanceState;
 }
@@ -25,7 +25,7 @@ export interface Offer {
 export type Offers = (owner: string) => Offer | undefined;
 
 interface Listed {
-  /** The {@link nameKey} of its service. */
+  /** The {@link nameKey} of the instance's service. */
   readonly key: string;
   readonly known: KnownService;
   readonly instance: ServiceInstance;
@@ -68,7 +68,7 @@ export class ServiceIndex {
     return this.#services.get(nameKey(service))?.instances ?? none;
   }
 
-  /** The totals of a service's instances; `undefined` if it has none. */
+  /** The instance counts of a service, or `undefined` if the service has no instances. */
   summaryOf(service: string): ServiceSummary | undefined {
     const list = this.#services.get(nameKey(service));
     if (list === undefined || service === nodeRecordService) return undefined;
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** Returns a node's name in its real letter case, if that node offers any service. */
+  /** Corrects the upper and lower case of a node's name. This works only for nodes that offer a service. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }
@@ -154,7 +154,8 @@ export class ServiceIndex {
 }
 
 /**
- * Changes only the state, and reuses the other fields, because a mass failure changes thousands of instances at once.
+ * Updates only the `InstanceState` fields of an instance. The other fields are reused for speed, because a mass failure
+ * changes thousands of instances at once.
  */
 function inState(listed: Listed, state: InstanceState): Listed {
   if (isAsBefore(listed, state)) return listed;
@@ -218,9 +219,7 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
   });
 }
 
-/**
- * Converts a map to an object without a prototype. So any key from the network is safe, and `toString` is not a key.
- */
+/** Converts a map to an object without a prototype, so that keys such as `__proto__` or `toString` are safe. */
 function objectOf<T>(map: ReadonlyMap<string, T>): Readonly<Record<string, T>> {
   const object = Object.create(null) as Record<string, T>;
   for (const [key, value] of map) object[key] = value;

@@ -32,7 +32,8 @@ export interface ServiceInput {
   /** The name of the service, with up to 255 characters. Look-ups ignore letter case. Default: none; it is required. */
   readonly service: string;
   /**
-   * An id that is unique on this node, needed to register several instances of one service. Default: the service name.
+   * An id that is unique on this node. You need it to register several instances of one service. Default: the service
+   * name.
    */
   readonly id?: string;
   /** The IP address or host name that clients connect to. Default: the node's address. */
@@ -44,7 +45,7 @@ export interface ServiceInput {
   readonly port?: number;
   /** Additional addresses by name, such as `{ wan: { address, port } }`. Default: none. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
-  /** Strings by which clients can filter instances. They keep their order. Default: none. */
+  /** Strings by which clients can filter instances. Their order is preserved. Default: none. */
   readonly tags?: readonly string[];
   /** String keys and values that clients can read. Default: none. */
   readonly meta?: ServiceMeta;
@@ -58,8 +59,8 @@ export interface ServiceInput {
   /** The zone of the instance, for the strategy `zone-first`. Default: the registry's zone. */
   readonly zone?: string;
   /**
-   * The health checks of the instance. The instance has the worst status among them. Without checks, it is as healthy
-   * as its node. Default: none. More: docs/CHECKS.md.
+   * The health checks of the instance. The worst check determines the instance's status. An instance without checks is
+   * as healthy as its node. Default: none. More: docs/CHECKS.md.
    */
   readonly checks?: readonly CheckInput[];
   /** The initial mode: `'serving'`, `'maintenance'` or `'draining'`. Default `'serving'`. */
@@ -83,7 +84,7 @@ export interface ResolvedService extends ResolvedChecks {
 
 /** The limits for a service, and the defaults of its options. */
 export interface ServiceSetting {
-  /** A suffix for each service id. It keeps the ids apart if several processes share the node. */
+  /** A suffix for each service id. It keeps the ids unique if several processes share the node. */
   readonly idSuffix?: string;
   readonly zone: string;
   readonly limits: RegistryLimits;
@@ -93,7 +94,7 @@ export interface ServiceSetting {
 
 export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
 
-/** The fixed defaults of a service's options. The type makes the compiler report a missing default. */
+/** The fixed defaults of a service's options. The type annotation makes the compiler report a missing default. */
 export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
   Object.freeze({
     address: '',
@@ -204,7 +205,7 @@ function parseAddress(address: unknown): string {
   if (!isOne || !isServiceAddress(address) || (address.includes(':') && !isIPv6(address))) {
     throw optionError('address', address, 'Give an IP address or a host name, without a port.');
   }
-  // A server can listen on a wildcard, but clients that connect to it reach their own machine.
+  // Refuse a wildcard. A server can listen on it, but a client that connects to it reaches its own machine.
   if (!isWildcard(address)) return address;
   const remedy =
     'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
@@ -248,7 +249,7 @@ function parseMeta(
   throw limitError('metaBytesMax', { value, max }, remedy);
 }
 
-/** Summarises a check, only to measure the record. Every status takes one byte, so the choice does not matter. */
+/** Summarises a check, only to measure the record's size. Any status would do, because each takes one byte. */
 function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
   return summaryOf(spec, 'critical');
 }

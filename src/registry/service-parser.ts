@@ -20,7 +20,7 @@ export function serviceParser(setting: ServiceSetting): ServiceParser {
 }
 
 /**
- * Refuses metadata that does not match the service's definition. Clients that use the definition would skip the
+ * Refuses metadata that does not match the service's definition, because clients with that definition would skip the
  * instance.
  */
 function demandMeta(

@@ -52,7 +52,7 @@ import { waitUntil } from './wait-for.ts';
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 
 export class ServiceRegistry implements Registry {
-  /** This node's services and checks, for ports that accept registrations, such as the Consul HTTP port. */
+  /** This node's services and checks, for servers that accept registrations, such as the Consul HTTP API. */
   readonly own: OwnRegistrations;
   readonly #parts: RegistryParts;
   readonly #reader: Reader;
@@ -99,7 +99,7 @@ export class ServiceRegistry implements Registry {
     return this.#summaries.services$;
   }
 
-  /** Emits the lower-case names of services that have changed. The DNS and Consul HTTP ports use it. */
+  /** Emits the changed instances by lower-case service name. The DNS and Consul HTTP servers use this stream. */
   get changed$(): Observable<ServiceChanges> {
     return this.#parts.view.changed$;
   }
@@ -227,7 +227,7 @@ export class ServiceRegistry implements Registry {
     return this.#reader.pick(target, options);
   }
 
-  /** Prepares `pick` for a client that repeats it for every request. */
+  /** Prepares the arguments of `pick` once, for a client that picks an instance for every request. */
   prepare(service: string, options: ResolveOptions): PreparedQuery {
     const target = this.#reader.target<ServiceMeta>(service);
     return new PreparedQuery(target, options, this.#parts.tools);
@@ -264,7 +264,7 @@ export class ServiceRegistry implements Registry {
         changed$: this.#reader
           .watch(target, selection, 0)
           .pipe(filter(({ instances }) => instances.length >= min)),
-        // Instances that are only added by `minHealthy` do not count.
+        // Count only matching instances, not the unhealthy instances that `minHealthy` would add.
         attempt: () =>
           selected(target.read(), selection).length >= min
             ? this.#reader.resolve(target, options)

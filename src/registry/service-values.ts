@@ -7,7 +7,7 @@ import { optionError } from '../node/option-values.ts';
 
 /** Maximum length of a zone, which must fit into a DNS label. */
 export const zoneBytesMax = 63;
-/** Maximum of `minHealthy` and `min`. */
+/** Maximum value of the options `minHealthy` and `min`. */
 export const instancesMax = 1_000_000;
 
 /** An `ERR_SERVICE_LIMIT` that names the limit, the value and the remedy. */

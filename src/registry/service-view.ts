@@ -1,6 +1,6 @@
 /**
- * The registry's view of the cluster. It feeds the index from the catalogue, the member list and the freeze, and emits
- * which services changed. It is updated in the same tick as the node, before `member$` emits.
+ * The registry's view of the cluster. It fills the service index from the catalogue, the member list and the freeze
+ * state, and emits the changed services. It is updated in the same tick as the node, before `member$` emits.
  */
 
 import { Subject, Subscription } from 'rxjs';
@@ -19,21 +19,20 @@ import { ServiceIndex } from './service-index.ts';
 import type { ServiceChanges } from './service-index.ts';
 
 export interface ServiceViewOptions extends FreezeOptions {
-  /** The name of this node. */
   readonly self: string;
   readonly clock: Clock;
   readonly store: CatalogueStore;
   readonly members: ReadonlyMap<string, Member>;
-  /** Emits the name of each member whose record changed. When it completes, the view ends. */
+  /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** The cause of the change that `members$` is emitting. If absent, no failure counts as a proven death. */
+  /** Returns the cause of the change that `members$` is emitting. Without it, no process is ever known to be dead. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the owners whose services have changed in the store. */
   readonly owners$: Observable<ReadonlySet<string>>;
   readonly paused$: Observable<{ readonly forMs: number }>;
 }
 
-/** Maximum number of members that are updated in one tick when a freeze holds or releases thousands at once. */
+/** Maximum number of members to update in one tick. The start or end of a freeze may affect thousands at once. */
 export const ownersPerSliceMax = 200;
 
 export class ServiceView {
@@ -42,12 +41,12 @@ export class ServiceView {
   readonly #options: ServiceViewOptions;
   readonly #grace: RestartGrace;
   readonly #statuses = new Map<string, MemberStatus>();
-  /** The number of members that are neither failed nor left. */
+  /** The number of members that have neither failed nor left. */
   #present = 0;
   #suspects = 0;
   readonly #changed = new Subject<ServiceChanges>();
   readonly #subscription = new Subscription();
-  /** Members that were held or released, and whose instances do not show that yet. */
+  /** The members whose instances still need an update, after a freeze held or released these members. */
   readonly #outdated = new Set<string>();
   #cancelSlice: (() => void) | undefined;
   #hasEnded = false;
@@ -176,16 +175,16 @@ export class ServiceView {
 
   #commit(owners: Iterable<string>): void {
     const services = this.index.refresh(owners);
-    // `freeze$` reports a freeze before the first instance turns stale, and ends it after the last one is released.
+    // Report a freeze before any instance is marked stale. Report its end only after all instances are updated.
     if (this.guard.isFrozen || this.#outdated.size === 0) this.guard.emitState();
     if (services.size > 0) this.#changed.next(services);
   }
 }
 
 /**
- * Whether a failed member's process is known to be dead, which rules out a network problem. `seen` means that this node
- * has checked it. `hearsay` means that a dead message arrived without an earlier suspicion, which only happens if
- * another node has checked it.
+ * Whether a failed member's process is known to be dead, which rules out a network problem. `seen`: this node has
+ * verified the death. `hearsay`: a dead message arrived without an earlier suspicion, which happens only if another
+ * node has verified the death.
  */
 function proofOfDeath(
   cause: Cause | undefined,

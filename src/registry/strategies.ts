@@ -9,10 +9,10 @@ import type { ServiceInstance } from './api.ts';
 import { byRendezvous } from './rendezvous.ts';
 import type { Strategy } from './strategy.ts';
 
-/** What the order may depend on, in addition to the instances. */
+/** The inputs of the strategies, apart from the instances. */
 export interface OrderContext {
   readonly random: Random;
-  /** How often this service and selection have been resolved with `round-robin` before. */
+  /** The number of earlier `round-robin` calls for the same service and filters. */
   readonly roundRobinCount: number;
   /** The key for the strategy `rendezvous`. */
   readonly key: string;
@@ -86,8 +86,8 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
 }
 
 /**
- * Returns a shuffled copy (Fisher–Yates, inside out). Generating random numbers is most of the cost, so each number is
- * used twice: its leftover fraction chooses the next position.
+ * Returns a shuffled copy (Fisher–Yates, inside out). Generating random numbers is the main cost, so each number
+ * chooses two positions. The second position comes from the fraction that the first choice leaves over.
  */
 function atRandom<T>(instances: readonly T[], random: Random): T[] {
   const order = [...instances];
@@ -108,14 +108,14 @@ function rotated<T>(instances: readonly T[], roundRobinCount: number): readonly 
 }
 
 /**
- * Draws instances one after another without replacement, each with a probability in proportion to its weight.
- * Sorting by exponentially distributed times gives the same result (Efraimidis and Spirakis 2006).
+ * Orders instances by a weighted shuffle: higher weights are proportionally more likely to be drawn next. Instead of
+ * drawing repeatedly, it sorts by exponentially distributed times, which is equivalent (Efraimidis and Spirakis 2006).
  */
 function byWeight<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   random: Random,
 ): readonly T[] {
-  // 1 - random() is never 0, whose logarithm is infinite.
+  // Use 1 - random(), because it is never 0. The logarithm of 0 would be infinite.
   const timeOf = (weight: number): number =>
     weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
   // Instances of weight 0 all get an infinite time. Shuffling first puts them into random order.
@@ -126,8 +126,8 @@ function byWeight<T extends ServiceInstance<unknown>>(
 }
 
 /**
- * Orders by round-trip time. Instances at the same distance, and those of unknown distance, are shuffled, so
- * that none of them gets all requests.
+ * Orders instances by round-trip time. Ties and instances of unknown distance are shuffled, so that no single instance
+ * gets all requests.
  */
 function byRoundTrip<T extends ServiceInstance<unknown>>(
   instances: readonly T[],

@@ -16,7 +16,7 @@ export class ServiceSummaries {
   /** Emits the current services first, then again whenever one of them changes. */
   readonly services$: Observable<Summaries>;
 
-  /** Subscribes at once, so that `services` is up to date for every later subscriber of `changed$`. */
+  /** Subscribes to `changed$` first, so that `services` is up to date when the other subscribers are called. */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;
     this.#update(index.services);

@@ -1,5 +1,5 @@
 /**
- * Parses the certificates of a check. They are checked here, because Node.js silently ignores an invalid
+ * Parses the certificates of a health check. They must be validated here, because Node.js silently ignores an invalid
  * `ca`, and trusts the system's certificates instead.
  */
 
@@ -12,7 +12,7 @@ import { isText } from './service-values.ts';
 
 type Own = Required<Pick<CheckTls, 'cert' | 'key'>>;
 
-/** @throws FolkmootError `ERR_OPTION`, which never contains a key. */
+/** @throws FolkmootError `ERR_OPTION`. The error never contains a private key. */
 export function parseTls(option: string, input: unknown): CheckTls {
   if (typeof input !== 'object' || input === null) {
     throw optionError(option, input, 'Give { ca, cert, key, servername, skipVerify }, or {}.');
@@ -56,7 +56,6 @@ function isPair(option: string, { cert, key }: Own): boolean {
   }
 }
 
-/** Parses one or more certificates. */
 function parseCertificates(option: string, input: unknown): string {
   const text = pemOf(option, input, 'CERTIFICATE');
   const blocks = text.match(/-----BEGIN [^-]*CERTIFICATE-----[^-]*(?:-----END [^-]*-----)?/g) ?? [];
@@ -71,7 +70,7 @@ function parseCertificates(option: string, input: unknown): string {
   return text;
 }
 
-/** Characters that appear when a file in UTF-16 is read as UTF-8. Valid PEM contains neither of them. */
+/** The two characters that appear when a UTF-16 file is read as UTF-8. Valid PEM contains neither. */
 const leftOfUtf16 = /[\0\uFFFD]/g;
 
 /**

@@ -11,7 +11,7 @@ type AnyDefinition = ServiceDefinition<never, unknown>;
 interface Typed {
   /** The parsed form of each instance. It is `undefined` if the metadata does not match the definition. */
   readonly instances: WeakMap<ServiceInstance, ServiceInstance<unknown> | undefined>;
-  /** Caches the last input array of `read`, and its result. */
+  /** Caches the last argument and the last result of `read`. */
   latest?: {
     readonly of: readonly ServiceInstance[];
     readonly read: readonly ServiceInstance<unknown>[];
@@ -27,12 +27,12 @@ export class TypedInstances {
     this.#log = log;
   }
 
-  /** Number of instances whose metadata did not fit a definition. */
+  /** The number of instances whose metadata did not match a definition. */
   get refused(): number {
     return this.#refused;
   }
 
-  /** The instances whose metadata matches the definition, in the same order. The same input returns the same array. */
+  /** Returns the instances whose metadata matches the definition, in order. The result is cached per input array. */
   read<Meta>(
     definition: ServiceDefinition<never, Meta>,
     instances: readonly ServiceInstance[],

@@ -8,7 +8,7 @@ import type { InstanceChange } from './service-index.ts';
 import { WatchedInstances } from './watched-instances.ts';
 import type { Difference, FindInstance } from './watched-instances.ts';
 
-/** The maximum delay of a change during a burst, as a multiple of `settleMs`. */
+/** Maximum time for which a burst can delay a change, as a multiple of `settleMs`. */
 export const settleTimesMax = 10;
 
 export interface WatchSource<Meta> {
@@ -46,7 +46,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       cancel();
       cancel = clock.after(Math.max(0, Math.min(settleMs, waitMsMax)), emitChanges);
     };
-    // Subscribe before the first emission, because the subscriber may cause a change when it gets that emission.
+    // Subscribe before emitting the first value, because the subscriber may react to it by causing a change.
     subscriber.add(
       changed$.subscribe((changes) => {
         for (const { before, now } of changes) watched.touch((now ?? before) as ServiceInstance);
@@ -55,7 +55,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       }),
     );
     emit({ added: present, removed: [], changed: [], previous: [] });
-    // Subscribe for completion separately: a view that has ended completes at once, before the first emission.
+    // Subscribe to completion only now. If the view has ended, the watch would complete before its first value.
     subscriber.add(
       changed$.subscribe({
         complete: () => {

@@ -1,4 +1,4 @@
-/** The instances that one watch has emitted. An update only looks at the instances that were touched. */
+/** Tracks the instances that one watch has emitted. An update reads only the instances marked by `touch`. */
 
 import type { ChangeSet, ServiceInstance } from './api.ts';
 import { byNodeAndId, positionOf } from './instance-list.ts';
@@ -6,7 +6,7 @@ import type { InstanceKey } from './instance-list.ts';
 
 export type Difference<Meta> = Pick<ChangeSet<Meta>, 'added' | 'removed' | 'changed' | 'previous'>;
 
-/** Returns the instance with this key if it matches the watch. An unchanged instance stays the same object. */
+/** Returns the instance with this key if it matches the watch. The object is reused until the instance changes. */
 export type FindInstance<Meta> = (key: InstanceKey) => ServiceInstance<Meta> | undefined;
 
 export class WatchedInstances<Meta> {
@@ -15,13 +15,13 @@ export class WatchedInstances<Meta> {
   /** The instances that may have changed since the last update. */
   readonly #touched = new Map<string, InstanceKey>();
 
-  /** `present` is ordered by node and id. */
+  /** `present` holds the current instances, ordered by node and id. */
   constructor(present: readonly ServiceInstance<Meta>[], find: FindInstance<Meta>) {
     this.#instances = [...present];
     this.#find = find;
   }
 
-  /** Returns a copy, ordered by node and id, because subscribers may keep or sort it. */
+  /** Returns the instances, ordered by node and id. The array is a copy, because subscribers may keep or sort it. */
   list(): readonly ServiceInstance<Meta>[] {
     return this.#instances.slice();
   }
@@ -30,7 +30,7 @@ export class WatchedInstances<Meta> {
     this.#touched.set(`${node.length} ${node} ${id}`, { node, id });
   }
 
-  /** Reads the touched instances again, and returns the changes. Returns `undefined` if nothing has changed. */
+  /** Rereads the instances marked by `touch`. Returns the changes, or `undefined` if there are none. */
   update(): Difference<Meta> | undefined {
     const keys = [...this.#touched.values()].sort(byNodeAndId);
     this.#touched.clear();
