@@ -1,9 +1,9 @@
-/** Keeps the last event of each member, and groups them by kind: Serf's member coalescer. */
+/** Coalesces member events as Serf does: it keeps the last event of each member, and groups them by kind. */
 
 import type { Member, Tags } from '../model/member.ts';
 import type { MemberEvent } from './member-events.ts';
 
-/** Maximum number of members whose last emitted event is remembered; beyond that, the oldest is forgotten. */
+/** Maximum number of members whose last emitted event is remembered. The oldest entry is dropped first. */
 export const emittedMembersMax = 100_000;
 
 type MemberEventKind = MemberEvent['kind'];
@@ -11,7 +11,7 @@ type MemberEventKind = MemberEvent['kind'];
 /** The last event of one member. */
 interface Held extends Pick<MemberEvent, 'kind' | 'at' | 'cause'> {
   readonly member: Member;
-  /** For an update, the tags before it. */
+  /** For `member-update`: the member's tags before the update. */
   readonly previous: Tags;
 }
 
@@ -38,7 +38,7 @@ export class MemberCoalescer {
     return true;
   }
 
-  /** Returns one event per kind, in the order in which the first event of each kind was held. */
+  /** Returns one combined event per kind. The kinds are ordered by their first held event. */
   flush(): readonly MemberEvent[] {
     const groups = new Map<MemberEventKind, Held[]>();
     for (const held of this.#latest.values()) {

@@ -33,7 +33,7 @@ export class EventCoalescer<T extends Coalescable> {
     return true;
   }
 
-  /** Returns all held events in order of Lamport time, and of arrival if that is equal. */
+  /** Returns all held events in order of Lamport time. Events with equal times are in order of arrival. */
   flush(): readonly T[] {
     const events = [...this.#latest.values()].flat().sort((a, b) => a.time - b.time);
     this.#latest = new Map();

@@ -10,7 +10,7 @@ import type { MemberEvent } from './member-events.ts';
 
 /** The options of `coalesceEvents` and `coalesceMembers`. The defaults are those of Serf's agent. */
 export interface CoalesceOptions {
-  /** The longest time that an event is held, in milliseconds. Default 3,000. */
+  /** Maximum time for which an event is held back, in milliseconds. Default 3,000. */
   readonly periodMs?: number | undefined;
   /** Held events are emitted as soon as no event has arrived for this many milliseconds. Default 1,000. */
   readonly quiescentMs?: number | undefined;
@@ -22,13 +22,13 @@ export interface CoalesceOptions {
 export interface Coalescer<T> {
   /** The number of held events. */
   readonly size: number;
-  /** Takes an event. Returns `false` if it must not be held but emitted immediately. */
+  /** Offers an event to the coalescer. Returns `false` if the caller must emit the event immediately. */
   hold(event: T): boolean;
   /** Returns the combined events, and forgets those that were held. */
   flush(): readonly T[];
 }
 
-/** Maximum number of events that one operator holds. At this number, it emits them at once. */
+/** Maximum number of events that one operator holds back. When it is reached, the events are emitted at once. */
 export const heldEventsMax = 4_096;
 
 /**
@@ -36,8 +36,8 @@ export const heldEventsMax = 4_096;
  * kind, with all affected members. `at` and `cause` come from the latest of the combined events. For an update,
  * `previous` has the tags from before the burst.
  *
- * An event is dropped if the last emitted event of its member had the same kind, unless it is an update. Each update is
- * emitted once, whereas Serf repeats it with later bursts.
+ * An event is dropped if it has the same kind as the last event emitted for that member. Updates are never dropped this
+ * way. Each update is emitted once, whereas Serf repeats it with later bursts.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},
@@ -47,7 +47,7 @@ export function coalesceMembers(
 
 /**
  * An RxJS operator for raw or decoded user events. For each name in a burst, it emits only the events with the highest
- * Lamport time. Events that were sent without `coalesce` pass at once, so they may overtake held events.
+ * Lamport time. Events that were sent without `coalesce` are emitted at once, so they may overtake held events.
  */
 export function coalesceEvents<T extends Coalescable>(
   options: CoalesceOptions = {},
@@ -55,7 +55,7 @@ export function coalesceEvents<T extends Coalescable>(
   return coalesce(() => new EventCoalescer<T>(), options);
 }
 
-/** Runs a coalescer with the two timers of Serf's loop, one coalescer per subscriber. */
+/** Runs one coalescer per subscriber, with the same two timers as Serf: `periodMs` and `quiescentMs`. */
 function coalesce<T>(
   create: () => Coalescer<T>,
   { periodMs = 3_000, quiescentMs = 1_000, scheduler = asyncScheduler }: CoalesceOptions,

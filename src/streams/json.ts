@@ -1,9 +1,9 @@
 /**
- * Makes records readable in JSON, and so in logs. By default, a map would become `{}`, a byte string would become one
- * number per byte, and a bigint would throw.
+ * Makes records readable in JSON, and therefore in logs. By default, a map would become `{}`, a byte array would become
+ * one number per byte, and a bigint would throw.
  *
  * A non-enumerable `toJSON` property fixes this, and the records can still be cloned and compared as plain data. Byte
- * strings themselves do not get this property, because msgpackr would then encode them as strings.
+ * arrays themselves do not get this property, because msgpackr would then encode them as strings.
  */
 
 import type { Fact } from '../model/fact.ts';
@@ -27,8 +27,8 @@ export function shownMap<M extends ReadonlyMap<string, unknown>>(map: M): M {
 }
 
 /**
- * Makes the bytes of a record appear as base64 in JSON, as Go and Serf's tools write them, and a `bigint` as
- * a string. Returns the same record.
+ * Makes a record readable in JSON. Bytes appear as base64, as in Go and Serf's tools, and a `bigint` appears as a
+ * string. Returns the same record.
  */
 export function shownRecord<R extends object>(record: R): R {
   return Object.defineProperty(record, 'toJSON', recordProperty);

@@ -1,4 +1,4 @@
-/** Converts facts to the events of `member$` and `suspicion$`. */
+/** Converts facts (the engine's recorded changes) to the events of `member$` and `suspicion$`. */
 
 import type { Cause, Fact } from '../model/fact.ts';
 import type { Member, Tags } from '../model/member.ts';
@@ -16,7 +16,7 @@ export interface MemberJoinEvent extends EventAbout {
   readonly kind: 'member-join';
 }
 
-/** A member has left, by itself or by a forced leave. */
+/** A member has left, either by its own choice or because of `forceLeave`. */
 export interface MemberLeaveEvent extends EventAbout {
   readonly kind: 'member-leave';
 }
@@ -42,7 +42,7 @@ export interface MemberReapEvent extends EventAbout {
 export type MemberEvent =
   MemberJoinEvent | MemberLeaveEvent | MemberFailedEvent | MemberUpdateEvent | MemberReapEvent;
 
-/** A member is suspected because it does not answer. It will fail unless it refutes the suspicion in time. */
+/** A member is suspected because it does not answer. It is declared failed unless it refutes this in time. */
 export interface MemberSuspectEvent extends EventAbout {
   readonly kind: 'member-suspect';
 }
@@ -57,7 +57,7 @@ export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**
  * Converts a fact to an event, or returns `undefined` if the fact has no event. `before` and `after` are the member's
- * records around the fact. Suspicions of nodes that are not members, such as pruned nodes, have no event.
+ * records before and after the fact. Suspecting a node that is not a member, such as a pruned node, causes no event.
  */
 export function eventOf(
   fact: Fact,

@@ -1,7 +1,4 @@
-/**
- * The main thread's view of the cluster: applies facts to `members` and emits the resulting events on
- * `member$`.
- */
+/** The main thread's view of the cluster. It applies facts (recorded changes) to `members`, and emits events. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -24,8 +21,8 @@ import type { StateObservable } from './state-observable.ts';
 import { StatusChanges } from './status-changes.ts';
 
 /**
- * Maximum number of updates that may wait while subscribers are being called. Updates only wait if a subscriber causes
- * new facts, so reaching this limit means an endless loop.
+ * Maximum number of updates that may be queued while subscribers are being called. Updates are queued only if a
+ * subscriber causes new changes. So reaching this limit means that a subscriber is in an endless loop.
  */
 export const pendingUpdatesMax = 100_000;
 
@@ -58,27 +55,27 @@ export class MemberView {
   #isUpdating = false;
   #cause: Cause = checkpointCause;
 
-  /** Serf's members by name, always current. Nodes that Serf does not list (any more) are not included. */
+  /** The current members by name. Nodes that SWIM knows but Serf does not list are not included. */
   readonly members: ReadonlyMap<string, Member> = new ReadOnlyMap(this.#listed);
 
   /**
-   * Emits joins, leaves, failures, updates and reaps from now on, one member per event, in the order of the
-   * facts. Subscribers are called synchronously, right after `members` was changed. If one throws, the others
-   * are still called, and RxJS reports the error as uncaught. Completes when the node is shut down.
+   * Emits each future join, leave, failure, update and reap, in order. Each event has one member. Subscribers are
+   * called synchronously, right after `members` has changed. If a subscriber throws, the others are still called, and
+   * RxJS reports the error as uncaught. Completes when the node is shut down.
    */
   readonly member$: Observable<MemberEvent> = this.#member.asObservable();
 
   /** Emits suspicions and their refutations, in the same way as `member$`. */
   readonly suspicion$: Observable<SuspicionEvent> = this.#suspicion.asObservable();
 
-  /** Emits every change of status, in the same way as `member$` and right before it. */
+  /** Emits every change of status, in the same way as `member$`. It emits right before `member$`. */
   readonly status$: Observable<StatusChange> = this.#status.asObservable();
 
   /**
-   * Emits a frozen array of the members on subscription, and after each batch of facts that changed a member.
+   * Emits a frozen array of the members on subscription, and after each batch of changes.
    *
-   * Emitting for each fact would cost thousands of copies when thousands of members fail. The value is an array,
-   * because copying an array is far faster than copying a map. Nothing is copied until the value is read.
+   * Emitting for each single change would cost thousands of copies when thousands of members fail. The value is an
+   * array, because copying an array is far faster than copying a map. Nothing is copied until the value is read.
    */
   readonly members$: StateObservable<readonly Member[]> = stateObservable(
     () => (this.#snapshot ??= Object.freeze(Array.from(this.#listed.values()))),
@@ -86,9 +83,8 @@ export class MemberView {
   );
 
   /**
-   * Emits the name of each member whose record changed in any way, right before `status$`, `member$` and
-   * `suspicion$` emit the change. So state derived from `members` is up to date when their subscribers are
-   * called.
+   * Emits the name of each member whose record changed in any way. It emits right before `status$`, `member$` and
+   * `suspicion$`, so that state derived from `members` is up to date for the subscribers of those streams.
    */
   readonly changed$: Observable<string> = this.#changed.asObservable();
 
@@ -110,8 +106,8 @@ export class MemberView {
   }
 
   /**
-   * Moves to the state of a checkpoint, by applying the facts that lead there from the current state. So `member$` and
-   * the journal miss only the intermediate states. Facts whose time is unknown get the time `at`.
+   * Catches up with a checkpoint (a copy of all members), by deriving and applying the missing facts. `member$` and the
+   * journal therefore miss only the intermediate states. Facts whose time is unknown get the time `at`.
    */
   reset(checkpoint: Pick<Checkpoint, 'members'>, at: number): void {
     this.#update([{ kind: 'checkpoint', members: checkpoint.members, at }]);
@@ -131,7 +127,7 @@ export class MemberView {
       throw new Error('The subscribers of member$ cause member events without end.');
     }
     for (const update of updates) this.#pending.push(update);
-    // A subscriber caused these updates while it was being called. They wait, so that all subscribers get
+    // A subscriber caused these updates while it was being called. Leave them queued, so that all subscribers get
     // events in the same order.
     if (this.#isUpdating) return;
     this.#isUpdating = true;
@@ -182,7 +178,7 @@ export class MemberView {
     for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
     this.#cause = checkpointCause;
     for (const member of records) {
-      // The facts should have produced the same record. If they did not, the checkpoint wins.
+      // The derived facts should have produced the checkpoint's record. If not, overwrite the record.
       if (this.#knownAs(member) !== undefined) continue;
       this.#known.set(member.name, shownRecord(member));
       this.#list(member.name, member);

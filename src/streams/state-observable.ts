@@ -1,4 +1,4 @@
-/** An observable of a changing value, which also works as an external store for React. */
+/** An observable of a changing value. It also works as an external store for React. */
 
 import { Observable } from 'rxjs';
 
@@ -13,7 +13,7 @@ export interface StateObservable<T> extends Observable<T> {
   readonly onChange: (listener: () => void) => () => void;
 }
 
-/** Creates an observable of the value that `read` returns, which may change whenever `change$` emits. */
+/** Creates an observable of the result of `read`. The result is read again whenever `change$` emits. */
 export function stateObservable<T>(
   read: () => T,
   change$: Observable<unknown>,

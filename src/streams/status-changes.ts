@@ -5,15 +5,15 @@ import type { Member } from '../model/member.ts';
 import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 
-/** Converts facts, which have to be passed in order, to changes of status. */
+/** Converts facts (recorded changes) to changes of status. The facts must be passed in order. */
 export class StatusChanges {
   /**
-   * The previous status of members that SWIM has just reported as gone. The change is emitted at Serf's next fact,
-   * which says whether the member has left or failed.
+   * The previous status of each member that SWIM has just reported as gone. The status change is emitted only with
+   * Serf's next fact, because that fact says whether the member has left or failed.
    */
   readonly #unsettled = new Map<string, LifecycleState>();
 
-  /** Returns the change of status that a fact causes, if any. `before` and `after` are the records around the fact. */
+  /** Returns the status change that a fact causes, if any, given the member's records before and after the fact. */
   changeBy(
     fact: Fact,
     before: Member | undefined,
@@ -32,7 +32,7 @@ export class StatusChanges {
   }
 }
 
-/** Whether the member is gone for SWIM but still present for Serf. */
+/** Whether SWIM has reported the member as gone, while Serf has not yet done so. */
 function isUnsettled({ nodeState, memberState }: Member): boolean {
   const isUp = nodeState === 'alive' || nodeState === 'suspect';
   return !isUp && (memberState === 'alive' || memberState === 'leaving');
