@@ -8,7 +8,7 @@ import { TextFault } from './read-text.ts';
 /**
  * Parses JSON. With `mayHaveMore`, ignores everything after the first value, as Go's decoder does.
  *
- * @throws TextFault with the line and the reason. It quotes nothing, because the text may contain keys.
+ * @throws TextFault with the line number and the reason. It never quotes the text, which may contain secrets.
  */
 export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   try {
@@ -21,7 +21,7 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
-/** Maximum length of JSON that may have comments. Removing them takes many times the memory of the text. */
+/** Maximum length of JSON that may contain comments. Removing comments needs many times the text's size in memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 
 /** Replaces comments, trailing commas and odd whitespace with spaces, so that positions do not change. */
@@ -32,7 +32,7 @@ function strictJson(text: string): string {
 /** Maximum nesting of arrays and objects. Code that walks a deeper value could overflow the stack. */
 export const jsonDepthMax = 64;
 
-/** Throws if the first value of a text is nested too deeply. */
+/** Throws if the first JSON value in `text` is nested too deeply. */
 function demandShallow(text: string): void {
   let depth = 0;
   let isInString = false;
@@ -50,7 +50,7 @@ function demandShallow(text: string): void {
   }
 }
 
-/** Matches strings, which are kept, and whitespace that JSON forbids, such as no-break spaces from web pages. */
+/** Matches whitespace that JSON forbids, such as no-break spaces. Also matches strings, so that they are skipped. */
 const textOrBlank = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\S\t\n\r ]/gs;
 
 function blanked(found: string): string {
@@ -79,7 +79,7 @@ function faultOf(message: string, text: string): TextFault {
   return new TextFault(at === undefined ? reason : `${reason} in line ${lineAt(text, at)}`);
 }
 
-/** Finds the position of an error. V8 either gives the position, or quotes ten characters on each side of it. */
+/** Finds an error's position. V8's message either states the position or quotes ten characters on each side. */
 function positionOf(message: string, text: string): number | undefined {
   const position = /at position (?<at>\d+)/.exec(message)?.groups?.['at'];
   if (position !== undefined) return Number(position);

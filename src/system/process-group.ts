@@ -1,4 +1,4 @@
-/** Starts and kills a child process together with the processes that it starts. */
+/** Starts a child process so that it can be killed together with all its descendants. */
 
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -6,8 +6,8 @@ import type { ChildProcess } from 'node:child_process';
 export const isWindows = process.platform === 'win32';
 
 /**
- * Options of `spawn` that make the child lead a process group. Windows has no such groups, and there
- * `detached` would open a console window.
+ * Options for `spawn` that give the child its own process group. On Windows, `detached` is off, because Windows has no
+ * such groups and would open a console window.
  */
 export const ownGroup = { detached: !isWindows, windowsHide: true } as const;
 
@@ -22,12 +22,12 @@ export function killGroup(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/** Kills a process tree on Windows. There are no signals, so the processes end at once. */
+/** Kills a process tree on Windows. Windows has no signals, so the processes end immediately. */
 function killTree(child: ChildProcess): void {
-  // After the exit, the id may belong to another process.
+  // Once the child has exited, its process id may belong to another process.
   if (child.exitCode !== null || child.signalCode !== null) return;
   const args = ['/pid', String(child.pid), '/t', '/f'];
   const taskkill = spawn('taskkill', args, { stdio: 'ignore', windowsHide: true });
-  // If `taskkill` is missing or fails, at least the child itself ends.
+  // Also kill the child directly, in case `taskkill` is missing or fails.
   for (const event of ['error', 'exit']) taskkill.once(event, () => child.kill());
 }

@@ -1,7 +1,4 @@
-/**
- * Reads text files in whichever Unicode encoding an editor saved them. All files written by users are decoded
- * here.
- */
+/** Reads text files in UTF-8 or UTF-16. All files that users write are decoded here. */
 
 import { isUtf8 } from 'node:buffer';
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
@@ -15,10 +12,9 @@ import { errorCode } from '../model/error-message.ts';
 export class TextFault extends Error {}
 
 /**
- * Reads a text file in any Unicode encoding, and removes its byte-order mark.
+ * Reads a text file in UTF-8 or UTF-16, and removes its byte-order mark.
  *
- * @throws TextFault if the file is not text or has more than `bytesMax` bytes; otherwise the error of the
- *   file system.
+ * @throws TextFault if the file is not text or is larger than `bytesMax`. File system errors are passed on.
  */
 export function readTextFile(path: string, bytesMax: number): string {
   return decodeText(readBytes(path, bytesMax));
@@ -26,17 +22,16 @@ export function readTextFile(path: string, bytesMax: number): string {
 
 const chunkBytes = 64 * 1024;
 
-/** The longest wait for a process to open a named pipe for writing. */
+/** Maximum time to wait for another process to open a named pipe for writing. */
 export const pipeWriterMsMax = 2_000;
 
-/** The longest wait for the end of a pipe. Its writer may have to ask for a password first. */
+/** Maximum time to wait for the end of a pipe's data. It is long because the writer may ask for a password. */
 export const pipeMsMax = 60_000;
 
 /**
  * Reads a file, a pipe or a device to its end.
  *
- * @throws TextFault if it has more than `bytesMax` bytes or does not end; otherwise the error of the file
- *   system.
+ * @throws TextFault if the data exceeds `bytesMax` or does not end in time. File system errors are passed on.
  */
 export function readBytes(path: string, bytesMax: number): Buffer {
   // Without `O_NONBLOCK`, a pipe that nobody writes to would block the process for ever.
@@ -72,7 +67,7 @@ export function readBytes(path: string, bytesMax: number): Buffer {
   }
 }
 
-/** Returns the number of bytes read. That is 0 at the end, and `undefined` if a pipe's writer has sent nothing new. */
+/** Returns the number of bytes read: 0 at the end of the file, or `undefined` if a pipe has no new data yet. */
 function readAvailable(file: number, buffer: Buffer): number | undefined {
   try {
     return readSync(file, buffer);
@@ -83,9 +78,9 @@ function readAvailable(file: number, buffer: Buffer): number | undefined {
 }
 
 /**
- * Decodes text in any Unicode encoding, and removes its byte-order mark.
+ * Decodes text in UTF-8 or UTF-16, and removes its byte-order mark.
  *
- * @throws TextFault for other encodings, because guessing one could change characters.
+ * @throws TextFault for other encodings, because a wrong guess would change characters.
  */
 export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
@@ -100,10 +95,7 @@ export function decodeText(bytes: Uint8Array): string {
   }
 }
 
-/**
- * Detects the encoding by the byte-order mark or, without one, by the zero byte that UTF-16 has in each ASCII
- * character.
- */
+/** Detects the encoding from the byte-order mark. Without a mark, a zero byte in the first character means UTF-16. */
 function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';

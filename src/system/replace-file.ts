@@ -23,7 +23,7 @@ import { errorCode } from '../model/error-message.ts';
 export function replaceFile(path: string, content: string): void {
   const target = existing(() => realpathSync(path)) ?? path; // Preserve a symbolic link.
   const before = existing(() => statSync(target));
-  // Refuse devices: run as root, the rename would replace even /dev/null for the whole machine.
+  // Refuse to replace a device. As root, the rename could replace even /dev/null for the whole machine.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
   // The name is unusual on purpose: a file named `PATH.new` may belong to the user.
@@ -51,7 +51,7 @@ function writeWhole(path: string, content: string): void {
   }
 }
 
-/** Copies owner and permissions. Only root can change the owner; for other users the attempt is ignored. */
+/** Copies the owner and permissions. Only root can change the owner, so a failure to do that is ignored. */
 function inherit(path: string, { mode, uid, gid }: Stats): void {
   quietly(() => chownSync(path, uid, gid));
   chmodSync(path, mode & 0o777);
@@ -79,6 +79,6 @@ function quietly(attempt: () => void): void {
   try {
     attempt();
   } catch {
-    // Ignored, as explained at the calls.
+    // Errors are ignored. The callers explain why.
   }
 }

@@ -25,7 +25,7 @@ export function systemCode(error: unknown): string {
   return typeof code === 'string' ? code : '';
 }
 
-/** The `ERR_BIND` for a failed `open`. `details`: `{ address, reason }`. */
+/** Creates the `ERR_BIND` error for a failed `open`. Its `details` are `{ address, reason }`. */
 export function bindError(bind: Address, cause: unknown): FolkmootError {
   if (FolkmootError.is(cause)) return cause;
   const address = formatAddress(bind);

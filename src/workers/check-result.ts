@@ -1,10 +1,10 @@
-/** Runs a function check on the main thread and always returns a result, because the registrar waits for one. */
+/** Runs a function check (a health check given as a function) on the main thread. */
 
 import type { CheckRun, CheckRunResult } from '../checks/registrar-protocol.ts';
 import { errorMessage } from '../model/error-message.ts';
 import type { RuntimeListener } from './runtime.ts';
 
-/** Runs a function check. Never rejects: a check that throws or does not exist is critical. */
+/** Always resolves, because the registrar waits for a result. A check that throws or does not exist is critical. */
 export async function checkResult(
   run: CheckRun,
   listener: RuntimeListener,

@@ -1,4 +1,4 @@
-/** Measurements of network traffic that a driver adds to those of its engine. */
+/** Network measurements that the driver (the engine's I/O layer) reports along with the engine's own. */
 
 import type { EngineMeasures } from '../core/tally.ts';
 import { Sampler } from '../model/samples.ts';
@@ -11,7 +11,7 @@ export interface RuntimeMeasures extends EngineMeasures {
   readonly streamBytesSent: number;
   /** Durations of gossip rounds in ms, including encryption and sending. */
   readonly gossipMs: Samples;
-  /** Durations of push/pull exchanges in ms, including those for joins and failed ones. */
+  /** Durations of push/pull exchanges in ms. Joins and failed exchanges are included. */
   readonly pushPullMs: Samples;
   /** Sizes of push/pull messages in bytes, as sent and as received. */
   readonly stateBytesSent: Samples;

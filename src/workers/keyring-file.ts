@@ -11,14 +11,14 @@ export const keyringBytesMax = 1024 * 1024;
 
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 
-/** Base64 as Go's standard encoding accepts it, with padding. Line breaks are removed before. */
+/** Matches padded base64, as Go's standard encoding accepts it. Line breaks must be removed first. */
 const base64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 /**
- * Reads the keys of a file, the primary first. Accepts any JSON formatting.
+ * Reads the keys from a file. The primary key comes first. Any JSON formatting is accepted.
  *
- * @throws FolkmootError `ERR_OPTION` if the file cannot be read or is not a valid keyring. Its details
- *   contain the `index` of an invalid key, but never a key.
+ * @throws FolkmootError `ERR_OPTION` if the file cannot be read or is not a valid keyring. The error's details contain
+ * the `index` of an invalid key, but never the key itself.
  */
 export function loadKeyringFile(path: string): readonly Uint8Array[] {
   return parseKeyring(text(path), path);
@@ -39,10 +39,10 @@ export function parseKeyring(json: string, path: string): readonly Uint8Array[] 
 }
 
 /**
- * Replaces the file atomically: after a crash it holds either the old keys or the new ones. A new file is
- * readable by its owner only (0600); an existing one keeps its permissions.
+ * Replaces the file atomically, so after a crash it holds either the old keys or the new keys. A new file is readable
+ * only by its owner (0600). An existing file keeps its permissions.
  *
- * Synchronous, because keys change rarely, and a change is reported only when it is on the disk.
+ * The write is synchronous, because keys rarely change and must be on disk before the change is reported.
  *
  * @throws FolkmootError `ERR_OPTION` if the file or its folder cannot be written.
  */

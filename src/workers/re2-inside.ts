@@ -1,8 +1,8 @@
-/** Loads RE2 in bundled programs. This package's build replaces the `require` by the bundled module. */
+/** Loads RE2 in bundled programs. Folkmoot's build replaces the `require` call with the module's code. */
 
 import type { Re2Library } from '../wire/re2.ts';
 
-/** Evaluates RE2's module at the first call. */
+/** Loads RE2 lazily: its code first runs when this function is called. */
 export function loadRe2(): Re2Library {
   return require('re2js') as Re2Library;
 }

@@ -25,7 +25,7 @@ export class ReadModel {
     this.#catalogue.apply(deltas);
   }
 
-  /** A checkpoint replaces this map; facts change it. */
+  /** A checkpoint (a full copy of the state) replaces this map. A fact (a single change) modifies it in place. */
   get members(): ReadonlyMap<string, Member> {
     return this.#members;
   }
@@ -39,7 +39,7 @@ export class ReadModel {
     return this.#clocks && { members: [...this.#members.values()], ...this.#clocks };
   }
 
-  /** The complete catalogue, for the next engine instance of the node `own`. */
+  /** The complete catalogue, for the engine that starts next. `own` identifies the local node. */
   catalogueForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     this.#catalogue ??= new CatalogueReplica();
     return this.#catalogue.statesForNextInstance(own);

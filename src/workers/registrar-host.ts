@@ -1,6 +1,6 @@
 /**
- * Hosts the registrar next to an engine: forwards requests to it, and its service records to the engine. The
- * registrar module is loaded at the first request, because a node that offers no services does not need it.
+ * Runs the registrar in the engine's thread. Forwards requests to the registrar, and service records from the registrar
+ * to the engine. The registrar is loaded lazily, because a node without services does not need it.
  */
 
 import type {
@@ -32,14 +32,14 @@ export type DrivenRegistrar = Pick<Registrar, 'request' | 'ran' | 'outputs' | 'c
 
 export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegistrar>;
 
-/** Timeout for stopping all checks on close: a script may take a second to end after SIGTERM. */
+/** Timeout for stopping all checks on close. It allows for a script that takes a second to end after SIGTERM. */
 export const registrarCloseTimeoutMs = 1_500;
 
 export class RegistrarHost {
   readonly #options: RegistrarHostOptions;
   /** The registrar's pending `put-services` commands, by command id. */
   readonly #puts = new Map<number, (result: CommandResult) => void>();
-  /** Command ids count down from here. Ids of user commands are positive. */
+  /** The registrar's command ids count down from here, so they never collide with users' positive ids. */
   #lastPut = -1;
   #loading: Promise<DrivenRegistrar> | undefined;
   #registrar: DrivenRegistrar | undefined;
@@ -49,7 +49,7 @@ export class RegistrarHost {
     this.#options = options;
   }
 
-  /** Handles a request; the outbox sends the reply. Requests are handled in order of arrival. */
+  /** Handles a request, in order of arrival. The reply is sent through the outbox. */
   request(id: number, request: RegistrarRequest): void {
     void this.#request(id, request); // Never rejects.
   }
@@ -63,7 +63,7 @@ export class RegistrarHost {
     return this.#registrar?.outputs(id) ?? null;
   }
 
-  /** Takes the result of a command. Returns whether it was one of the registrar's own commands. */
+  /** Receives the result of a command. Returns whether the registrar had sent that command. */
   answered(id: number, result: CommandResult): boolean {
     const resolve = this.#puts.get(id);
     this.#puts.delete(id);
@@ -96,7 +96,7 @@ export class RegistrarHost {
   async #reply(request: RegistrarRequest): Promise<RegistrarReply> {
     try {
       this.#loading ??= this.#load().catch((error: unknown) => {
-        // The next request tries again.
+        // Forget the failure, so that the next request tries to load the registrar again.
         this.#loading = undefined;
         throw error;
       });
@@ -129,7 +129,7 @@ export class RegistrarHost {
     const id = this.#lastPut;
     return new Promise((resolve) => {
       this.#puts.set(id, resolve);
-      // Runs outside of this promise: an engine that throws must crash its thread, not reject a promise.
+      // Call the engine outside this promise, so that an engine error crashes the thread instead of rejecting.
       setImmediate(() => {
         if (this.#puts.has(id)) {
           this.#options.command(id, { kind: 'put-services', services, awaitSpread });

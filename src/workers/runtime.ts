@@ -1,6 +1,4 @@
-/**
- * The main thread's interface to a running engine. It is the same whether the engine runs in a worker thread or inline.
- */
+/** The main thread's interface to a running engine, whether that runs in a worker thread or on the main thread. */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type {
@@ -27,7 +25,7 @@ import type { RuntimeMeasures } from './driver-tally.ts';
 import type { SnapshotSettings } from './snapshot-keeper.ts';
 import type { TagsChange } from './sharing/shared-tags.ts';
 
-/** The options of a runtime. Plain data, because they are sent to the worker thread. */
+/** The options of a runtime. They must be plain data, because they are sent to the worker thread. */
 export interface RuntimeOptions {
   /** The address to listen on, for both UDP and TCP. With port 0 the kernel chooses a port. */
   readonly bind: Address;
@@ -38,22 +36,22 @@ export interface RuntimeOptions {
   readonly advertise: Address | undefined;
   /** The engine's options, except those that depend on the bound address and the keys. */
   readonly engine: Omit<EngineOptions, 'advertise' | 'packetOverheadBytes'>;
-  /** Encryption keys of 16, 24 or 32 bytes, the primary first. Without any, messages are not encrypted. */
+  /** Encryption keys of 16, 24 or 32 bytes. The first is the primary key. With no keys, nothing is encrypted. */
   readonly keys: readonly Uint8Array[];
-  /** The file to which changes of the keys are written. Without it they are lost when the runtime ends. */
+  /** The file in which changed keys are saved. Without this file, key changes are lost when the runtime ends. */
   readonly keyringFile?: string;
   /** The snapshot file, from which the node rejoins its cluster after a restart. */
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** Set while encryption or the label is being turned on in a running cluster. */
+  /** The current rollout stage, while encryption or the label is being turned on in a running cluster. */
   readonly keyStage?: Stage;
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
   readonly compressedBytesMin: number;
-  /** The requested size of the UDP receive buffer. Some kernels grant less, which is reported. */
+  /** The requested size of the UDP receive buffer. If the kernel grants less, a warning is logged. */
   readonly receiveBufferBytes: number;
-  /** The limits of the flight recorder; without them nothing is recorded. */
+  /** The limits of the flight recorder, which keeps the engine's recent inputs. If unset, nothing is recorded. */
   readonly recorder?: RecorderBounds;
   /** Present if several processes share the node. */
   readonly sharing?: Sharing;
@@ -61,15 +59,15 @@ export interface RuntimeOptions {
 
 /** How a process shares its node with others. */
 export interface Sharing {
-  /** The socket of the process that runs the engine. */
+  /** The path of the Unix socket on which the primary (the process that runs the engine) listens. */
   readonly path: string;
   /** A random id for this process. */
   readonly process: string;
-  /** The processes that were last connected to that socket, in the order in which they take over. */
+  /** The ids of the processes last known to be connected to the primary, in the order in which they take over. */
   readonly successors: readonly string[];
-  /** How often the node's keys have changed, as far as this process has heard. Default 0. */
+  /** The number of changes to the node's keys that this process knows of. Default 0. */
   readonly keysVersion?: number;
-  /** The latest `setTags` of any process, as far as this process knows. */
+  /** The latest `setTags` call that this process knows of. Any of the processes may have made it. */
   readonly tagsChange?: TagsChange;
 }
 
@@ -80,7 +78,7 @@ export interface RuntimeStats extends EngineStats {
   readonly bytesReceived: number;
   readonly bytesSent: number;
   readonly sendErrors: number;
-  /** Connections rejected because too many were open, or too few file descriptors were left. */
+  /** The number of connections rejected because too many were open or file descriptors were running out. */
   readonly acceptErrors: number;
   readonly streamsServed: number;
   readonly streamsDialled: number;
@@ -89,55 +87,56 @@ export interface RuntimeStats extends EngineStats {
   /** The longest delay of the driver's timer or event loop, in ms. */
   readonly pausedMsMax: number;
   readonly restarts: number;
-  /** Statistics of the snapshot file, if there is one, since the engine was last started. */
+  /** Statistics of the snapshot file since the engine last started. Absent if there is no snapshot file. */
   readonly snapshot?: SnapshotStats;
   readonly measures: RuntimeMeasures;
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-/** The statistics that a driver has. They lack the number of restarts, because a driver knows only its own engine. */
+/** The statistics of one driver. `restarts` is missing, because each restart creates a new driver. */
 export type DriverStats = Omit<RuntimeStats, 'restarts'>;
 
 /**
- * Receives the events of a runtime on the main thread, in the order in which they happened. The first call comes before
- * the start resolves. If a listener throws, the error surfaces as an uncaught exception, and the runtime continues.
+ * Receives a runtime's events on the main thread, in the order in which they happened. The first event arrives before
+ * the start has resolved. If a listener throws, the error becomes an uncaught exception and the runtime continues.
  */
 export interface RuntimeListener {
-  /** New facts, in order, without a gap since the last call or checkpoint. */
+  /** Receives new facts (recorded changes) in order. None is missing since the previous call or checkpoint. */
   facts(facts: readonly Fact[]): void;
   /**
-   * Replaces all known state. It is sent first, after a restart, and after a long-blocked main thread has missed facts.
+   * Receives a full copy of the state, which replaces all known state. It is called at the start, after an engine
+   * restart, and after the main thread was blocked for so long that facts were dropped.
    */
   checkpoint(checkpoint: Checkpoint): void;
   /**
-   * A user event was received. Events are ordered with the facts, and are lost only if the main thread was blocked for
-   * long.
+   * Receives a user event. Events and facts arrive in their original order. An event is lost only if the main thread
+   * was blocked for a long time.
    */
   userEvent?(event: ReceivedEvent): void;
-  /** A query was received, which a `respond` command can answer. Order and loss are as for {@link userEvent}. */
+  /** Receives a query, which a `respond` command can answer. It has the same guarantees as {@link userEvent}. */
   query?(query: ReceivedQuery): void;
   /**
-   * Asks a delegate for a verdict, if the engine's `consults` option includes this kind. If the promise
-   * rejects or does not resolve in time, the engine decides at its deadline.
+   * Asks a delegate (a user's callback) for a decision. Called only for the kinds listed in the engine's `consults`
+   * option. If the promise rejects or is late, the engine decides by itself at its deadline.
    */
   askDelegate?(request: DelegateRequest): Promise<Verdict>;
   /**
-   * Delivers changes of the catalogue after the facts that precede them, with at most one delta per owner. No change is
-   * lost: a main thread that was blocked receives the latest state of each changed owner.
+   * Receives changes of the service catalogue, with at most one delta per member. Earlier facts are delivered first.
+   * Even a main thread that was blocked receives the latest state of each member whose services changed.
    */
   catalogue?(deltas: readonly OwnerDelta[]): void;
-  /** Runs a function check that is due. The result may come late or never: the registrar watches the timeout. */
+  /** Runs a function check that is due. The promise may settle late or never, as the registrar enforces the timeout. */
   runCheck?(run: CheckRun): Promise<CheckRunResult>;
   /** A service instance was deregistered because one of its checks had been critical for too long. */
   expired?(expiry: Expiry): void;
-  /** The process was paused for `forMs`. This call is ordered with the facts. */
+  /** The process was paused for `forMs` milliseconds. Pauses and facts arrive in their original order. */
   paused?(pause: { readonly forMs: number; readonly at: number }): void;
   note(note: Note): void;
-  /** Another member with the same name won the vote on the name conflict; the runtime is closing. */
+  /** The cluster voted on a name conflict, and the other member with this name won. The runtime is closing. */
   nameLost(vote: { readonly matching: number; readonly responses: number }): void;
   /**
-   * The engine was lost and is restarting, has been restored, or is not restarted any more (`given-up`).
-   * `restarts` counts the restarts so far.
+   * Reports that the engine has ended unexpectedly (`lost`), runs again (`restored`), or will not be restarted
+   * (`given-up`). `restarts` is the number of restarts so far.
    */
   supervision(event: {
     readonly kind: 'lost' | 'restored' | 'given-up';
@@ -154,7 +153,7 @@ export interface QueryProgress {
 
 /** Receives the progress of a command before it resolves. */
 export interface CommandListener {
-  /** The id of the command, by which `end-query` refers to a query. Called synchronously. */
+  /** Receives the command's id synchronously. `end-query` needs this id to end a query. */
   asked?(id: number): void;
   /** The query was accepted and sent. */
   accepted?(): void;
@@ -166,30 +165,30 @@ export interface Runtime {
   readonly bound: Address;
   /** The address that the node advertises. */
   readonly advertised: Address;
-  /** The members in the snapshot file at the start, in the order in which to try them. */
+  /** The members that the snapshot file listed at startup, in the order in which to try joining them. */
   readonly remembered?: readonly JoinTarget[] | undefined;
-  /** Whether another process that shares the node runs the engine now. */
+  /** Whether the node is shared and its engine currently runs in another process. */
   isSecondary?(): boolean;
-  /** Runs a command. Resolves after all facts that it caused were delivered. Rejects with a `FolkmootError`. */
+  /** Runs a command. Resolves once all resulting changes reached the listener. Rejects with a `FolkmootError`. */
   command(command: Command, listener?: CommandListener): Promise<CommandValue>;
   stats(): Promise<RuntimeStats>;
-  /** The known network coordinates of these members, or of all. Members without a known coordinate are left out. */
+  /** Returns the network coordinates of the named members (default: all). Members without a coordinate are omitted. */
   coordinates(names?: readonly string[]): Promise<CoordinateView>;
   /**
-   * Opens the node's catalogue, and reopens it from the main thread's state after each restart of the engine. During a
-   * restart, the call waits for the next engine. Rejects with `ERR_STATE` if the catalogue is already open. If the
-   * engine refuses, the call rejects with the engine's error and may be retried.
+   * Opens the node's service catalogue. After each engine restart, it is reopened from the main thread's copy. A call
+   * during a restart waits for the new engine. Rejects with `ERR_STATE` if the catalogue is already open. If the engine
+   * refuses, the call rejects with the engine's error and may be retried.
    */
   openCatalogue(start: CatalogueStart): Promise<void>;
   /**
-   * Sends a request to the registrar, which runs next to the engine and ends with it. Resolves after all
-   * changes of the catalogue that the request caused were delivered. Rejects with `ERR_STATE`, or with
-   * `ERR_WORKER` if the engine is restarting or is lost before it answers.
+   * Sends a request to the registrar, which runs in the engine's thread and ends with the engine. Resolves once the
+   * resulting catalogue changes have been delivered. Rejects with `ERR_STATE` after a shutdown, and with `ERR_WORKER`
+   * if the engine is restarting or ends before it answers.
    */
   registrar(request: RegistrarRequest): Promise<RegistrarReply>;
   /**
-   * The recording of the current engine, or of the last one that was lost; `undefined` if there is no
-   * recorder, or no such engine.
+   * Returns the flight recording of the current engine (`present`) or of the last engine that crashed (`lost`). Returns
+   * `undefined` if the recorder is off or there is no such engine.
    */
   recording(of: 'present' | 'lost'): Promise<Uint8Array | undefined>;
   /** Closes the sockets and ends the thread, without a graceful leave. Idempotent. */

@@ -1,4 +1,4 @@
-/** Encodes stream messages, and detects those that are too large for the protocol, as in a very large cluster. */
+/** Encodes stream messages, and detects those that exceed the protocol's limit, as in a very large cluster. */
 
 import type { StreamMessage } from '../model/message.ts';
 import { limits } from '../wire/limits.ts';
@@ -13,13 +13,10 @@ export interface SealedOptions {
   readonly isDialer: boolean;
 }
 
-/** Larger messages are not compressed, because compressing a megabyte blocks the thread for 50 ms. */
+/** Maximum size of a message that is normally compressed. Compressing 1 MB blocks the thread for 50 ms. */
 export const compressedBytesMax = 2 * 1024 * 1024;
 
-/**
- * Above this size an uncompressed message may not fit into an encrypted envelope, so it is compressed after
- * all.
- */
+/** Maximum size of an uncompressed message. Larger ones are compressed anyway, to fit the encrypted envelope. */
 const plainBytesMax = limits.streamEncryptedBytesMax - 1024;
 
 /** Encodes and encrypts a message. Returns `undefined` if it is larger than any peer accepts. */

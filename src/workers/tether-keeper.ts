@@ -1,14 +1,13 @@
 /**
- * Keeps tethers: idle connections whose closing shows that the peer's process has ended. The only byte ever
- * sent on one is a farewell.
+ * Manages tethers. A tether is an idle connection to a peer, and it breaks when the peer's process ends. The only data
+ * ever sent on a tether is a single farewell byte.
  */
 
 import type { Input } from '../core/input.ts';
 import type { Connection, ConnectionListener } from './transport.ts';
 
 /**
- * The byte sent before a tether is closed on purpose. If the process dies instead, the connection closes
- * without it.
+ * The byte that is sent before a tether is closed on purpose. A close without this byte means that the process died.
  */
 const farewell = Uint8Array.of(0);
 
@@ -21,7 +20,7 @@ export class TetherKeeper {
     this.#report = report;
   }
 
-  /** Keeps a connection as `tether`. Returns the listener that receives its events from now on. */
+  /** Keeps a connection as the tether with the given id. Returns the listener for its further events. */
   hold(tether: number, connection: Connection): ConnectionListener {
     this.#held.set(tether, connection);
     connection.keepAlive();
@@ -37,20 +36,20 @@ export class TetherKeeper {
     };
   }
 
-  /** Reports that a connection was closed before it could become `tether`. */
+  /** Reports that the connection for this tether id was closed before it could be kept. */
   lost(tether: number): void {
     this.#report({ kind: 'tether-closed', tether, hasParted: false });
   }
 
   /**
-   * Sends a farewell on all tethers, because this thread ends but its process does not. Writes synchronously,
-   * so it can be the last action of a thread.
+   * Sends the farewell byte on all tethers. Call this when the thread ends but its process lives on. The writes are
+   * synchronous, so this can be the thread's last action.
    */
   farewell(): void {
     for (const connection of this.#held.values()) connection.write(farewell);
   }
 
-  /** Sends a farewell and closes the tether. */
+  /** Sends the farewell byte, and closes the tether. */
   release(tether: number): void {
     const connection = this.#held.get(tether);
     this.#held.delete(tether);

@@ -1,2 +1,2 @@
-/** The script of `text-thread.ts`, bundled with its imports. The build inserts it here (`rolldown.config.mjs`). */
+/** The bundled source code of `text-thread.ts`. The build (`rolldown.config.mjs`) inserts it here. */
 export const threadText: string = '';

@@ -3,7 +3,7 @@
  * the thread from processing everything else.
  */
 
-/** Once a tick has spent this long on work, the rest waits for the next tick. */
+/** Maximum time spent on work in one event loop tick. The remaining work waits for the next tick. */
 export const tickBudgetMs = 20;
 
 /** Maximum number of work items that may wait; further ones are rejected. */
@@ -20,8 +20,8 @@ export class TickBudget {
   }
 
   /**
-   * Does the work now, or in a later tick if the budget of this one is spent; always in order.
-   * @returns whether the work was accepted, as opposed to rejected because too much is waiting
+   * Runs `work` now, or in a later tick if this tick's budget is spent. Work always runs in order.
+   * @returns `false` if the work was rejected because too many items are waiting
    */
   run(work: () => void): boolean {
     if (this.#waiting.length >= workWaitingMax) return false;
@@ -40,7 +40,7 @@ export class TickBudget {
   #arm(): void {
     if (this.#isArmed) return;
     this.#isArmed = true;
-    // Runs after the sockets were read in this tick, and lets the next tick read them again.
+    // `setImmediate` runs after this tick has read the sockets, so reading and queued work take turns.
     setImmediate(() => {
       this.#isArmed = false;
       this.#spentMs = 0;

@@ -6,7 +6,7 @@ import { LogThrottle } from '../core/log-throttle.ts';
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 
-/** Reasons that point to another cluster on the same network, or to a member with a wrong key or none. */
+/** Warnings for drop reasons that suggest another cluster on the network, or a member with a wrong or missing key. */
 const foreign: Partial<Record<DropReason, string>> = {
   undecryptable:
     'dropped a message that no key of this node decrypts: do all members have the same keys?',

@@ -1,6 +1,6 @@
 /**
- * Lets one engine serve all processes that share its node. The hub runs in the primary's worker thread. It keeps a
- * separate outbox and registrar for each process, so that a blocked main thread delays no other process.
+ * Lets one engine serve all processes that share a node. The hub runs in the worker thread of the primary (the process
+ * with the engine). Each process has its own outbox and registrar, so a blocked process delays no other.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -28,7 +28,7 @@ import { SharedKeys } from './shared-keys.ts';
 import { SharedTags } from './shared-tags.ts';
 import type { TagsChange } from './shared-tags.ts';
 
-/** How long a new primary keeps the services of processes that have not connected to it yet. */
+/** After a takeover, how long the new primary keeps the services of processes that have not reconnected. */
 const reattachMs = 3_000;
 
 type Started = Extract<ToHost, { readonly kind: 'started' }>;
@@ -44,8 +44,8 @@ interface Sharer {
   /** How far the process's clock is ahead of the engine's clock. */
   readonly aheadMs: number;
   /**
-   * Catalogue changes are sent only if this is true. A process without a registry would drop them, and later deltas
-   * build on them.
+   * Catalogue changes are sent only to a process with a registry. Any other process would drop them, and could then not
+   * apply later changes.
    */
   hasRegistry: boolean;
 }
@@ -64,16 +64,16 @@ export class Hub implements EngineAudience {
   /** All processes that are connected, including the primary. */
   readonly #sharers = new Map<string, Sharer>();
   readonly #links = new Map<string, SecondaryLink>();
-  /** Secondaries of the last primary that have not connected yet. */
+  /** The processes that were connected to the previous primary and have not reconnected yet. */
   readonly #expected: Set<string>;
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
   #limits: CatalogueLimits | undefined;
-  /** The primary's leave command, while it waits for the expected processes to connect. */
+  /** The primary's own leave command. It is delayed while processes in `#expected` may still reconnect. */
   #waitingLeave: Leave | undefined;
   #isEnding = false;
 
-  /** `base` describes the main thread of this process. */
+  /** `base` holds the client options for the main thread of this process. */
   constructor(
     base: EngineClientOptions,
     runtime: RuntimeOptions,
@@ -192,7 +192,7 @@ export class Hub implements EngineAudience {
       return undefined;
     if (keys !== undefined) this.#keys.adopt(keys);
     this.#tags.adopt(tagsChange);
-    // The process may know other versions than this engine, so it gets the complete state of each owner.
+    // The process's catalogue versions may differ from this engine's, so send it the complete catalogue.
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
       process,
@@ -257,7 +257,7 @@ export class Hub implements EngineAudience {
   #receive({ client }: Sharer, message: ClientRequest): void {
     if (message.kind !== 'registrar' || message.request.kind !== 'outputs')
       return client.receive(message);
-    // The service may belong to another process.
+    // Look up the check outputs here, because the service may belong to another process.
     const bytes = this.outputsOf(message.request.id);
     const outputs = bytes === null ? undefined : decodeCheckOutputs(bytes);
     if (outputs === undefined) return client.receive(message);
@@ -269,15 +269,15 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // While this primary is ending, a secondary's leave gets no answer. The secondary then asks the next primary, so
-    // that the last process always leaves the cluster properly.
+    // If this primary is ending, it does not answer a secondary's leave command. The secondary then repeats the command
+    // to the next primary. This ensures that the last process always leaves the cluster gracefully.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);
     }
   }
 
-  /** The node leaves the cluster only with its last process. */
+  /** Handles the primary's leave command. The node leaves the cluster only if no other process shares it. */
   #leaveAsPrimary({ id, command }: Leave): void {
     const { client } = this.#primary;
     this.#waitingLeave = { id, command };
@@ -307,11 +307,11 @@ export class Hub implements EngineAudience {
     }
   }
 
-  /** Sends a process all services, and their changes from now on. */
+  /** Sends all services to a process, and subscribes the process to later changes. */
   #followCatalogue(sharer: Sharer, start: CatalogueStart): void {
     const { driver } = this.#base;
     sharer.hasRegistry = true;
-    // A primary without a registry has not resumed the catalogue.
+    // If the primary has no registry itself, its engine has not opened the catalogue yet.
     if (driver.catalogue === undefined) {
       this.#limits = start.limits;
       this.#routes.send({ kind: 'open-catalogue', start });

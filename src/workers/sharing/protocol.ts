@@ -19,7 +19,7 @@ import type { TagsChange } from './shared-tags.ts';
  */
 const sharingVersion = 1;
 
-/** The settings that all processes must agree on. The keys appear in error messages. */
+/** The settings on which all processes must agree. The property names appear in error messages. */
 export type NodeIdentity = Readonly<Record<string, string | number | boolean>>;
 
 /** The first message of a secondary. */
@@ -27,22 +27,22 @@ export interface Hello {
   readonly kind: 'hello';
   readonly process: string;
   readonly identity: NodeIdentity;
-  /** The secondary's current time. It differs from the primary's if the system clock was set between their starts. */
+  /** The secondary's current time. The two clocks differ if the system time changed between the process starts. */
   readonly now: number;
   /** The secondary's `tags` option. It is `undefined` if the secondary is reconnecting after a takeover. */
   readonly tags: Tags | undefined;
   /** The catalogue that the secondary had under the previous primary. */
   readonly catalogue: CatalogueStart | undefined;
-  /** The keys that the secondary got from the previous primary. Missing if the keys never changed, and before 0.3.0. */
+  /** The keys from the previous primary. Absent if they never changed. Versions before 0.3.0 do not send them. */
   readonly keys?: VersionedKeys;
-  /** The latest `setTags` that the process knows of. Missing before 0.3.0. */
+  /** The latest `setTags` call that the secondary knows of. Versions before 0.3.0 do not send this field. */
   readonly tagsChange?: TagsChange | undefined;
 }
 
 export type ToPrimary =
   | Hello
   | ClientRequest
-  // `receipt` and `beat` replace the shared memory of `Receipts` and `MainBeat`, which cannot cross a socket.
+  // `Receipts` and `MainBeat` use shared memory, which cannot cross a socket. These two messages replace them.
   | { readonly kind: 'receipt'; readonly batch: number }
   | { readonly kind: 'beat'; readonly intervalMs: number };
 
@@ -63,7 +63,7 @@ export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeI
   };
 }
 
-/** The suffix that a process appends to its service ids, because all processes of one program use the same ids. */
+/** The suffix that makes a process's service ids unique. Processes of one program would otherwise use equal ids. */
 export function idSuffix(process: string): string {
   return `@${process}`;
 }

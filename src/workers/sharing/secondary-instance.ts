@@ -1,4 +1,4 @@
-/** A secondary's connection to the engine that runs in the primary. */
+/** Connects a secondary process to the engine, which runs in the primary process. */
 
 import type { Socket } from 'node:net';
 
@@ -11,7 +11,7 @@ import { MessageSocket } from './message-socket.ts';
 import type { Hello, ToPrimary, ToSecondary } from './protocol.ts';
 
 export interface SecondaryListener extends InstanceListener {
-  /** Receives the state that this process needs if it takes over. */
+  /** Receives the state that this process will need if it becomes the primary. */
   remember(known: Partial<Sharing>): void;
 }
 
@@ -65,8 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // A process that was blocked must read before it writes. If the primary has ended in the meantime, a write destroys
-    // the socket and discards all unread messages.
+    // `setImmediate` lets a process that was blocked read before it writes. If the primary has ended meanwhile, a write
+    // would destroy the socket and discard all unread messages.
     this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the engine of a shared node: connects to the primary, or becomes it. The gossip port decides the election,
- * because only one process can bind it, and the kernel frees it when that process dies.
+ * Finds the engine of a shared node: this process either connects to the primary or becomes the primary. Whoever binds
+ * the gossip port is the primary. Only one process can bind it, and the kernel frees it when that process dies.
  */
 
 import { existsSync } from 'node:fs';
@@ -23,17 +23,15 @@ import { identityOf } from './protocol.ts';
 import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
 
-/**
- * Each successor waits this long for the one before it to take over, so that they do not all start a thread at once.
- */
+/** The delay between the takeover attempts of successive processes, so that they do not all start a thread at once. */
 const precedenceMs = 500;
 
 const connectEveryMs = 20;
 
-/** Maximum number of attempts to bind the port. If no primary appears in that time, another program holds the port. */
+/** Maximum attempts to bind the port. If all fail and no primary appears, another program must hold the port. */
 const bindsMax = 4;
 
-/** How long a new process waits for an existing process to take over. After that, its start fails. */
+/** Maximum time that a new process waits for an existing process to become the primary. Then its start fails. */
 const takeoverMsMax = 20_000;
 
 const presenceEveryMs = 200;
@@ -119,7 +117,7 @@ export class SharedInstance implements EngineInstance {
         if (loss.error?.code !== 'ERR_BIND' || binds === bindsMax) return loss;
         bindAt = performance.now() + precedenceMs;
       }
-      // The supervisor's timer keeps the process alive meanwhile.
+      // This timer can be unreferenced, because the supervisor's timer keeps the process alive.
       await pause(connectEveryMs, undefined, { ref: false });
     }
   }
@@ -179,9 +177,9 @@ function predecessorsOf({ process, successors }: Sharing): number {
 }
 
 /**
- * Raises the version of the node's services above any version that a predecessor can have used. Each predecessor may
- * have been the primary without this process noticing. It would have skipped versions twice: once on its main thread
- * and once in its engine.
+ * Raises the version of the node's services above any version that a predecessor (a process earlier in the takeover
+ * order) can have used. Each predecessor may have been the primary without this process noticing. If so, it raised the
+ * version by `resumeVersionSkip` twice: once on its main thread and once in its engine.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

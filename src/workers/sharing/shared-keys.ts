@@ -1,13 +1,12 @@
 /**
- * The keys of a shared node, with a version that counts their changes. A process that takes over may have missed
- * changes, because it was blocked or still starting its thread. It then adopts the keys of any process with a higher
- * version.
+ * The keys of a shared node, with a version that counts their changes. A new primary may have missed changes while it
+ * was blocked or starting its thread. So it adopts the keys of any process that has a higher version.
  */
 
 import type { KeyringAccess } from '../../core/keyring.ts';
 
 export interface VersionedKeys {
-  /** The primary key first. */
+  /** The first key is the primary encryption key. */
   readonly keys: readonly Uint8Array[];
   readonly version: number;
 }
@@ -37,7 +36,7 @@ export class SharedKeys {
     if (!this.#isAdopting) this.#set({ keys, version: this.#present.version + 1 });
   }
 
-  /** Replaces the keys with `theirs`, if that version is newer. */
+  /** Replaces the keys with those in `theirs`, if `theirs` has a higher version. */
   adopt(theirs: VersionedKeys): void {
     const keyring = this.#keyring;
     const [primary] = theirs.keys;

@@ -1,7 +1,4 @@
-/**
- * The runtime of a node that several processes share. It handles the loss of the primary like the loss of a worker
- * thread.
- */
+/** The runtime of a node that several processes share. Losing the primary is handled like losing a worker thread. */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -23,7 +20,7 @@ import type { KeptSocket } from './kept-socket.ts';
 import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
-/** A rolling restart ends one primary after another. So many restarts are allowed, and there is no back-off. */
+/** The restart limit is high and there is no back-off, because a rolling restart ends one primary after another. */
 const supervision: Partial<SupervisionOptions> = {
   restartsMax: 120,
   backoffMsMin: 0,
@@ -47,7 +44,7 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // New processes look for this socket during a takeover, so make sure that it exists.
+      // Make sure that this process's presence socket exists, because new processes look for it during a takeover.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
@@ -61,7 +58,7 @@ export async function startShared(
       });
       return instance;
     },
-    // The port has to stay free for the next primary.
+    // Do not hold the port between engines, because the next primary must be able to bind it.
     placeholder: { keep: () => undefined, release: () => Promise.resolve() },
     release: async () => (await presence)?.close(),
     supervision,
@@ -77,7 +74,7 @@ class SharedRuntime extends SupervisedRuntime {
     return command.kind === 'leave' ? this.#leave(command) : super.command(command, listener);
   }
 
-  /** Retries with each new primary, because all processes often leave at the same time. */
+  /** Runs the leave command, and repeats it if the primary is lost. All processes often leave at the same time. */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {
       await this.running();

@@ -1,6 +1,6 @@
 /**
- * The latest `setTags` of a shared node. A process that takes over may have missed the call because it was blocked.
- * It then repeats the call as soon as a process that knows of it connects.
+ * Tracks the latest `setTags` call of a shared node. A new primary may have missed the call while it was blocked. If
+ * so, it repeats the call as soon as a process that knows about the call connects.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -10,7 +10,7 @@ import type { Tags } from '../../model/member.ts';
 
 export interface TagsChange {
   readonly tags: Tags;
-  /** When the call was made. A counter would not do, because a process that missed calls would reuse their numbers. */
+  /** The time of the call. A counter would not work, because a process that missed calls would reuse their numbers. */
   readonly at: number;
 }
 
@@ -45,7 +45,7 @@ export class SharedTags {
     const [before, after] = [present(), change.tags].map(
       (tags) => new Map([...tags].filter(([key]) => key !== capabilityKey)),
     );
-    // Other members would see a `member-update` even for equal tags.
+    // Skip equal tags, because setting them would still cause a `member-update` on other members.
     if (!isDeepStrictEqual(before, after)) set(change.tags);
     this.#keep(change);
   }
