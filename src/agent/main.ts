@@ -21,22 +21,22 @@ const { write: out } = stdout;
 const { write: err } = stderr;
 
 const calledAs = basename(process.argv[1] ?? '');
-/** A link named `serf` gives the process that name, because operators' scripts look for it. */
+/** The process name. It is `serf` if started through a link of that name, because operators' scripts expect that. */
 const commandName = calledAs.endsWith('.js') ? 'folkmoot' : calledAs;
 
-/** Sets the name by which `ps -C`, `pgrep` and `pkill` find the process. By default that is `node`. */
+/** Sets the name by which `ps -C`, `pgrep` and `pkill` find the process. The name would otherwise be `node`. */
 function nameProcess(): void {
   try {
     writeFileSync('/proc/self/comm', commandName);
   } catch {
-    // Other systems do not have this file.
+    // Only Linux has this file.
   }
 }
 
 /**
- * Lets `pidof serf` find an agent that was started through a link named `serf`. `pidof` looks at the first argument,
- * which is `node`. It uses the process name only if that argument contains a space, so all arguments are joined into
- * one.
+ * Lets `pidof serf` find an agent that was started through a link named `serf`. Normally `pidof` looks at `argv[0]`,
+ * which is `node`. It uses the process name only if `argv[0]` contains a space. So the whole command line is put into
+ * `argv[0]`.
  */
 function nameService(): void {
   if (commandName === 'folkmoot') return;
@@ -51,12 +51,12 @@ function becomeService(): void {
 }
 
 nameProcess();
-// Node.js 22 and later keep the compiled code of the chunks that are loaded from here on.
+// On Node.js 22 and later, cache the compiled code of all modules that are loaded after this point.
 (nodeModule as { enableCompileCache?: () => unknown }).enableCompileCache?.();
 
 const hasColour = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
 
-/** The first Ctrl-C aborts the signal, the second one ends the process. */
+/** Returns a signal that the first Ctrl-C aborts. A second Ctrl-C ends the process. */
 function interrupts(): AbortSignal {
   const interrupted = new AbortController();
   process.on('SIGINT', () => {
@@ -76,7 +76,7 @@ const host: Omit<ProgramHost, 'terminal'> = {
   interrupts,
   connect: async (options) =>
     (await import('../ports/rpc/client/rpc-client.ts')).connectRpc(options),
-  // The node's code is loaded on demand, because loading it takes longer than most subcommands run.
+  // Load the node's code on demand, because loading it takes longer than running most subcommands.
   start: async (flags) => {
     becomeService();
     const [{ start }, { processSignals }] = await Promise.all([

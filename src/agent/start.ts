@@ -1,4 +1,4 @@
-/** `folkmoot start`: runs one node, shows how others can join it, and prints what happens to members. */
+/** `folkmoot start`: runs one node, shows how other nodes can join it, and prints membership changes. */
 
 import { hostname } from 'node:os';
 
@@ -34,7 +34,7 @@ export interface Surroundings {
   readonly err: (line: string) => void;
   readonly signals: Signals;
   readonly version: string;
-  /** Whether standard output shows colours. */
+  /** Whether to use colours on standard output. */
   readonly colour: boolean;
 }
 
@@ -63,7 +63,7 @@ export async function start(flags: StartFlags, surroundings: Surroundings): Prom
   return exitCode;
 }
 
-/** Maximum number of ports tried. Another process may take a free port before the node binds it. */
+/** Maximum number of ports to try. Retries are needed, because another process may take the chosen port first. */
 const openAttemptsMax = 5;
 
 async function open(flags: StartFlags): Promise<FolkmootNode> {
@@ -81,8 +81,8 @@ async function open(flags: StartFlags): Promise<FolkmootNode> {
 }
 
 function nodeOptions(flags: StartFlags, bind: Address): NodeOptions {
-  // Nodes on one machine need different names. A node on Serf's default port is named after the
-  // host alone, as in Serf.
+  // Add the port to the name, so that nodes on one machine differ. On the default port, use only the host name, as Serf
+  // does.
   const name = bind.port === gossipPort ? hostname() : `${hostname()}-${bind.port}`;
   return {
     name: flags.name ?? name,

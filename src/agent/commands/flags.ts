@@ -16,7 +16,7 @@ export function booleanOption(flags: string, description: string): Option {
   return new Option(flags, description).default(false);
 }
 
-/** A flag with a default, which the help shows without quotes. */
+/** Defines a flag that has a default value. The help shows that value without quotes. */
 export function optionWithDefault(flags: string, description: string, initial: string): Option {
   return new Option(flags, description).default(initial, initial);
 }
@@ -65,7 +65,7 @@ export function tagsOf(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(entries);
 }
 
-/** Throws `ERR_OPTION` for an invalid regular expression. An agent would close the connection without a reason. */
+/** Throws `ERR_OPTION` for an invalid regular expression. The agent itself would just close the connection. */
 export function checkExpressions(expressions: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, expression = ''] of Object.entries(expressions)) {
     if (expression === '') continue;
@@ -90,13 +90,13 @@ export function tagFilters(pairs: readonly string[]): Record<string, string> {
   return tags;
 }
 
-/** Whether a valid expression matches the whole of one of the strings. */
+/** Whether the expression matches any of the strings in full. The expression must be valid. */
 export function matchesAny(expression: string, texts: readonly string[]): boolean {
   const compiled = compile(expression);
   return texts.some((text) => compiled.matches(text));
 }
 
-/** Loads RE2 only when needed, because loading it takes longer than most subcommands do. */
+/** Loads RE2 on demand, because loading it takes longer than running most subcommands. */
 function compile(expression: string): Re2.RE2JS {
   const { RE2JS } = load('re2js') as typeof Re2;
   return RE2JS.compile(expression);
@@ -107,7 +107,7 @@ export function badFlag(text: string, value: string): FolkmootError {
   return new FolkmootError('ERR_OPTION', text, { value });
 }
 
-/** Go's error message for an invalid flag value, followed by what to give instead. */
+/** Creates Go's error message for an invalid flag value, and adds which values are expected. */
 export function badValue(flag: string, value: string, wanted: string): FolkmootError {
   return badFlag(`invalid value "${value}" for flag -${flag}: give ${wanted}`, value);
 }

@@ -1,9 +1,9 @@
 /** The limits and intervals of mDNS discovery. */
 
 export interface MdnsLimits {
-  /** How long a search waits for answers. Later ones count for the next search. */
+  /** How long a search waits for answers. Answers that arrive later are used by the next search. */
   readonly mdnsWaitMs: number;
-  /** Maximum number of instances and hosts collected by one search. The next search finds the others. */
+  /** Maximum number of instances and hosts that one search collects. Any others are left for the next search. */
   readonly mdnsNamesMax: number;
   /** Maximum number of answers per second. Further questions are ignored. */
   readonly mdnsAnswersMax: number;

@@ -1,7 +1,4 @@
-/**
- * Builds the mDNS messages of discovery: the question for a cluster's members, and the answers to
- * such questions.
- */
+/** Builds the mDNS messages for discovery: the query for a cluster's members, and the responses to such queries. */
 
 import { Buffer } from 'node:buffer';
 
@@ -22,7 +19,7 @@ export interface MdnsService {
 /** How long others may cache an answer, in seconds. Serf's agents use the same value. */
 const timeToLive = 120;
 
-/** Maximum number of questions that a response repeats. A simple querier sends only one. */
+/** Maximum number of questions that a response repeats. A legacy (one-shot) mDNS client sends only one. */
 const questionsRepeatedMax = 4;
 
 /** DNS names are case-insensitive. */
@@ -34,7 +31,7 @@ export function questionOf(name: string, type: RecordType): Buffer {
   return encode({ type: 'query', id: 0, flags: 0, questions: [{ name, type, class: 'IN' }] });
 }
 
-/** The answers to those questions that are about this service. */
+/** Returns the records that answer the questions about this service. Other questions are ignored. */
 export function answersTo(questions: readonly Question[], service: MdnsService): readonly Answer[] {
   const answers = questions.flatMap((question) => answersToOne(question, service));
   // Each record is sent once, so that repeating a question does not make the response larger.
@@ -44,8 +41,8 @@ export function answersTo(questions: readonly Question[], service: MdnsService):
 }
 
 /**
- * `legacy` has the id and questions of a simple querier (RFC 6762, section 6.7), which expects the response to repeat
- * them.
+ * Encodes a response. A legacy client (RFC 6762, section 6.7) expects the response to repeat the id and the questions
+ * of its query. Pass these as `legacy`.
  */
 export function responseOf(
   answers: readonly Answer[],
@@ -65,7 +62,7 @@ export function responseOf(
 function answersToOne({ name, type }: Question, service: MdnsService): readonly Answer[] {
   const all = serviceName(service.cluster);
   const instance = instanceName(service);
-  // The package's type lacks `ANY`, but such questions do occur.
+  // The DNS library's TypeScript types do not include `ANY`, but clients do send such questions.
   const isAny = ['PTR', 'ANY'].includes(type);
   const ttl = timeToLive;
   if (sameName(name, '_services._dns-sd._udp.local') && isAny) {
@@ -75,18 +72,18 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
     return [{ type: 'PTR', name: all, ttl, data: instance }, ...instanceRecords(service)];
   }
   if (!sameName(name, instance)) return [];
-  // Serf's agents ask for PTR when a record is missing.
+  // Answer PTR questions with all records, because Serf's agents ask for PTR whenever they lack a record.
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 
-/** The records are in the same order as those of Serf's agents, which process them in sequence. */
+/** Returns the records in the order that Serf uses. The order matters, because Serf's agents read them in sequence. */
 function instanceRecords(service: MdnsService): readonly Answer[] {
   const { cluster, address } = service;
   const name = instanceName(service);
   const ip = unmapIp(address.ip);
   const ttl = timeToLive;
-  // The instance also serves as host name. The machine's own host name may have another address,
-  // and may be answered by another program.
+  // Use the instance name as the host name too. The machine's real host name may resolve to another address, and
+  // another program may answer for it.
   const data = { port: address.port, target: name, priority: 10, weight: 1 };
   return [
     { type: 'SRV', name, ttl, data },
@@ -95,7 +92,7 @@ function instanceRecords(service: MdnsService): readonly Answer[] {
   ];
 }
 
-/** Dots in a node's name separate labels, as in Serf. Labels that are too long are cut. */
+/** Builds the mDNS instance name. As in Serf, dots in the node's name separate DNS labels. Long labels are cut. */
 function instanceName({ cluster, nodeName }: MdnsService): string {
   const labels = nodeName.split('.').filter((label) => label !== '');
   return [...labels.map(cutLabel), serviceName(cluster)].join('.');

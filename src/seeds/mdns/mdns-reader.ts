@@ -4,10 +4,10 @@ import type { Packet } from 'dns-packet';
 
 import { decodeDns } from '../../system/decode-dns.ts';
 
-/** Maximum size of an mDNS message, by RFC 6762. */
+/** Maximum size of an mDNS message, according to RFC 6762. */
 export const mdnsMessageBytesMax = 9_000;
 
-/** Maximum number of questions and records in a message. Folkmoot's answers have four. */
+/** Maximum number of questions and records in a message. Folkmoot's own responses have four records. */
 export const mdnsRecordsMax = 512;
 
 /** Returns `undefined` for a message that is malformed or too large. */

@@ -22,7 +22,7 @@ import { MdnsSocket } from './mdns-socket.ts';
 import { ServiceFinder } from './service-finder.ts';
 
 export interface MdnsOptions extends MdnsService {
-  /** Name of the network interface; `undefined`: the system chooses one. */
+  /** The name of the network interface. If `undefined`, the system chooses one. */
   readonly interface: string | undefined;
   readonly ipv4: boolean;
   readonly ipv6: boolean;
@@ -30,13 +30,13 @@ export interface MdnsOptions extends MdnsService {
 
 /** Counts mDNS messages that had no effect. The counters never decrease. */
 export interface MdnsStats {
-  /** Messages that are malformed or exceed a limit. */
+  /** The number of messages that were malformed or exceeded a limit. */
   readonly unreadable: number;
-  /** Questions without an answer, because there were more than `mdnsAnswersMax` in a second. */
+  /** The number of questions that were ignored, because more than `mdnsAnswersMax` arrived in one second. */
   readonly unanswered: number;
 }
 
-/** Finds members of the same cluster, and answers those who look for them. */
+/** Finds members of the same cluster, and answers other nodes that search for this cluster. */
 export interface Mdns {
   readonly stats: MdnsStats;
   /** The requested IP families that cannot be used, each with the reason. */
@@ -47,10 +47,10 @@ export interface Mdns {
 }
 
 /**
- * Resolves when others can find this node.
+ * Resolves when other nodes can find this node.
  *
- * @throws FolkmootError `ERR_OPTION` for a cluster name or an interface that cannot be used,
- * `ERR_BIND` if there is no multicast.
+ * @throws FolkmootError `ERR_OPTION` if the cluster name or the interface is unusable, or `ERR_BIND` if multicast is
+ * unavailable.
  */
 export async function openMdns(
   options: MdnsOptions,
@@ -68,7 +68,7 @@ class RunningMdns implements Mdns {
   readonly #limits: MdnsLimits;
   #sockets: readonly MdnsSocket[] = [];
   #finder: ServiceFinder;
-  /** The addresses that no look-up has returned yet. */
+  /** The addresses that were found, but that no look-up has returned yet. */
   readonly #found = new Set<string>();
   readonly #answered = { second: 0, count: 0 };
   readonly #stats = { unreadable: 0, unanswered: 0 };
