@@ -1,6 +1,6 @@
 /**
- * The messages of memberlist as values, one interface per message; `wire/` encodes and decodes
- * them. Fields mirror the wire: byte strings stay bytes, `null` is Go's nil.
+ * The types of memberlist's messages, one interface per message. `wire/` encodes and decodes them. The fields match the
+ * wire format: byte strings stay bytes, and `null` stands for Go's nil.
  */
 
 /** A byte string, as on the wire. */
@@ -9,25 +9,25 @@ export type Bytes = Uint8Array;
 /** An unsigned 64-bit number. It is a `bigint` only if it is too large for a safe integer. */
 export type Uint64 = number | bigint;
 
-/** Where to send the answer, instead of to the packet's source address. An empty address or port 0 means "not set". */
+/** The address for the answer. If the address is empty or the port is 0, the answer goes to the packet's source. */
 export interface ReplyTo {
   readonly sourceAddress: Bytes;
   readonly sourcePort: number;
   readonly sourceNode: string;
 }
 
-/** Asks for an ack. `node` is the name of the intended receiver. If it is empty, any node answers. */
+/** Asks for an ack. `node` is the name of the intended receiver. If the name is empty, any node answers. */
 export interface Ping extends ReplyTo {
   readonly kind: 'ping';
   readonly sequence: number;
   readonly node: string;
   /** Pads the packet to a given size. All receivers ignore this field, including Serf. */
   readonly padding?: Bytes;
-  /** Asks to keep the TCP connection open as a tether. The value is the tether protocol's version. Serf ignores it. */
+  /** Asks to keep this connection open as a crash detector (tether). The value is a version. Serf ignores it. */
   readonly tethers?: number;
 }
 
-/** Asks the receiver to ping `node` at `target`:`port`. With `nack`, the receiver also reports a missing answer. */
+/** Asks the receiver to ping `node` at `target`:`port`. With `nack`, the receiver reports a timeout too. */
 export interface IndirectPing extends ReplyTo {
   readonly kind: 'indirect-ping';
   readonly sequence: number;
@@ -42,7 +42,7 @@ export interface Ack {
   readonly kind: 'ack';
   readonly sequence: number;
   readonly payload: Bytes | null;
-  /** Accepts a tether with this protocol version. 0 refuses the tether, because the node has too many. */
+  /** The version of the accepted tether (a connection kept open). 0 is a refusal: the node has too many tethers. */
   readonly tethers?: number;
 }
 
@@ -59,13 +59,12 @@ export interface Suspect {
   readonly node: string;
   readonly from: string;
   /**
-   * Set if a probe on demand has failed. Folkmoot starts no timeout for such a suspicion. Serf ignores
-   * the field.
+   * Set if the failed probe was one that a client requested. Folkmoot then starts no timeout. Serf ignores the field.
    */
   readonly isProvisional?: true;
 }
 
-/** Announces that `node` is alive. Only this message, with a higher incarnation, can bring a node back. */
+/** Announces that `node` is alive. Only this message, with a higher incarnation, can make a node alive again. */
 export interface Alive {
   readonly kind: 'alive';
   readonly incarnation: number;
@@ -84,7 +83,7 @@ export interface Dead {
   readonly from: string;
 }
 
-/** A message of the layer above memberlist. Here, the payload is an encoded `SerfMessage`. */
+/** A message of the layer above memberlist. In Folkmoot, the payload is an encoded `SerfMessage`. */
 export interface UserMessage {
   readonly kind: 'user';
   readonly payload: Bytes;
@@ -101,7 +100,7 @@ export interface NodeEntry {
   readonly versions: Bytes | null;
 }
 
-/** All that a node knows, exchanged over a stream in both directions. */
+/** Everything that a node knows about the cluster. Two nodes send this message to each other over TCP. */
 export interface PushPull {
   readonly kind: 'push-pull';
   readonly join: boolean;
@@ -109,7 +108,7 @@ export interface PushPull {
   readonly userState: Bytes;
 }
 
-/** The listener could not read the request. */
+/** The reply of a node that could not read a request on a TCP stream. */
 export interface StreamError {
   readonly kind: 'error';
   readonly text: string;
@@ -124,7 +123,7 @@ export type StreamMessage = Ping | Ack | PushPull | UserMessage | StreamError;
 /** Any memberlist message. */
 export type Message = PacketMessage | StreamMessage;
 
-/** Whether a stream stays open after this reply, as a tether. */
+/** Whether the connection stays open after this reply, as a tether that detects a crash of the peer. */
 export function holdsTether(reply: StreamMessage): boolean {
   return reply.kind === 'ack' && (reply.tethers ?? 0) > 0;
 }

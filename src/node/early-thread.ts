@@ -6,10 +6,10 @@ import type { ThreadPool } from '../workers/thread-pool.ts';
 
 export type { ThreadPool };
 
-/** Calls `use` with a started thread. The thread ends when `use` settles, even if no node has used it. */
+/** Starts a thread, and passes it to `use`. The thread ends when `use` settles, even if no node has used it. */
 export async function withEarlyThread<T>(use: (pool: ThreadPool) => Promise<T>): Promise<T> {
   const pool = createPool(await threadCode());
-  // Ignore errors here. If the thread cannot start, it fails again when the node needs it, and that is reported.
+  // Ignore errors here. A thread that cannot start fails again when the node needs it, which reports the error.
   pool.on('error', () => {});
   try {
     return await use(pool);

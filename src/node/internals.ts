@@ -1,4 +1,4 @@
-/** What the service registry needs of a node beyond its public interface. Not public. */
+/** The internal interface of a node, which the service registry needs in addition to the public interface. */
 
 import type { Observable } from 'rxjs';
 
@@ -17,38 +17,35 @@ import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
 /**
- * The runtime's reports for the registry. Each report is emitted after the facts that precede it, and before the reply
- * to the command that caused it. Nothing is emitted while the thread is restarting, and earlier reports stay valid
- * afterwards. All streams complete at shutdown.
+ * The runtime's reports for the registry. Each report is emitted after all earlier membership changes, and before the
+ * reply to the command that caused the report. While the worker thread restarts, nothing is emitted, and earlier
+ * reports stay valid. All streams complete at shutdown.
  */
 export interface RegistryFeed {
-  /** The name of a member whose record just changed, before `member$` and `suspicion$` emit the change. */
+  /** Emits the name of each member whose record changed, before `member$` and `suspicion$` emit the change. */
   readonly members$: Observable<string>;
   /** The cause of the change that `members$` is emitting. */
   cause?(this: void): Cause;
   readonly catalogue$: Observable<readonly OwnerDelta[]>;
   readonly expired$: Observable<Expiry>;
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
-  /** Emits when the thread has restarted, and so has lost all registrations. */
+  /** Emits when the worker thread has restarted. The new thread has no registrations. */
   readonly restored$: Observable<void>;
-  /** Runs a check function. While this is not set, such checks are critical. */
+  /** Runs a check function. While this field is unset, all function checks are critical. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
-/**
- * The progress of the first search. After `tried`, each seed has been dialled once. After `met`, another member is
- * known.
- */
+/** The progress of the first search. `tried`: each seed has been dialled once. `met`: another member is known. */
 export type SeedStage = 'searching' | 'tried' | 'met';
 
 /** Searches for the node's cluster at its seeds. */
 export interface NodeSeeder {
   readonly stats: readonly SeedStats[];
-  /** Whether this node's own address is among its seeds, so that it may be the first of its cluster. */
+  /** Whether this node's own address is among its seeds. If so, it may be the first member of its cluster. */
   readonly isListed: boolean;
   /** Emits the name of a source whenever a member has answered at one of its addresses. */
   readonly joined$: Observable<string>;
-  /** Starts a deferred search, with the node's own sources and `more`. Other searches start automatically. */
+  /** Starts the search with the node's own sources plus `more`. Needed only if the search has `isDeferred` set. */
   start(more?: readonly SeedSource[]): void;
   /** Resolves when the search has reached at least this stage, or has ended. */
   reached(stage: Exclude<SeedStage, 'searching'>): Promise<SeedStage>;
@@ -70,17 +67,17 @@ export interface NodeInternals {
   readonly timing: ProtocolTiming;
   readonly readiness: Readiness;
   readonly seeder: NodeSeeder;
-  /** The work that `stop` and disposal run, in parallel, before the node leaves. */
+  /** The tasks that run in parallel before the node leaves, when it is stopped or disposed of. */
   readonly beforeLeave: Set<BeforeLeave>;
   /** Awaited after a successful join, before `join` resolves. */
   afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
-  /** When the node was created, by `processNow`. */
+  /** The time at which the node was created, as returned by `processNow`. */
   readonly startedAt: number;
   /** The suffix of this process's service ids, if several processes share the node. */
   readonly idSuffix?: string;
   /** State of the registry, stored here so that the registry needs no module state. */
   registry?: unknown;
-  /** The registry that is open now, for the DNS, Consul HTTP and RPC servers of the node. */
+  /** The registry that is currently open. The node's DNS, Consul HTTP and RPC servers use it. */
   openRegistry?: unknown;
   /** The request counters of the node's HTTP and DNS servers. */
   readonly requests: RequestTally;
@@ -93,7 +90,7 @@ export interface NodeInternals {
 /** The URL of this module. It is `undefined` if esbuild has bundled the program into one CommonJS file. */
 const here = import.meta.url as string | undefined;
 
-/** The folder of this copy of the package. Its entry points are bundled separately, and share no module. */
+/** The folder of this copy of the package. It identifies the copy, because its entry points share no module. */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 
 /**
@@ -101,7 +98,7 @@ const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
  */
 export const internals: unique symbol = Symbol.for(`folkmoot.internals ${home}`);
 
-/** The internals of a node. Throws `ERR_OPTION` unless `createNode` of this copy of the package created the node. */
+/** Returns a node's internals. Throws `ERR_OPTION` if the value is not a node from this copy of the package. */
 export function internalsOf(node: unknown): NodeInternals {
   if (typeof node === 'object' && node !== null && internals in node) {
     return node[internals] as NodeInternals;

@@ -1,4 +1,4 @@
-/** The logger of a node: the user's, or a default that writes to standard error. */
+/** The logger of a node: either the user's logger, or a default logger that writes to standard error. */
 
 import { createRequire } from 'node:module';
 import { hostname } from 'node:os';
@@ -17,8 +17,8 @@ export type NodeLogger = {
 const logHeldBytesMax = 64 * 1024;
 
 /**
- * Standard error as the destination of log lines. A write error, such as a full disk, only loses log lines;
- * by default, pino would end the process.
+ * A pino destination that writes to standard error. A write error, such as a full disk, only loses log lines. With
+ * pino's default destination, it would end the process.
  * @internal
  */
 export function standardError({ destination }: typeof Pino): Pino.DestinationStream {
@@ -27,7 +27,7 @@ export function standardError({ destination }: typeof Pino): Pino.DestinationStr
   return stream;
 }
 
-/** Writes warnings and errors as JSON lines to standard error. Loads pino late, because most nodes never log. */
+/** Writes warnings and errors as JSON lines to standard error. pino is loaded lazily, as most nodes never log. */
 export function defaultLogger(): NodeLogger {
   let logger: NodeLogger | undefined;
   const at = (level: 'warn' | 'error') => (fields: object, text: string) => {
@@ -37,7 +37,7 @@ export function defaultLogger(): NodeLogger {
   return distinctFields({ ...silentLogger, warn: at('warn'), error: at('error') }, ['name']);
 }
 
-/** `undefined` if pino cannot be loaded: in a bundled program, or while the process has no file descriptors left. */
+/** Returns `undefined` if pino cannot be loaded, as in a bundled program or without free file descriptors. */
 function pinoLogger(): NodeLogger | undefined {
   try {
     const pino = createRequire(import.meta.url)('pino') as typeof Pino;
@@ -47,7 +47,7 @@ function pinoLogger(): NodeLogger | undefined {
   }
 }
 
-/** Writes the same lines as pino does. */
+/** The fallback if pino cannot be loaded. It writes lines in pino's format. */
 const consoleLogger = { warn: consoleLine(40), error: consoleLine(50) };
 
 function consoleLine(level: number): NodeLogger['warn'] {
@@ -81,8 +81,8 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
 const pinoFields = ['level', 'time', 'pid', 'hostname', 'msg'] as const;
 
 /**
- * Wraps a logger so that no line has duplicate keys. pino does not check for them, and Elasticsearch refuses such
- * lines. A field whose name the logger already uses gets the prefix `folkmoot_`.
+ * Wraps a logger so that no line has duplicate keys. pino allows duplicates, but Elasticsearch refuses such lines. If
+ * the logger already uses the name of a field, that field gets the prefix `folkmoot_`.
  */
 export function distinctFields(
   logger: NodeLogger,

@@ -12,6 +12,6 @@ export interface NodeParts {
   readonly inbox: Inbox;
   readonly runtime: Runtime;
   readonly commands: PendingCommands;
-  /** How long the engine took to start, which shows how busy the machine is. */
+  /** How long the engine took to start. A long time indicates a busy machine. */
   readonly startMs: number;
 }

@@ -60,7 +60,7 @@ type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 /** Timeout for a new node to appear in its own member list. It normally needs only a few milliseconds. */
 const arrivalTimeoutMs = 10_000;
 
-/** Disposal waits this much longer than the timeouts of a leave add up to. Then it shuts the node down anyway. */
+/** Extra time that disposal allows beyond the sum of the leave's timeouts. After that, the node is shut down. */
 const disposeSlackMs = 1_000;
 
 /** Starts a node on a runtime, and resolves when the node is in its own member view. */
@@ -111,7 +111,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   #leave: Promise<LeaveResult> | undefined;
   #stop: Promise<void> | undefined;
   readonly closed: Promise<CloseReason>;
-  /** What the registry and the servers need of the node. */
+  /** The internal interface for the registry and the node's servers. */
   readonly [internals]: NodeInternals;
 
   constructor(parts: NodeParts) {
@@ -292,7 +292,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     return this.#stop;
   }
 
-  /** A short form, which identifies the node in log lines. */
+  /** Returns a short summary that identifies the node in log lines. */
   toJSON(): object {
     const { name, address, state } = this;
     return { name, address: formatAddress(address), state, members: this.members.size };

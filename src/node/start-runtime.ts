@@ -6,10 +6,10 @@ import type { ThreadPool } from '../workers/thread-pool.ts';
 import { startWorker } from '../workers/worker-host.ts';
 import type { ResolvedOptions } from './options.ts';
 
-/** Starts a runtime; resolves when it listens. Rejects with a `FolkmootError`. */
+/** Starts a runtime, and resolves when its sockets are listening. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;
 
-/** Returns the function that starts the runtime that the options select. `pool` has a thread that was started early. */
+/** Returns the start function of the runtime that the options select. `pool` holds a thread started in advance. */
 export function runtimeStarter(
   { runtimeKind, transport }: ResolvedOptions,
   pool?: ThreadPool,
@@ -23,9 +23,9 @@ export function runtimeStarter(
       };
     case 'inline':
       return async (options, listener) => {
-        // This import loads the whole engine, which the main thread does not need if the engine runs in a worker.
+        // Import lazily, because the main thread does not need the engine's code if the engine runs in a worker.
         const { startInline } = await import('../workers/inline-host.ts');
-        // In a program that was bundled into one file, this also makes RE2 available.
+        // In a program that was bundled into one file, this call also makes RE2 available.
         await threadCode();
         return startInline(options, listener, transport === undefined ? {} : { transport });
       };

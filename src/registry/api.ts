@@ -37,8 +37,8 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   /** The IP address or host name to connect to. It is never empty. */
   readonly address: string;
   /**
-   * The `address` with which the instance was registered. Absent if the instance uses its node's address by default. On
-   * Consul, etcd and ZooKeeper it is always present.
+   * The `address` that was passed to `register`. Absent if none was passed, so that the node's address applies. On
+   * Consul, etcd and ZooKeeper, the field is always present.
    */
   readonly givenAddress?: string;
   /** Additional addresses by name. */
@@ -48,8 +48,8 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
   /**
-   * The status of the instance's member. `resolve` returns instances of failed members only if they are stale, or if
-   * you ask for them with `healthy: false` or `minHealthy`.
+   * The status of the member that offers the instance. `resolve` returns an instance of a failed member only if
+   * `isStale` is set, or if you pass `healthy: false` or `minHealthy`.
    */
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
   /**
@@ -57,17 +57,17 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
    * frozen, and during `restartGraceMs`.
    */
   readonly isStale: boolean;
-  /** Identifies the process of the instance's node. It rises when that node restarts. */
+  /** Identifies the current run of the instance's node. The value increases when that node restarts. */
   readonly epoch: number;
-  /** Orders the changes that the instance's node has made within one `epoch`. */
+  /** A counter that orders the changes of the instance's node within one `epoch`. */
   readonly version: number;
-  /** The Lamport time of user events on the instance's node at the last change. It is only meant for display. */
+  /** The Lamport time of the instance's last change, by its node's event clock. It is only meant for display. */
   readonly time: number;
 }
 
 /** The options of `resolve` and `pick`: which instances to return, and in which order. */
 export interface ResolveOptions {
-  /** Only instances with this tag, or with all of these tags, in any letter case. */
+  /** Only instances that have this tag, or all of these tags. The comparison ignores letter case. */
   readonly tag?: string | readonly string[];
   /** Only instances in this zone. */
   readonly zone?: string;
@@ -80,8 +80,8 @@ export interface ResolveOptions {
    */
   readonly healthy?: boolean | 'passing';
   /**
-   * Sorts by the estimated round-trip time from this member, nearest first. `true` means this node. It works with the
-   * strategies `least-rtt` and `zone-first`.
+   * The name of a member, or `true` for this node. Instances are sorted by their estimated round-trip time from it,
+   * nearest first. This option works with the strategies `least-rtt` and `zone-first`.
    */
   readonly near?: string | true;
   /**
@@ -119,8 +119,8 @@ export interface ChangeSet<Meta = ServiceMeta> {
 /** The options of `watch`. */
 export interface WatchOptions extends Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'> {
   /**
-   * Combines a burst of changes into one change set. It is emitted after this many milliseconds without a change, but
-   * at the latest after ten times as long. Default 0, which emits each change at once.
+   * Combines a burst of changes into one change set, which is emitted after this many milliseconds without a change.
+   * The delay is never more than ten times this value. Default 0, which emits each change at once.
    */
   readonly settleMs?: number;
 }
@@ -133,15 +133,15 @@ export interface WaitForOptions extends ResolveOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The totals of one service, as `services` and `services$` list them. */
+/** The instance counts and tags of one service, as `services` and `services$` list them. */
 export interface ServiceSummary {
-  /** The name of the service, in the letter case of its first instance. */
+  /** The name of the service, with the upper and lower case that its first instance uses. */
   readonly service: string;
   /** The number of all known instances. */
   readonly instances: number;
   /** The number of instances that `resolve` returns by default. */
   readonly healthy: number;
-  /** All tags of its instances, sorted. */
+  /** All tags of the service's instances, sorted. */
   readonly tags: readonly string[];
 }
 
@@ -186,8 +186,8 @@ export interface Registration extends AsyncDisposable {
    */
   update(change: ServiceChange): Promise<void>;
   /**
-   * Turns maintenance on or off. While it is on, `resolve` does not return the service on any node. Its
-   * checks continue, and all nodes see the reason.
+   * Turns maintenance on or off. During maintenance, `resolve` does not return this instance on any node. Its checks
+   * keep running, and all nodes see the reason.
    */
   maintenance(isOn: boolean, reason?: string): Promise<void>;
   /**
@@ -215,9 +215,9 @@ export interface Served extends AsyncDisposable {
   readonly registered: Promise<Registration>;
   /** The registration of the server, or `undefined` until it is registered. */
   readonly registration: Registration | undefined;
-  /** Aborted when the drain is over. Use it to end event streams, WebSockets and long polls. */
+  /** A signal that is aborted when the drain is over. Use it to end event streams, WebSockets and long polls. */
   readonly signal: AbortSignal;
-  /** Drains the service, waits for the requests, closes the server and deregisters. Idempotent. */
+  /** Drains the service, waits for running requests, closes the server and deregisters. Safe to call twice. */
   stop(options?: StopOptions): Promise<void>;
 }
 
@@ -239,16 +239,16 @@ export interface RegistryStats extends CatalogueStats {
   readonly metasRefused: number;
 }
 
-/** Tells a client whose requests go unanswered whether the instance is only slow, or its machine is gone. */
+/** Lets a client that gets no response find out whether the instance is only slow, or its machine is gone. */
 export interface Reachability {
-  /** How long an instance should be quiet before a client asks, in milliseconds: 150 with the profile `lan`. */
+  /** Milliseconds without a response after which a client should call `isSilent`. 150 with the profile `lan`. */
   readonly quietMs: number;
   /**
-   * Pings a member, directly and through other members. Resolves to `true` if no ack comes in time (350 ms with
-   * the profile `lan`). Resolves to `false` as soon as an ack comes, and also if the member cannot be probed,
-   * for example because it has left or failed. Never rejects. Concurrent calls share their pings.
+   * Pings a member, directly and through other members. Resolves to `true` if no ack arrives in time (350 ms with the
+   * profile `lan`). Resolves to `false` as soon as an ack arrives. The result is also `false` if the member cannot be
+   * probed, for example after it has left or failed. Never rejects. Concurrent calls share their pings.
    *
-   * Silence does not prove that the member is dead: its process may only be paused.
+   * `true` does not prove that the member is dead, because its process may only be paused.
    */
   isSilent(this: void, node: string): Promise<boolean>;
 }
@@ -260,7 +260,7 @@ export interface Reachability {
 export interface Registry extends AsyncDisposable {
   /** The limits of this registry, with all defaults filled in. */
   readonly limits: RegistryLimits;
-  /** `undefined` if the registry does not run on gossip. */
+  /** Tests whether a member still answers. `undefined` if the registry does not run on gossip. */
   readonly reachability?: Reachability | undefined;
   /**
    * Whether the registry has received the existing services. Until then, an empty result of `resolve` only means "not
@@ -288,8 +288,8 @@ export interface Registry extends AsyncDisposable {
   ): Promise<Registration>;
   /**
    * Registers a server from `node:http`, `https`, `http2` or `net` as soon as it listens, and adds health checks. The
-   * service is drained before the server closes, whether you call `server.close()` or stop the registry or its node. If
-   * the server is already listening, this resolves when it is registered. Otherwise it resolves at once.
+   * service is drained before the server closes. This holds for `server.close()`, and for stopping the registry or its
+   * node. If the server is already listening, the call resolves after the registration. Otherwise it resolves at once.
    *
    * @throws FolkmootError the errors of `register`.
    */
@@ -300,10 +300,10 @@ export interface Registry extends AsyncDisposable {
     options: Omit<ServeOptions, 'meta'> & Pick<DefinedServiceOptions<MetaIn>, 'meta'>,
   ): Promise<Served>;
   /**
-   * Calls `follower` once for each instance of the service in another process: for the current instances, and for each
-   * that appears later. The follower's signal is aborted when its instance is deregistered, when that instance's member
-   * fails or leaves, and when this registry stops. `follower` is called again if the instance moves or restarts. If
-   * `follower` throws, it is retried with back-off.
+   * Calls the function `follower` once for each current or future instance of the service, except those of this
+   * process. The signal that `follower` receives is aborted when the instance is deregistered, when its member fails or
+   * leaves, and when this registry stops. `follower` is called again if the instance changes its address or restarts.
+   * If `follower` throws, it is retried with back-off.
    */
   follow(
     service: string,
@@ -353,7 +353,7 @@ export interface Registry extends AsyncDisposable {
   ): Promise<readonly ServiceInstance<Meta>[]>;
   /** Emits {@link services} on subscription, and after each change. */
   readonly services$: Observable<ReadonlyMap<string, ServiceSummary>>;
-  /** The totals of all services, sorted by name. */
+  /** A summary of each service, sorted by name. */
   readonly services: ReadonlyMap<string, ServiceSummary>;
   /** Emits {@link freeze} on subscription, and after each change. */
   readonly freeze$: Observable<Freeze>;
@@ -378,15 +378,15 @@ export interface Registry extends AsyncDisposable {
   /** Returns the counters of the registry. */
   stats(): Promise<RegistryStats>;
   /**
-   * Stops gracefully within `timeoutMs`: drains and closes the servers, stops the followers, and deregisters all
+   * Stops gracefully within `timeoutMs`: drains and closes the servers, ends all calls of `follow`, and deregisters all
    * services. For a registry on a node, this is the same as `node.stop()`, so the node leaves too. A step that fails is
    * logged. It is safe to call this twice.
    */
   stop(options?: StopOptions): Promise<void>;
   /**
-   * Deregisters all services of this node and stops their checks. Resolves when this has been broadcast. The node keeps
-   * running, and you can still read the services of other nodes until you open another registry. It is safe to call
-   * this twice.
+   * Deregisters all services of this node and stops their checks. Resolves when the removals have been broadcast. The
+   * node keeps running. You can still read the services of other nodes until you open another registry. It is safe to
+   * call this twice.
    */
   close(): Promise<void>;
 }

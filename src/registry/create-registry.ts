@@ -63,7 +63,7 @@ export async function openRegistry(
   const giveBack = catalogue.take(() => view?.end());
   try {
     await internals.commands.admit('open a registry', undefined);
-    // The epoch is sent as a whole number, but the clock has fractions of milliseconds.
+    // Round down, because the epoch is sent as an integer, but the clock has fractions of milliseconds.
     await catalogue.open(resolved, Math.floor(clock.now()));
     const coordinates = new CoordinateCache(() => internals.runtime.coordinates(), clock);
     await coordinates.refresh();

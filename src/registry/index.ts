@@ -1,6 +1,6 @@
-/** The public exports of `folkmoot/registry`: services registered, checked, resolved and watched. */
+/** The public exports of `folkmoot/registry`, for registering, checking, resolving and watching services. */
 
-/** The key of the tag that marks members with a registry. Its value changes with each restart, so do not store it. */
+/** The name of the tag that marks members with a registry. Do not store its value, which changes at each restart. */
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
 export { readinessOf } from '../serving/readiness.ts';
 export { stopOnSignals } from '../serving/stop-on-signals.ts';

@@ -1,4 +1,4 @@
-/** A call of `pick` that is repeated for every request, with its options parsed once and its selection cached. */
+/** A `pick` for clients that call it for every request. It parses the options once, and caches the selection. */
 
 import type { ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
 import { ranked } from './ranking.ts';
@@ -9,15 +9,15 @@ import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
 import { firstInOrder, inOrder } from './strategies.ts';
 
-/** Needs no subscription, and so no disposal: the index has a new array of instances after each change. */
+/** A query needs no subscription or disposal. It detects changes because the index then returns a new array. */
 export class PreparedQuery {
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;
   readonly #tools: ResolveTools;
-  /** The array of the index from which the next two fields were computed. */
+  /** The index's array of instances, from which the next two fields were computed. */
   #listed: readonly ServiceInstance[] = [];
   #instances: readonly ServiceInstance[] = [];
-  /** The most reliable of the instances. The strategy chooses among these. */
+  /** The most reliable group of instances. The strategy chooses among them. */
   #best: readonly ServiceInstance[] | undefined;
 
   /** For the strategy `random`: the instances of the current round that were not picked yet. */
@@ -37,7 +37,7 @@ export class PreparedQuery {
     return this.#target.read().length > 0;
   }
 
-  /** The instances that `resolve` may return, not ordered by the strategy. The same array until the service changes. */
+  /** The instances that `resolve` may return, before the strategy orders them. Cached until the service changes. */
   get instances(): readonly ServiceInstance[] {
     this.#refresh();
     return this.#instances;
@@ -45,7 +45,7 @@ export class PreparedQuery {
 
   /**
    * The strategy `random` picks every instance once, in random order, before it picks any instance again. Independent
-   * draws would often hit a busy instance while others are idle, and each such hit needs another connection.
+   * draws would often pick a busy instance while others are idle, and each such pick would need another connection.
    */
   pick(): ServiceInstance | undefined {
     this.#refresh();

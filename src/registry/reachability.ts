@@ -1,9 +1,9 @@
-/** Lets clients ask the node's failure detector about the machine of an instance. */
+/** Lets clients ask the node's failure detector whether the machine of an instance still answers. */
 
 import type { NodeInternals } from '../node/internals.ts';
 import type { Reachability } from './api.ts';
 
-/** Share of the probe timeout for which requests must go unanswered before a probe is worth its packets. */
+/** The time that a client waits for a response before it requests a probe, as a share of the probe timeout. */
 const quietShare = 0.3;
 
 export function reachabilityOf({ commands, timing }: NodeInternals): Reachability {
@@ -14,7 +14,7 @@ export function reachabilityOf({ commands, timing }: NodeInternals): Reachabilit
         await commands.admit('probe', undefined);
         return (await commands.run({ kind: 'probe', name })).isSilent;
       } catch {
-        // A node that has stopped, or has lost its thread, knows nothing about other machines.
+        // This node has stopped or lost its worker thread, so it cannot tell whether the member is silent.
         return false;
       }
     },

@@ -16,7 +16,7 @@ import { watch } from './watch.ts';
 /** A service to read, optionally through a definition that parses its metadata. */
 export interface ReadTarget<Meta> {
   readonly service: string;
-  /** The minimum from the definition, or else from the registry's options. */
+  /** The value from the definition, or else from the registry's options. */
   readonly minHealthy: number;
   /** All instances whose metadata matches the definition, ordered by node and id. */
   read(): readonly ServiceInstance<Meta>[];
@@ -31,7 +31,7 @@ export class Reader {
     this.#parts = parts;
   }
 
-  /** @throws FolkmootError `ERR_OPTION` if it is neither a name nor a definition. */
+  /** @throws FolkmootError `ERR_OPTION` if `asked` is neither a name nor a definition. */
   target<Meta>(asked: string | ServiceDefinition<never, Meta>): ReadTarget<ServiceMeta | Meta> {
     const { view, typed, options, source } = this.#parts;
     if (typeof asked === 'string') {
@@ -99,7 +99,7 @@ export class Reader {
     { node, id }: InstanceKey,
   ): ServiceInstance<Meta> | undefined {
     const instance = this.#parts.view.index.instance(node, id);
-    // The id may belong to another service by now.
+    // Check the name, because another service may have taken over the id.
     const isOfTarget = instance && nameKey(instance.service) === nameKey(target.service);
     const read = isOfTarget ? target.readOne(instance) : undefined;
     return read && selected([read], selection)[0];

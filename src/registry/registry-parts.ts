@@ -20,7 +20,7 @@ import type { TypedInstances } from './typed-instances.ts';
 /** What the registry reads: all known instances, and the state of the freeze. */
 export interface RegistryView {
   readonly index: ServiceIndex;
-  /** The names of services that changed. Emits right after the index was updated. */
+  /** Emits the changed instances by service name, right after the index was updated. */
   readonly changed$: Observable<ServiceChanges>;
   readonly guard: {
     readonly freeze: Freeze;
@@ -45,7 +45,7 @@ export interface RegistrySource {
 export interface ServiceParser {
   /** Throws if the service is not valid. */
   resolveService(this: void, input: ServiceInput): ResolvedService;
-  /** Like `resolveService`, for the record that has the checks of the node itself. */
+  /** Like `resolveService`, but for the record with the node's own checks. */
   resolveNodeRecord(this: void, input: NodeRecordInput): ResolvedService;
   /** Like `resolveService`, but also throws if the metadata does not match the definition. */
   resolveDefined(
@@ -60,9 +60,9 @@ export interface RegistryParts extends ServiceParser {
   readonly clock: Clock;
   readonly view: RegistryView;
   readonly source: RegistrySource;
-  /** Absent for registries that are always ready, because they read all services before they are returned. */
+  /** Absent if the registry is always ready, because it loads all services before it is handed to the user. */
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
-  /** Absent without gossip. */
+  /** Absent if the registry does not run on gossip. */
   readonly reachability?: Registry['reachability'];
   /** The logger and the node, for `serve`, `follow` and `stop`. Only a registry on gossip has a node. */
   readonly host?: Pick<LifetimeParts, 'log'> & { readonly node?: FolkmootNode };

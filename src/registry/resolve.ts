@@ -13,18 +13,18 @@ import { firstInOrder, inOrder } from './strategies.ts';
 import type { OrderContext } from './strategies.ts';
 import type { RoundRobin } from './round-robin.ts';
 
-/** What resolving needs in addition to the instances. */
+/** The inputs of `resolve` that are the same for every call. */
 export interface ResolveTools {
   /** This node's name and zone. */
   readonly node: string;
   readonly zone: string;
   readonly random: Random;
   readonly roundRobin: RoundRobin;
-  /** The network coordinates of members that are known now. */
+  /** Returns the currently known network coordinates of the members. */
   coordinates(this: void): CoordinateView;
 }
 
-/** Resolves `instances` of a service by the options of one call; `tools` are the same for every call. */
+/** Selects and orders the `instances` of a service according to the options of one call. */
 export function resolve<T extends ServiceInstance<unknown>>(
   service: string,
   instances: readonly T[],
@@ -36,7 +36,7 @@ export function resolve<T extends ServiceInstance<unknown>>(
   const missing = request.minHealthy - fitCount;
   if (fitCount === 0 && missing <= 0) return [];
   const context = orderContext(service, request, tools);
-  // `flatMap` would take a hundred times as long as `concat`.
+  // Use `concat`, because `flatMap` would take a hundred times as long.
   const ordered = (levels: readonly (readonly T[])[]): T[] =>
     new Array<T>().concat(...levels.map((level) => inOrder(request.strategy, level, context)));
   const only = fit.length === 1 ? fit[0] : undefined;
@@ -44,7 +44,7 @@ export function resolve<T extends ServiceInstance<unknown>>(
   return missing <= 0 ? resolved : resolved.concat(ordered(others).slice(0, missing));
 }
 
-/** The first instance that {@link resolve} would return. It avoids ordering the other instances. */
+/** Returns the first instance that {@link resolve} would return, without ordering the other instances. */
 export function pick<T extends ServiceInstance<unknown>>(
   service: string,
   instances: readonly T[],

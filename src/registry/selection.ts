@@ -51,24 +51,22 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 }
 
 /**
- * Whether an instance can be used: it is serving and not critical, and its member either has not failed or is kept by a
- * freeze.
+ * Whether an instance can be used. It must be serving and not critical. Its member must not have failed, unless the
+ * instance is kept as stale.
  */
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;
   return mode === 'serving' && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
 }
 
-/**
- * Whether `minHealthy` may add this unhealthy instance. It may not if the owner has set it to draining or maintenance.
- */
+/** Whether `minHealthy` may add this unhealthy instance. It never adds draining instances or those in maintenance. */
 export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
   return mode === 'serving';
 }
 
 /**
- * Ranks an instance; every strategy prefers lower numbers. The order is: healthy, member suspected or leaving, member
- * failed but kept by a freeze, unhealthy.
+ * Rates an instance. Every strategy prefers lower numbers. From best to worst: healthy, on a suspected or leaving
+ * member, kept as stale, unhealthy.
  */
 export function doubt(instance: ServiceInstance<unknown>): number {
   if (instance.mode !== 'serving') return 6;

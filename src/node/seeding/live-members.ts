@@ -22,7 +22,7 @@ export class LiveMembers {
   #failed = 0;
   #addresses: ReadonlySet<string> | undefined;
 
-  /** Calls `changed` when the number of live members changes. `isLoss` means that many have failed, or none is left. */
+  /** Calls `changed` when the number of live members changes. `isLoss`: many have failed, or this node is alone. */
   constructor({ members, status$ }: MemberSource, changed: (isLoss: boolean) => void) {
     this.#members = members;
     this.#count = this.#live().length;
@@ -30,7 +30,7 @@ export class LiveMembers {
       this.#addresses = undefined;
       if (isLive(from) === isLive(to)) return;
       this.#count += isLive(to) ? 1 : -1;
-      // Each join cancels one failure, so that a rolling deployment is not taken for a partition.
+      // Each join cancels one failure, so that a rolling deployment is not mistaken for a partition.
       if (to === 'failed') this.#failed += 1;
       else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);
       const isMany = this.#failed >= lostShare * (this.#count + this.#failed);

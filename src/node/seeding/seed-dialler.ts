@@ -1,6 +1,6 @@
 /**
- * Dials seeds in waves. While no seed answers, each wave is larger, so a live seed is soon found among silent ones.
- * After an answer, the dialler pauses, because most of the other seeds have just become known members.
+ * Dials seeds in waves (batches). Each wave is larger until a seed answers, so that a live seed is found quickly. After
+ * an answer, the dialler pauses, because the join has probably made most other seeds known members.
  */
 
 import { joinConcurrencyMax } from '../../core/join-pace.ts';
@@ -20,15 +20,15 @@ export interface Candidate extends ResolvedTarget {
 }
 
 export interface DiallerSetting {
-  /** How long to wait for silent seeds before the next wave is dialled. */
+  /** How long to wait for an answer before the next wave of seeds is dialled. */
   readonly waveMs: number;
-  /** Called when a dial has ended, or candidates were dropped. */
+  /** Called when a dial has ended, or when waiting addresses were dropped. */
   readonly changed: () => void;
 }
 
 const firstWave = 2;
 
-/** Each wave is this many times larger than the last. A high factor means fewer waves, so each can wait longer. */
+/** Each wave is this many times larger than the last. A high factor needs few waves, so each may wait longer. */
 const growth = 4;
 
 export class SeedDialler {
@@ -82,7 +82,7 @@ export class SeedDialler {
     }, this.#setting.waveMs).unref();
   }
 
-  /** Dials up to `count` waiting candidates. It drops the unwanted candidates that it passes on the way. */
+  /** Dials up to `count` waiting candidates, in order. Candidates that are no longer wanted are dropped. */
   #dial(count: number): void {
     const end = Math.min(this.#running.size + count, joinConcurrencyMax);
     for (const [address, candidate] of this.#waiting) {

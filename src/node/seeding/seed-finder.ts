@@ -29,7 +29,7 @@ export interface FinderSetting {
 
 export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFinder {
   const { seeker, portDefault, openResolver } = setting;
-  /** The IP addresses of the SRV targets in the last answer. */
+  /** The IP addresses of each SRV target in the last DNS answer. */
   let known = new Map<string, readonly string[]>();
   return {
     name: source.name,
@@ -43,8 +43,7 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       const resolver = openResolver(signal);
       const [before, live] = [known, setting.liveAddresses()];
       known = new Map();
-      // Skip the DNS query for an SRV target that is already a member. Otherwise each look-up would cost one per
-      // member.
+      // Do not resolve an SRV target that is already a member. Otherwise each look-up costs a DNS query per member.
       const lookUpTarget = async (host: string, port: number): Promise<readonly string[]> => {
         const kept = before.get(host) ?? [];
         const isMember = kept.some((ip) => live.has(formatAddress({ ip, port })));
@@ -54,7 +53,7 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       };
       const options = { portDefault, signal, resolver, lookUpTarget, ipsMax: Infinity };
       for await (const batch of resolveInBatches(answer.filter(isJoinable), options)) {
-        // Nodes that start together must not all dial the same member.
+        // Shuffle, so that nodes that start together do not all dial the same member.
         yield { ...batch, targets: shuffle([...batch.targets], Math.random) };
       }
     },
@@ -65,7 +64,7 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
 /** The name of the source that returns the members from the snapshot file. */
 export const snapshotSource = 'snapshot';
 
-/** Returns the members from the snapshot that the node does not know yet. After `forMs`, it returns none. */
+/** A source of the snapshot's members that the node does not know yet. After `forMs`, the source is empty. */
 export function snapshotFinder(
   remembered: readonly JoinTarget[],
   { isKnown, forMs }: { readonly isKnown: (name: string) => boolean; readonly forMs: number },

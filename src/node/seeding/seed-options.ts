@@ -8,8 +8,8 @@ import { parseInteger } from '../../model/parse-option.ts';
 import { optionError } from '../option-values.ts';
 
 /**
- * A function that returns seed addresses, in the forms that `join` accepts. `signal` is aborted after 30 s, and when
- * the node stops.
+ * A function that returns seed addresses, in the forms that `join` accepts. `signal` is aborted after 30 s, or earlier
+ * if the node stops.
  */
 export type SeedFunction = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;
 
@@ -29,7 +29,7 @@ export interface SeedPlan {
   readonly minMembers: number;
   /** Whether the node skips the user events that were sent before it joined its cluster. */
   readonly ignoreOld: boolean;
-  /** If `true`, the search does not start with the node. The caller starts it later, as the agent does. */
+  /** If `true`, the search does not start automatically. The caller starts it later, as the agent does. */
   readonly isDeferred: boolean;
 }
 
@@ -54,9 +54,7 @@ export function parseSeeds(options: SeedOptions): SeedPlan {
   };
 }
 
-/**
- * Groups all IP addresses into one source. Every other seed is a separate source, so a slow look-up delays no other.
- */
+/** Groups all IP addresses into one source. Each other seed is its own source, so that a slow one delays no others. */
 function sourcesOf(seeds: readonly unknown[]): readonly SeedSource[] {
   const addresses: string[] = [];
   const sources: SeedSource[] = [];
@@ -88,7 +86,7 @@ function functionSource(find: SeedFunction): SeedSource {
   };
 }
 
-/** Numbers sources that have the same name, because the name is used as a label in the metrics. */
+/** Appends a number to duplicate source names, because the name is used as a label in the metrics. */
 function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] {
   const counts = new Map<string, number>();
   return sources.map((source) => {
@@ -99,7 +97,7 @@ function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] 
 }
 
 function noSeed(seed: unknown): Error {
-  // A mistyped provider may hold a secret.
+  // Hide the values in the error, because a mistyped provider string may contain a secret.
   const shown = typeof seed === 'string' && seed.includes('=') ? `${seed.split('=')[0]}=…` : seed;
   const remedy =
     "Give 'host', 'host:port', '[v6]:port', an SRV name, 'provider=…', 'exec=…' or a function.";

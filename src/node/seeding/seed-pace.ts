@@ -15,7 +15,7 @@ export interface Situation {
 /** The back-off between the look-ups of a node that is alone. */
 const alone = { firstMs: 20, maxMs: 10_000 };
 
-/** In a cluster the first delay grows with its size, so that a mass start does not flood the source. */
+/** In a cluster, the first delay grows with the member count, so that a mass start does not flood the source. */
 const clusterFirstMsMin = 100;
 const clusterFirstMsPerMember = 10;
 
@@ -33,8 +33,8 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
 }
 
 /**
- * How long the dialler waits for silent seeds before it dials more. A node that was slow to start is on a busy
- * machine, and waits longer: if a whole fleet starts there, dialling every seed would only make all of them slower.
+ * How long the dialler waits for an answer before it dials more seeds. A node that was slow to start waits longer,
+ * because its machine is busy. If many nodes start on that machine, more dials would only slow them all down.
  */
 export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
   return Math.min(Math.max(probeTimeoutMs / 2, startMs), 4 * probeTimeoutMs);
@@ -43,7 +43,7 @@ export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
 /** Roughly how many members of a cluster retry an address that has failed before. */
 const retriersPerCluster = 8;
 
-/** Decides at random whether this node retries addresses that have failed before, in this look-up. */
+/** Decides at random whether this look-up retries the addresses that have failed before. */
 export function mayRetry(members: number, random: Random): boolean {
   return members <= retriersPerCluster || random() < retriersPerCluster / members;
 }
@@ -52,7 +52,7 @@ export function mayRetry(members: number, random: Random): boolean {
 export const dialsPerLookUpMax = 32;
 
 /**
- * Maximum number of dials per look-up that reach a known member under another address, for example through a load
- * balancer. Further dials would only reach the same cluster again.
+ * Maximum number of dials per look-up that lead to a known member at a different address, such as a load balancer.
+ * Further dials would only reach the same cluster again.
  */
 export const aliasesPerLookUpMax = 3;

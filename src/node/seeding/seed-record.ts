@@ -11,7 +11,7 @@ export const seedsShownMax = 16;
 
 type Reason = FailedAddress['reason'];
 
-/** Failures in which a cluster answered but refused this node. They prove that this node is not the first member. */
+/** The failures in which a cluster refused this node. They prove that this node is not the first member. */
 const refusals: ReadonlySet<Reason> = new Set([
   'name-taken',
   'undecryptable',
@@ -21,7 +21,7 @@ const refusals: ReadonlySet<Reason> = new Set([
   'vetoed',
 ]);
 
-/** Failures that leave open whether there is a cluster: a proxy without a backend causes them too. */
+/** The failures that do not show whether a cluster exists, because a proxy without a backend causes them too. */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
 export class SeedRecord {
@@ -32,7 +32,7 @@ export class SeedRecord {
   #unknown: readonly FailedAddress[] = [];
   #error: string | undefined;
   #isAnswerInDoubt = false;
-  /** The latest failure at each address that the source still gives. */
+  /** The latest failure at each address that the source still returns. */
   readonly #failures = new Map<string, FailedAddress>();
   #logged: string | undefined;
 
@@ -41,12 +41,12 @@ export class SeedRecord {
     this.#log = log;
   }
 
-  /** The addresses of the last answer. */
+  /** The addresses that the last look-up returned. */
   get found(): ReadonlySet<string> {
     return this.#found;
   }
 
-  /** The reasons of the latest failure at each address. */
+  /** The reason of the latest failure, for each address. */
   get #reasons(): readonly Reason[] {
     return Array.from(this.#failures.values(), ({ reason }) => reason);
   }
@@ -59,7 +59,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** Whether a cluster may exist although none was joined, because a look-up or a dial had an unclear result. */
+  /** Whether a look-up or a dial had an unclear result, so that a cluster may exist although none was joined. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }
@@ -100,7 +100,7 @@ export class SeedRecord {
     this.#counts.joinFailures += 1;
     this.#failures.set(address, failure);
     if (!isNew) return;
-    // Dead seeds are normal while servers come and go.
+    // Warn only of refusals, because unreachable seeds are normal while servers come and go.
     const level = refusals.has(failure.reason) ? 'warn' : 'info';
     const fields = { source: this.#source, failure: describeFailure(failure) };
     this.#log[level](fields, 'a seed could not be joined');

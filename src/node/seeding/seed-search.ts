@@ -1,4 +1,4 @@
-/** Looks up one source of seeds repeatedly, and passes the addresses that are not live members to the dialler. */
+/** Looks up one source of seeds repeatedly. Addresses that do not belong to live members go to the dialler. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -14,7 +14,7 @@ import type { SeedFinder } from './seed-finder.ts';
 import { aliasesPerLookUpMax, dialsPerLookUpMax, mayRetry, nextLookUpMs } from './seed-pace.ts';
 import { SeedRecord } from './seed-record.ts';
 
-/** A look-up that takes longer is aborted, and counts as failed. */
+/** Maximum time of one look-up. A slower look-up is aborted, and counts as failed. */
 export const lookUpMsMax = 30_000;
 
 export interface SearchSetting {
@@ -28,7 +28,7 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether this node is shared, and another process does the look-ups for it. */
+  /** Whether several processes share this node, and another of them does the look-ups. */
   readonly isLeftToOthers: () => boolean;
   /** Called when a member has answered at an address of this source. */
   readonly joined: (source: string, target: JoinTarget) => void;
@@ -45,7 +45,7 @@ export class SeedSearch {
   hasAnswered = false;
   readonly #finder: SeedFinder;
   readonly #setting: SearchSetting;
-  /** Addresses that were dialled and have not become members. */
+  /** The addresses that were dialled, but do not belong to a live member. */
   readonly #tried = new Set<string>();
   #lookUps = 0;
   #dials = 0;
@@ -62,8 +62,8 @@ export class SeedSearch {
 
   /** Whether a cluster at one of this source's addresses has refused this node. */
   get isRefused(): boolean {
-    // At an address from the snapshot, a node with another name or key belongs to another cluster, so it does not
-    // count.
+    // An address from the snapshot may now belong to another cluster. So ignore a refusal because of another name or
+    // key.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 
@@ -75,7 +75,7 @@ export class SeedSearch {
     void this.#ask(); // Never rejects.
   }
 
-  /** Moves the next look-up forward, because the node has lost members. */
+  /** Schedules the next look-up sooner, because the node has lost members. */
   hurry(): void {
     this.#lookUps = 1;
     this.#tried.clear();
@@ -157,7 +157,7 @@ export class SeedSearch {
     if (this.#isClosed || live.addresses.has(address)) return false;
     if (live.isAlone) return true;
     if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
-    // Several addresses of this source have led to known members, so this address probably does too.
+    // Skip this address. Several others from this source led to known members, so this one probably does too.
     this.#tried.add(address);
     return false;
   }

@@ -31,10 +31,10 @@ export class Seeder implements NodeSeeder {
   readonly #joined = new Subject<string>();
   #searches: readonly SeedSearch[] = [];
   #setting: SearchSetting | undefined;
-  /** Makes the node ready. `undefined` after it has been called. */
+  /** Marks the node as ready. The field is `undefined` after the call. */
   #release: (() => void) | undefined;
   #startedAt = 0;
-  /** When a new seed was last dialled, or when the first seed answered. */
+  /** The time of the latest progress: a seed was dialled for the first time, or the first join succeeded. */
   #progressedAt = 0;
   #hasJoined = false;
   #timer: NodeJS.Timeout | undefined;
@@ -123,7 +123,7 @@ export class Seeder implements NodeSeeder {
       ownAddresses: () => ownAddresses(runtime, options.host.interfaces),
       // This bypasses `commands`, because the search must not keep the process alive after `node.unref()`.
       join: async (target, isByName) => {
-        // After a restart from a snapshot, the node knows which events it has seen, and needs those that it has missed.
+        // After a restart from a snapshot, do not ignore old events. The node needs those that it has missed.
         const ignoreOld = options.seeding.ignoreOld && !isByName && this.#stage.value !== 'met';
         const value = await runtime.command({
           kind: 'join',
@@ -152,9 +152,7 @@ export class Seeder implements NodeSeeder {
     this.#joined.next(source);
   }
 
-  /**
-   * Updates the stage of the search. Makes the node ready once it has joined a cluster, or knows that it is the first.
-   */
+  /** Updates the stage of the search. The node becomes ready when it has joined a cluster, or is its first member. */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;
     const { live, dialler } = this.#setting;
@@ -164,7 +162,7 @@ export class Seeder implements NodeSeeder {
     const isTried =
       !dialler.hasNewRunning && this.#searches.every(({ hasAnswered }) => hasAnswered);
     const isInDoubt = live.isAlone && this.#searches.some((search) => search.isInDoubt);
-    // Once a seed has answered, the node waits only `probeTimeoutMs` for the silent seeds.
+    // Once a seed has answered, the node waits only `probeTimeoutMs` for the remaining seeds.
     const givenUpAt = this.#hasJoined
       ? this.#progressedAt + engine.probeTimeoutMs
       : Math.max(this.#startedAt, this.#progressedAt) + engine.streamTimeoutMs;
@@ -187,7 +185,7 @@ export class Seeder implements NodeSeeder {
     const { runtime, consul, logger } = this.#parts.options;
     const dynamic = sources.filter(({ isDynamic }) => isDynamic).map(({ name }) => name);
     if (dynamic.length === 0 || runtime.label !== '' || runtime.keys.length > 0) return;
-    // A member of a Consul pool needs no label, because it refuses nodes of other datacenters.
+    // Do not warn a member of a Consul pool. It needs no label, because it refuses nodes of other datacenters.
     if (consul !== undefined) return;
     logger.warn(
       { sources: dynamic },
