@@ -4,30 +4,30 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
- * The number of file descriptors that peers' connections may not take. The process needs them for files, its own
- * connections and a new thread. With none left, the event loop closes new connections before any listener is called.
+ * The number of file descriptors reserved for files, outgoing connections and a new thread. Incoming connections may
+ * not use them. If none were left, the event loop would close new connections before any listener is called.
  */
 export const descriptorsKept = 16;
 
 let openMax: number | undefined;
 
 /**
- * Whether an accepted connection has one of the last file descriptors. The system assigns the lowest free
- * one, so a high number means that few are left.
+ * Whether an accepted connection uses one of the reserved file descriptors. The system always assigns the lowest free
+ * descriptor, so a high number means that few are left.
  */
 export function isAmongLast(socket: Socket): boolean {
   openMax ??= readOpenMax();
   return descriptorOf(socket) >= openMax - descriptorsKept;
 }
 
-/** The file descriptor of a socket; -1 if the system has none. */
+/** The file descriptor of a socket, or -1 on systems where sockets have no descriptor. */
 function descriptorOf(socket: Socket): number {
   // Node.js has no public property for a socket's file descriptor.
   const { _handle: handle } = socket as { _handle?: { readonly fd?: number } | null };
   return handle?.fd ?? -1;
 }
 
-/** The limit of open files. Only Linux provides it in a file, so no descriptors are reserved on other systems. */
+/** Reads the limit on open files from Linux's /proc. Other systems get `Infinity`, so nothing is reserved there. */
 function readOpenMax(): number {
   try {
     const limits = readFileSync('/proc/self/limits', 'utf8');

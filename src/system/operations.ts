@@ -32,7 +32,7 @@ export interface OperationObserver {
   ended(outcome: Outcome): void;
 }
 
-/** One operation. Subscribers receive it before it begins. */
+/** One traced operation. Subscribers of the channel receive this object before the operation begins. */
 export class ObservedOperation {
   readonly info: OperationInfo;
   readonly #observers: OperationObserver[] = [];
@@ -71,7 +71,7 @@ export function runIn<T>(operation: ObservedOperation | undefined, part: () => T
   return operation === undefined ? part() : operation.run(part);
 }
 
-/** Announces `work` as one operation, which ends when the promise is settled. */
+/** Runs `work` as one traced operation. The operation ends when the returned promise settles. */
 export function observed<T>(info: () => OperationInfo, work: () => Promise<T>): Promise<T> {
   const operation = beginOperation(info);
   return operation === undefined ? work() : followed(operation, work);

@@ -1,7 +1,7 @@
 /**
- * The Unix time in milliseconds at the start of the process, plus the monotonic time since then. Member events are
- * stamped with this clock. Use it instead of `Date` to compare with them, because `Date` jumps when the system time
- * changes.
+ * A monotonic clock: the Unix time in milliseconds at process start, plus the time elapsed since then. Member events
+ * get their timestamps from this clock. Compare them with this clock and not with `Date`, because `Date` jumps when the
+ * system time changes.
  */
 export function processNow(): number {
   return performance.timeOrigin + performance.now();

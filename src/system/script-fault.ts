@@ -2,10 +2,10 @@
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 
-/** Linux reads at most this much of the first line. */
+/** Maximum number of bytes that Linux reads from a script's first line. */
 const firstLineBytesMax = 256;
 
-/** What to fix in the script at `path`; `undefined` if no problem was found or the file cannot be read. */
+/** Tells the user what to fix in a script. Returns `undefined` if it finds no problem or cannot read the file. */
 export function scriptFault(path: string): string | undefined {
   const line = /^#![ \t]*(?<interpreter>[^\s]+)[^\r\n]*(?<lineEnd>\r?)/.exec(beginningOf(path));
   const { interpreter, lineEnd } = line?.groups ?? {};

@@ -1,6 +1,6 @@
-/** Reports the signals that stop a daemon, and ignores a signal that arrives twice. */
+/** Reports the signals that stop a daemon. If a signal is repeated immediately, the repeat is ignored. */
 
-/** The signals that a command handles. */
+/** The signals that stop a `folkmoot` command. */
 export type StopSignal = 'SIGINT' | 'SIGTERM';
 
 export interface Signals {
@@ -9,12 +9,12 @@ export interface Signals {
 }
 
 /**
- * One Ctrl-C arrives twice under npm: once from the terminal, and once forwarded by npm. A second signal within this
- * time is ignored.
+ * A repeated signal within this time is ignored. Under npm, one Ctrl-C arrives twice: once from the terminal, and once
+ * forwarded by npm.
  */
 const echoMs = 400;
 
-/** The signals of this process. `now` is in milliseconds. */
+/** Provides the stop signals of this process. `now` returns the time in milliseconds. */
 export function processSignals(now: () => number = () => performance.now()): Signals {
   return {
     listen: (listener) => {

@@ -1,9 +1,9 @@
-/** Runs jobs one after another on the main thread, and interrupts long ones, so that the program keeps serving. */
+/** Runs jobs in order on the main thread. Long jobs are split into slices, so that the event loop stays responsive. */
 
 /** A job may be interrupted wherever it yields. */
 export type SlicedJob = Generator<void, void, void>;
 
-/** How long jobs may run in one tick of the event loop, from their first yield on. */
+/** Maximum time that jobs may run in one event loop tick, measured from the first `yield`. */
 const sliceMs = 5;
 
 export class SlicedQueue {
@@ -11,13 +11,13 @@ export class SlicedQueue {
   #sliceEndsAt: number | undefined;
 
   /**
-   * Runs the job at once if no other job is waiting. An error of the job propagates, but does not stop the other jobs.
+   * Queues a job, and runs it at once if the queue was empty. If it throws, the error propagates and other jobs go on.
    */
   add(job: SlicedJob): void {
     if (this.#jobs.push(job) === 1) this.#run();
   }
 
-  /** As {@link add}, for a job that has a result. Its error rejects the promise. */
+  /** Like {@link add}, but resolves with the job's result. If the job throws, the promise rejects. */
   resultOf<T>(job: Generator<void, T, void>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.add(settling(job, resolve, reject));

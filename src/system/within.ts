@@ -1,4 +1,4 @@
-/** Waits for operations that may never complete, such as disk access, with a timeout. */
+/** Puts a timeout on the wait for an operation that may never complete, such as disk access. */
 
 /**
  * Resolves when `attempt` resolves or `timeoutMs` has passed, whichever is first. Rejects if `attempt` rejects first.

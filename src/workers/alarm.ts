@@ -1,22 +1,22 @@
 /**
- * One timer for all deadlines of a node, which prevents false timeouts after a pause of the
- * process. Node.js runs expired timers before it reads sockets, so an answer that arrived in time
- * may still be in the kernel. The alarm therefore first lets the event loop run until a tick reads
- * nothing, and only then checks the deadlines (docs/internals/adr/0004-drain-before-judge.md).
+ * One timer for all deadlines of a node. It prevents false timeouts after the process was paused. Node.js runs expired
+ * timers before it reads sockets, so an answer that arrived in time may still be unread. The alarm therefore lets the
+ * event loop run until a tick reads nothing, and only then checks the deadlines
+ * (docs/internals/adr/0004-drain-before-judge.md).
  *
- * Reconsider if Node polls before it runs late timers.
+ * This would be unnecessary if Node.js read its sockets before running late timers.
  */
 
-/** After this many event loop ticks, deadlines are checked even if every tick has read something. */
+/** Maximum number of event loop ticks spent reading sockets before the deadlines are checked anyway. */
 export const drainTicksMax = 256;
 
 /**
- * The alarm goes off at least this often, which bounds the error in a measured pause. The value equals the probe
- * interval of the lan profile, so an idle node needs no extra wake-up.
+ * Maximum time between two alarms. It limits the error when a pause is measured. The value equals the probe interval of
+ * the `lan` profile, so an idle node needs no extra wake-up.
  */
 export const heartbeatMs = 1_000;
 
-/** If the alarm is later than this, the process was paused. */
+/** If the alarm fires more than this late, the process is assumed to have been paused. */
 export const pauseThresholdMs = 200;
 
 export interface AlarmOptions {
@@ -25,8 +25,8 @@ export interface AlarmOptions {
   /** A counter that increases with everything read from the network. */
   reads(): number;
   /**
-   * Handles the deadlines up to `now()` and returns the next one. `pausedMs` is how long the process was
-   * paused, or 0.
+   * Handles all deadlines up to `now()`, and returns the next deadline. `pausedMs` is how long the process was paused,
+   * or 0.
    */
   judge(pausedMs: number): number;
 }
@@ -41,7 +41,7 @@ export class Alarm {
   #isStopped = false;
   #isReferenced = true;
   #pausedMsMax = 0;
-  /** How long the process was paused while deadlines were being handled; reported by the next alarm. */
+  /** The length of a pause that happened while deadlines were being handled. The next alarm reports it. */
   #heldMs = 0;
 
   constructor(options: AlarmOptions) {
@@ -95,7 +95,7 @@ export class Alarm {
     const now = this.#options.now();
     const pausedMs = Math.max(this.#pauseSince(this.#wakeAt, now), this.#heldMs);
     if (pausedMs === 0 && now < this.#deadline) {
-      // A heartbeat on time: no deadline to check.
+      // This is only a heartbeat, and it fired on time. There is no deadline to check.
       this.#wake(now, Math.min(this.#deadline, now + heartbeatMs));
       return;
     }
@@ -104,10 +104,7 @@ export class Alarm {
     this.#drain(pausedMs, 1);
   };
 
-  /**
-   * How late the process is if it should have continued at `expectedAt`; 0 if the delay is too short to be a
-   * pause.
-   */
+  /** Returns the time since `expectedAt` if it is long enough to count as a pause. Otherwise returns 0. */
   #pauseSince(expectedAt: number, now = this.#options.now()): number {
     const lateMs = Math.max(0, now - expectedAt);
     this.#pausedMsMax = Math.max(this.#pausedMsMax, lateMs);
@@ -120,7 +117,7 @@ export class Alarm {
     // Runs after the sockets were read in this tick.
     setImmediate(() => {
       if (this.#isStopped) return;
-      // The process may have been paused within this tick; the next tick reads what arrived during the pause.
+      // If the process was paused during this tick, another tick must read what arrived during the pause.
       const heldMs = this.#pauseSince(tickAt);
       const longestMs = Math.max(pausedMs, heldMs);
       const isDry = heldMs === 0 && this.#options.reads() === readsBefore;

@@ -18,11 +18,11 @@ import type { PendingRequests } from './pending-requests.ts';
 import type { QueryProgress, RuntimeListener } from './runtime.ts';
 import type { SlicedJob } from '../system/sliced-queue.ts';
 
-/** A large batch is delivered in steps of about these sizes, between which the event loop may run. */
+/** A large batch is delivered in steps of about this size. The event loop may run between the steps. */
 const factsPerStep = 16;
 const ownersPerStep = 4;
 
-/** A checkpoint is compared with the known members in steps of this size. */
+/** The number of members per step when a checkpoint is compared with the known members. */
 const membersPerStep = 64;
 
 export interface DispatcherParts {
@@ -32,8 +32,8 @@ export interface DispatcherParts {
 }
 
 /**
- * Each engine instance numbers its checks and delegate calls itself, and may have ended before a result is
- * available. So a result goes only to the instance that asked for it.
+ * Sends the result of a check or delegate call only to the engine instance that asked for it. That instance may have
+ * ended meanwhile, and its successor uses the same ids for other calls.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
@@ -47,9 +47,9 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers a batch in the order documented at {@link Batch}. Errors of the listener propagate.
+   * Delivers a batch in the order documented at {@link Batch}. Errors thrown by the listener propagate.
    *
-   * @param known The members that the listener has, if the batch begins with a checkpoint.
+   * @param known The members that the listener already knows. Used only if the batch begins with a checkpoint.
    */
   *dispatch(batch: Batch, instance: EngineInstance, known: ReadonlyMap<string, Member>): SlicedJob {
     const listener = this.#listener;
@@ -68,8 +68,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers the changes of a large checkpoint as facts first, because the checkpoint itself is applied in one long
-   * step.
+   * Applying a large checkpoint (a full copy of the state) would be one long step. So its differences from the known
+   * members are first delivered as facts (single changes), in small steps.
    */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
     if (members.length <= membersPerStep) return;
@@ -93,7 +93,7 @@ export class BatchDispatcher {
     yield* this.#dispatchFacts(facts.slice(dispatched));
   }
 
-  /** A step never ends between two facts about one member, so that readers see no half-made change. */
+  /** Consecutive facts about one member stay in the same step, so that readers never see half of a change. */
   *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
     for (let from = 0; from < facts.length;) {
       if (from > 0) yield;

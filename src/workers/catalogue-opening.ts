@@ -1,4 +1,4 @@
-/** Opens the node's catalogue once, and reopens it in every restarted engine. */
+/** Opens the node's catalogue (its copy of all services) once, and reopens it in every restarted engine. */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { CommandValue } from '../core/output.ts';
@@ -23,15 +23,15 @@ export class CatalogueOpening {
     this.#start = start;
   }
 
-  /** The catalogue settings for the next engine; call it when that engine is started. */
+  /** Returns the catalogue settings for a new engine. Call this when starting that engine. */
   forNextInstance(): CatalogueStart | undefined {
     this.#isGivenToInstance = this.#start !== undefined;
     return this.#start;
   }
 
   /**
-   * Opens the catalogue. If the engine is lost meanwhile, the next engine is asked. Rejects with the engine's error if
-   * it refuses; `open` may then be called again.
+   * Opens the catalogue. If the engine crashes meanwhile, the call is repeated on the next engine. If the engine
+   * refuses, the call rejects with the engine's error, and `open` may be called again.
    */
   async open(start: CatalogueStart): Promise<void> {
     if (this.#start !== undefined) {
@@ -47,14 +47,14 @@ export class CatalogueOpening {
     }
   }
 
-  /** Retries after each restart of the engine, so the number of restarts bounds the loop. */
+  /** Retries after each restart of the engine. The loop ends because the number of restarts is limited. */
   async #openInSomeInstance(start: CatalogueStart): Promise<void> {
     for (;;) {
       await this.#runtime.running();
       if (this.#isGivenToInstance) return;
       try {
         const value = await this.#runtime.open(start);
-        // A shared node keeps the epoch of the process that opened its catalogue first.
+        // Use the epoch that the engine returns. On a shared node, the first process to open the catalogue sets it.
         if (value.kind === 'open-catalogue') this.#start = { ...start, epoch: value.epoch };
         return;
       } catch (error) {

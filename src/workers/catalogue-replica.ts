@@ -13,12 +13,12 @@ interface OwnerState {
 export class CatalogueReplica {
   readonly #owners = new Map<string, OwnerState>();
 
-  /** Applies an engine's deltas. Each delta continues from the previous delta of the same owner. */
+  /** Applies catalogue changes from an engine. Each delta builds on the previous delta for the same member. */
   apply(deltas: readonly OwnerDelta[]): void {
     for (const delta of deltas) this.#apply(delta);
   }
 
-  /** The complete state of every owner. */
+  /** The complete state of every owner (a member that offers services). */
   states(): readonly OwnerDelta[] {
     return [...this.#owners].map(([owner, { epoch, version, entries }]) => ({
       owner,
@@ -30,9 +30,9 @@ export class CatalogueReplica {
   }
 
   /**
-   * Like {@link states}, for the next engine instance of the node `own`. Always increases the node's version: the
-   * previous instance may have gossiped changes that the main thread never received, and one version must not stand for
-   * two contents.
+   * Like {@link states}, but for an engine that is about to start. It also raises the version of the local node, `own`.
+   * The previous engine may have gossiped changes that the main thread never received, and their version numbers must
+   * not be reused.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);
@@ -52,7 +52,7 @@ export class CatalogueReplica {
     const state = known ?? { epoch, version: to, entries: new Map<string, CatalogueEntry>() };
     state.version = to;
     for (const entry of entries) {
-      // Reinserted at the end, to keep the map in order of version.
+      // Delete and reinsert the entry, so that the map stays ordered by version.
       state.entries.delete(entry.id);
       if (entry.body !== null) state.entries.set(entry.id, entry);
     }

@@ -1,4 +1,4 @@
-/** Runs the stream exchanges that this node starts: dials, sends a request, and reads at most one reply. */
+/** Runs the TCP exchanges that this node starts. Each one connects, sends a request, and reads at most one reply. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { ExchangeFailure, Input } from '../core/input.ts';
@@ -16,8 +16,8 @@ import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionFailure, ConnectionListener, Transport } from './transport.ts';
 
 /**
- * Maximum number of exchanges in progress at once; further ones fail with `overload`. Joins are counted apart, so
- * that silent seeds do not hold up probes.
+ * Maximum number of concurrent exchanges. Further exchanges fail with `overload`. Joins have a separate limit, so that
+ * unresponsive seeds do not delay probes.
  */
 export const exchangesMax = 128;
 
@@ -28,8 +28,8 @@ export interface DiallerOptions {
   readonly security: Security;
   readonly compressedBytesMin: number;
   /**
-   * Passes an outcome to the engine, after the current step if one is in progress. The message of a reply
-   * must not be used after this call returns.
+   * Passes an exchange's outcome to the engine. If the engine is in a step, the outcome is queued until that ends. A
+   * reply's message must not be used after this call returns.
    */
   report(outcome: Extract<Input, { kind: 'exchange-replied' | 'exchange-failed' }>): void;
   /** The driver's clock, in milliseconds. */
@@ -51,7 +51,7 @@ export class Dialler {
     this.#options = options;
   }
 
-  /** Connections dialled so far. */
+  /** The number of connections opened so far. */
   get dialled(): number {
     return this.#dialled;
   }
@@ -187,7 +187,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Receives the connection's events once it has become a tether. */
+  /** Set once the connection is kept open as a tether (see `TetherKeeper`). It then receives all events. */
   heldBy: ConnectionListener | undefined;
   /** Bytes of the reply received so far. */
   bytes = 0;
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** Maps the reason why a reply was dropped to the reported failure. All other reasons count as `unreadable`. */
+/** Maps each reason for dropping a reply to the failure that is reported. Other reasons become `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

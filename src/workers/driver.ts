@@ -1,6 +1,6 @@
 /**
- * Runs an engine on a transport: converts received messages to inputs, carries out the engine's outputs in
- * order, and wakes the engine at its deadline. Works the same way in a worker thread and inline.
+ * Connects an engine to a transport. The driver converts received messages to inputs, carries out the engine's outputs
+ * in order, and wakes the engine at its deadline. It works the same in a worker thread and on the main thread.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -49,11 +49,11 @@ export interface DriverListener {
   answered(id: number, result: CommandResult): void;
   note(note: Note): void;
   nameLost(vote: { readonly matching: number; readonly responses: number }): void;
-  /** The engine's catalogue has changed entries of this owner. */
+  /** Called when the services of the member `owner` have changed in the engine's catalogue. */
   catalogueChanged(owner: string): void;
-  /** The encoded latest outputs of the checks of a local service; `null` if there is no such service. */
+  /** Returns the latest check outputs of a local service, encoded. Returns `null` if there is no such service. */
   outputsOf(id: string): Uint8Array | null;
-  /** The engine threw an error, and the driver has stopped. Its sockets still have to be closed. */
+  /** The engine threw an error, and the driver has stopped. The caller must still close the driver's sockets. */
   crashed(error: unknown): void;
 }
 
@@ -68,7 +68,7 @@ export interface DriverOptions {
   readonly bind: Address;
   /** Creates the engine once the port is known. */
   createEngine(bound: Address, now: number): DrivenEngine;
-  /** Milliseconds since the Unix epoch. If this clock goes backwards, the driver keeps its last time. */
+  /** Milliseconds since the Unix epoch. If this clock goes backwards, the driver keeps using the latest time it saw. */
   now(): number;
   readonly listener: DriverListener;
   /** The snapshot file. The caller opens it before the driver starts, and closes it afterwards. */
@@ -105,7 +105,7 @@ export class Driver {
   readonly #tally = new DriverTally();
   readonly #drops: WireDrops;
   readonly #pauseThrottle = new LogThrottle();
-  /** Inputs that arose while outputs were carried out; they are processed next. */
+  /** Inputs that arrived while the driver was carrying out outputs. They are processed next. */
   readonly #inputs: Input[] = [];
   #engine: DrivenEngine | undefined;
   #isStepping = false;
@@ -174,7 +174,7 @@ export class Driver {
     this.#step({ kind: 'command', id, command });
   }
 
-  /** Passes a delegate's verdict to the engine. */
+  /** Passes the decision of a delegate (a user's callback) to the engine. */
   verdict(call: number, verdict: Verdict): void {
     this.#step({ kind: 'verdict', consult: call, verdict });
   }
@@ -184,12 +184,12 @@ export class Driver {
     return this.#opened().checkpoint();
   }
 
-  /** How many members the engine knows, in any state; 0 if it no longer runs. */
+  /** The number of members that the engine knows, in any state. It is 0 once the engine has stopped. */
   get memberCount(): number {
     return this.#engine?.members.size ?? 0;
   }
 
-  /** The engine's catalogue; `undefined` if it has none, or no longer runs. */
+  /** The engine's catalogue of services. `undefined` if the engine has no catalogue or has stopped. */
   get catalogue(): CatalogueView | undefined {
     return this.#engine?.catalogue;
   }
@@ -199,7 +199,7 @@ export class Driver {
     return this.#clocks;
   }
 
-  /** A copy of the coordinates of some members, or of all known ones, to be sent to the main thread. */
+  /** Copies the network coordinates of the named members (default: all), to be sent to the main thread. */
   coordinates(names: readonly string[] | undefined): CoordinateView {
     return coordinatesOf(this.#opened().coordinates, names);
   }
@@ -226,7 +226,7 @@ export class Driver {
     };
   }
 
-  /** Tells tethered peers that this thread ends but the process lives on, so that they do not declare the node dead. */
+  /** Tells the peers on idle connections (tethers) that only this thread ends, so they do not declare the node dead. */
   farewell(): void {
     this.#tethers.farewell();
   }
@@ -278,8 +278,8 @@ export class Driver {
   }
 
   /**
-   * Wraps a listener so that an error in it, which is a bug in Folkmoot, is reported as a crash of the engine and not
-   * as an uncaught exception.
+   * Wraps a listener so that its errors are reported as an engine crash instead of an uncaught exception. Any such
+   * error is a bug in Folkmoot.
    */
   #guarded(listener: ConnectionListener): ConnectionListener {
     const guard = (call: () => void): void => {
@@ -434,7 +434,7 @@ export class Driver {
   }
 }
 
-/** Copies the coordinates of the named members, or of all. */
+/** Copies the coordinates of the named members, or of all members if `names` is undefined. */
 export function coordinatesOf(
   known: CoordinateView,
   names: readonly string[] | undefined,

@@ -1,6 +1,4 @@
-/**
- * The state that the engine's thread keeps for one main thread: an outbox, a registrar, and the answers to requests.
- */
+/** The engine thread's state for serving one main thread: an outbox, a registrar, and the handling of requests. */
 
 import type { Command } from '../core/input.ts';
 import type { CommandResult, Note } from '../core/output.ts';
@@ -14,7 +12,7 @@ import type { Receipts } from './receipts.ts';
 import { RegistrarHost } from './registrar-host.ts';
 import type { CreateRegistrar } from './registrar-host.ts';
 
-/** The messages of a main thread that do not concern the start or end of the engine. */
+/** All messages from a main thread, except those that start or stop the engine. */
 export type ClientRequest = Exclude<ToEngine, { readonly kind: 'port-free' | 'close' }>;
 
 /**
@@ -24,7 +22,7 @@ export type ClientRequest = Exclude<ToEngine, { readonly kind: 'port-free' | 'cl
 export interface EngineAudience extends Omit<DriverListener, 'crashed'> {
   /** The outbox for the main thread of this process. */
   readonly outbox: Outbox;
-  /** Called when the engine runs. Rejects with a `FolkmootError`. */
+  /** Called once the engine has started. If it fails, it rejects with a `FolkmootError`. */
   started(message: Extract<ToHost, { readonly kind: 'started' }>): Promise<void>;
   keysChanged(keys: readonly Uint8Array[]): void;
   /** Handles a request from the main thread of this process. */

@@ -1,6 +1,6 @@
 /**
- * One engine instance as the main thread sees it, in a worker thread or inline. The supervisor starts a new
- * one when it is lost.
+ * The main thread's handle to one engine, which runs in a worker thread or on the main thread itself. If the engine is
+ * lost (ends unexpectedly), the supervisor starts a new instance.
  */
 
 import { errorMessage } from '../model/error-message.ts';
@@ -11,7 +11,7 @@ import type { RuntimeOptions } from './runtime.ts';
 /** Why an engine instance ended unexpectedly. */
 export interface Loss {
   readonly reason: string;
-  /** The error to report to the caller, if the caller can act on it. */
+  /** The error to report to the caller. It is set only if the caller can do something about it. */
   readonly error: FolkmootError | undefined;
 }
 
@@ -19,20 +19,20 @@ export interface Loss {
 export interface InstanceListener {
   message(message: ToHost): void;
   /**
-   * If present, it is called instead of `message` for messages from a thread. The listener calls `decode` when it has
-   * time.
+   * If defined, this method receives a thread's messages instead of `message`, still encoded. The listener calls
+   * `decode` when it has time.
    */
   encodedMessage?(decode: () => ToHost): void;
   /**
-   * The engine has ended and its sockets are closed. Called at most once, as the last event, and not after
-   * {@link EngineInstance.close}.
+   * Reports that the engine has ended and its sockets are closed. Called at most once, as the last event. Never called
+   * after {@link EngineInstance.close}.
    */
   lost(loss: Loss): void;
 }
 
 export interface EngineInstance {
   post(message: ToEngine): void;
-  /** Acknowledges the batch with this number and all before it. */
+  /** Acknowledges the batch with this number, and all earlier batches. */
   taken(batch: number): void;
   /** Closes the sockets and ends the engine. Idempotent; never rejects. */
   close(): Promise<void>;
@@ -43,7 +43,6 @@ export interface EngineInstance {
 /** Starts an engine instance. The listener receives `started` or `lost`. */
 export type Launch = (options: RuntimeOptions, listener: InstanceListener) => EngineInstance;
 
-/** Converts a thrown value to a loss. */
 export function lossOf(cause: unknown): Loss {
   return {
     reason: errorMessage(cause),

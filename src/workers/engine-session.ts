@@ -43,7 +43,7 @@ export interface SessionDependencies {
   readonly createRegistrar?: CreateRegistrar;
   /** Creates the driver; the simulator passes its own. */
   readonly createDriver?: (options: DriverOptions) => SessionDriver;
-  /** Creates the engine's clients if it serves other processes besides this one. */
+  /** Creates the receiver of the engine's outputs. Set only if several processes share the node. */
   readonly createAudience?:
     ((own: EngineClientOptions, keyring: KeyringAccess | undefined) => EngineAudience) | undefined;
 }
@@ -117,8 +117,8 @@ export class EngineSession {
   }
 
   /**
-   * Opens the sockets, starts the engine, and posts a first batch and then `started`. Rejects with
-   * `ERR_BIND`, or with `ERR_OPTION` for a snapshot file that cannot be opened.
+   * Opens the sockets and starts the engine. Then posts a first batch, followed by the message `started`. Rejects with
+   * `ERR_BIND`, or with `ERR_OPTION` if the snapshot file cannot be opened.
    */
   async open(): Promise<void> {
     const { outbox } = this.#audience;
@@ -131,8 +131,8 @@ export class EngineSession {
     // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
-      // The members restored at the start are not reported as facts, so the checkpoint has to follow the
-      // start.
+      // Send the checkpoint after the start, because the start restores members without reporting them as facts
+      // (changes).
       this.#driver.start();
       outbox.sendCheckpoint();
     } else {
@@ -201,7 +201,7 @@ export class EngineSession {
     });
   }
 
-  /** Asks the main thread to release the port, which it has kept open since the last engine was lost. */
+  /** Asks the main thread to release the port. The main thread has held it since the previous engine ended. */
   #portFree(): Promise<void> {
     return new Promise((resolve) => {
       this.#goOn = resolve;
@@ -239,13 +239,13 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** The keyring as used by key queries. The main thread receives each change before the query is answered. */
+/** Gives key queries access to the keyring. The main thread receives each change before the query is answered. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,
   changed: (keys: readonly Uint8Array[]) => void,
 ): KeyringAccess | undefined {
-  // No key queries while unencrypted messages are accepted, because anybody could then list or replace the keys.
+  // Refuse key queries while unencrypted messages are accepted, or anybody could list or replace the keys.
   if (keyring === undefined || keyStage !== undefined) return undefined;
   return announcedKeyring(keyringAccess(keyring, file), () => changed(keyring.all));
 }
@@ -263,8 +263,8 @@ function engineOptions(
 }
 
 /**
- * Creates real engines, with a flight recorder if `bounds` are given. Their random numbers have a seed, so
- * that a replay can reproduce them.
+ * Returns the default engine factory. If `bounds` is given, each engine gets a flight recorder. The engine's random
+ * numbers are seeded, so that a replay can reproduce them.
  */
 function engineMaker(
   bounds: RecorderBounds | undefined,

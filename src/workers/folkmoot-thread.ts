@@ -1,7 +1,7 @@
 /**
  * The entry point of the worker thread. Piscina calls the default export once to start a session, which then
- * communicates over its message port. Nothing here writes to the console: the output of a worker passes
- * through the main thread, which may be blocked.
+ * communicates over its message port. This thread never writes to the console, because a worker's output passes through
+ * the main thread, which may be blocked.
  */
 
 import type { MessagePort } from 'node:worker_threads';
@@ -20,7 +20,7 @@ import { UdpTcpTransport } from './udp-tcp-transport.ts';
 /** The arguments of {@link start}. */
 export interface StartTask {
   readonly options: RuntimeOptions;
-  /** The message port to the main thread; transferred. */
+  /** The message port to the main thread. It is transferred to the worker, not copied. */
   readonly port: MessagePort;
   /** The shared memory of the session's {@link Receipts}. */
   readonly receipts: SharedArrayBuffer;
@@ -34,7 +34,7 @@ export default function start(task: StartTask): Promise<StartResult> {
   return startSession(task, {});
 }
 
-/** As {@link start}, with replaceable parts for tests. */
+/** Like {@link start}, but lets tests replace the engine. */
 export async function startSession(
   { options, port, receipts }: StartTask,
   parts: Pick<SessionDependencies, 'createEngine'>,
@@ -53,7 +53,7 @@ export async function startSession(
       },
       receipts: new Receipts(receipts),
       crashed: (error) => {
-        // An error thrown from a socket or timer callback ends the thread, and the main thread notices that.
+        // Rethrow, because an uncaught error ends the thread, and the main thread then notices the crash.
         throw error;
       },
       closed: () => port.close(),

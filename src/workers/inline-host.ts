@@ -1,7 +1,7 @@
 /**
- * Runs an engine in the caller's thread, with the same batches, replies and supervision as in a worker
- * thread: for tests, for many nodes in one process, and for runtimes without worker threads. A caller that
- * blocks its thread blocks the node.
+ * Runs an engine in the caller's thread, so blocking that thread also blocks the node. Batches, replies and supervision
+ * work as with a worker thread. This is meant for tests, for many nodes in one process, and for runtimes without worker
+ * threads.
  */
 
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
@@ -28,8 +28,8 @@ export interface InlineOptions extends Pick<
 }
 
 /**
- * Starts an engine in this thread. Resolves once the engine listens. By then the listener has received the first
- * checkpoint and the facts of the start.
+ * Starts an engine in this thread, and resolves once the engine listens. By then, `listener` has received the initial
+ * state (a checkpoint) and the changes made at startup.
  *
  * @throws FolkmootError `ERR_BIND`, `ERR_OPTION`, or `ERR_WORKER` if the engine does not start.
  */
@@ -125,7 +125,7 @@ class InlineInstance implements EngineInstance {
   #lose(error: unknown): void {
     if (this.#isOver || this.#isLost) return;
     this.#isLost = true;
-    // Wait until the messages sent so far have arrived, as in a thread.
+    // Report the crash only after the messages sent so far have arrived, as happens with a worker thread.
     setImmediate(() => {
       if (!this.#isOver) void this.#end(error); // Closing does not fail; an error of the listener may surface as an unhandled rejection.
     });

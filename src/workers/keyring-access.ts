@@ -1,4 +1,4 @@
-/** Lets key queries change a node's keyring in memory and, if there is one, in its file. */
+/** Lets Serf's key queries change a node's keyring. Changes are also saved to the keyring file, if there is one. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 import { errorMessage } from '../model/error-message.ts';
@@ -13,8 +13,8 @@ const reasons = {
 } as const;
 
 /**
- * Changes the keyring, then writes the file if a path is given. If writing fails, the failure is reported,
- * but the change stays in effect, as in Serf: other members may already use the key.
+ * Each change updates the keyring, and then writes the file if a path is given. A failed write is reported. As in Serf,
+ * the change stays in effect anyway, because other members may already use the key.
  */
 export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {

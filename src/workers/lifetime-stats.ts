@@ -1,6 +1,6 @@
 /**
- * Statistics over all engines of a runtime. Each engine counts from zero, so the totals of the earlier ones are
- * added: a counter never decreases.
+ * Keeps statistics across engine restarts. Each engine counts from zero, so the totals of earlier engines are added. A
+ * counter therefore never decreases.
  */
 
 import type { CatalogueStats } from '../catalogue/view.ts';
@@ -41,7 +41,7 @@ export class LifetimeStats {
   /** The engine instance that `#latest` came from. */
   #instance: object | undefined;
   #latest: DriverStats | undefined;
-  /** The totals of earlier engines, as last read. Anything that they counted later is lost. */
+  /** The totals of earlier engines when they were last read. Anything they counted after that is lost. */
   #earlier: DriverStats | undefined;
 
   /** Adds the totals of earlier engines to the statistics of the engine `instance`. */
@@ -81,7 +81,7 @@ function sums<Key extends string>(
 
 type Counts = Readonly<Record<string, number | undefined>>;
 
-/** Adds two sets of counters. Counters that are zero are absent from both sets. */
+/** Adds two sets of counters, name by name. A missing counter counts as zero. */
 function sumsOfAll(earlier: Counts, now: Counts): Record<string, number> {
   const names = new Set([...Object.keys(earlier), ...Object.keys(now)]);
   return Object.fromEntries(

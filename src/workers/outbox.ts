@@ -1,8 +1,8 @@
 /**
  * Collects an engine's outputs into batches for the main thread (see {@link Batch}).
  *
- * A blocked main thread costs a bounded amount of memory. When no more batches may be sent and the next batch is full,
- * facts are dropped. A checkpoint replaces them once the main thread continues.
+ * Memory use is bounded even if the main thread is blocked. If a batch is full and cannot be sent, its facts (recorded
+ * changes) are dropped. When the main thread continues, it gets a checkpoint (the full state) instead.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -26,8 +26,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * Once this many batches are unacknowledged, facts wait until a batch is full, so that the remaining credit
- * lasts longer.
+ * Once this many batches are unacknowledged, only full batches are sent. This way, more facts fit within the limit on
+ * unacknowledged batches.
  */
 const batchesUntakenEager = 2;
 
@@ -35,7 +35,7 @@ export interface OutboxOptions {
   post(batch: Batch): void;
   readonly receipts: Pick<Receipts, 'taken' | 'await'>;
   checkpoint(): Checkpoint;
-  /** How many members a checkpoint would have. */
+  /** The number of members that the engine knows. */
   memberCount(): number;
   clocks(): Clocks;
   catalogue(): Pick<CatalogueView, 'self' | 'since'> | undefined;
@@ -56,7 +56,7 @@ export class Outbox {
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];
-  /** Whether the next batch must start with a checkpoint, because facts were dropped or nothing was sent yet. */
+  /** Whether the next batch must start with the full state, because changes were dropped or nothing was sent yet. */
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;
@@ -70,7 +70,7 @@ export class Outbox {
     });
   }
 
-  /** Whether facts were dropped and the checkpoint that replaces them was not sent yet. */
+  /** Whether changes were dropped, and the full state (a checkpoint) has not yet been sent in their place. */
   get hasGap(): boolean {
     return this.#hasGap;
   }
@@ -97,8 +97,8 @@ export class Outbox {
   }
 
   /**
-   * Queues a message, to be delivered after the facts that precede it. If the main thread is blocked for too
-   * long, the latest messages are dropped.
+   * Queues a message. It is delivered after all facts that were queued earlier. If the main thread is blocked for too
+   * long, new messages are dropped.
    */
   message(message: EngineMessage): void {
     if (this.#messages.length >= messagesPerBatchMax && this.#hasCredit()) this.#post();
@@ -111,8 +111,8 @@ export class Outbox {
   }
 
   /**
-   * Queues the result of a command, to be delivered after all facts that precede it. The number of pending
-   * commands bounds the number of results.
+   * Queues the result of a command. It is delivered after all facts that were queued earlier. This queue needs no limit
+   * of its own, because the number of pending commands is limited.
    */
   answered(id: number, result: CommandResult): void {
     this.#answers.push({ id, result });
@@ -135,7 +135,7 @@ export class Outbox {
     if (this.#isEmpty()) return;
     if (!this.#mayPost()) {
       this.#options.receipts.await();
-      // Check again, because an acknowledgement just before this request causes no notification.
+      // Check again, because an acknowledgement that came just before `await()` causes no notification.
       if (!this.#mayPost()) return;
     }
     this.#post();

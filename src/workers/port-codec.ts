@@ -1,27 +1,26 @@
 /**
- * Encodes the messages from the engine to the main thread as transferable bytes. Uses msgpackr, because
- * decoding with it costs the main thread a fraction of a structured clone
- * (docs/internals/adr/0003-worker-thread-and-port.md).
+ * Encodes the engine's messages to the main thread as transferable bytes. It uses msgpackr, because the main thread
+ * decodes that much faster than a structured clone (docs/internals/adr/0003-worker-thread-and-port.md).
  */
 
-// This entry point of the package loads no native code.
+// This entry point of msgpackr loads no native code.
 import { Packr } from 'msgpackr/pack';
 
 import type { ToHost } from './port-protocol.ts';
 
 /**
- * An encoder or decoder for one end of the port. Messages do not depend on earlier ones, so either end may be
+ * An encoder or decoder for one end of the message port. Each message is encoded independently, so either end may be
  * replaced at any time.
  */
 export class PortCodec<Message = ToHost> {
   readonly #packr = new Packr({
-    // Preserves `Uint8Array`s, and errors in log entries.
+    // Preserves `Uint8Array` values, and the `Error` objects in log entries.
     moreTypes: true,
-    // Without a copy, the few bytes of a member's meta would keep the whole message in memory.
+    // Without a copy, a small field such as a member's metadata would keep the whole message in memory.
     copyBuffers: true,
   });
 
-  /** Returns bytes in a buffer of their own, which can be transferred. */
+  /** Returns the encoded bytes in a new buffer, so that the buffer can be transferred to another thread. */
   encode(message: Message): Uint8Array<ArrayBuffer> {
     return new Uint8Array(this.#packr.pack(message));
   }

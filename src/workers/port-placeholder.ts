@@ -1,6 +1,6 @@
 /**
- * Keeps a node's port open while its engine restarts. Peers take a refused connection as a sign that the process is
- * dead. While this placeholder listens, only SWIM's probes can declare the node dead.
+ * Keeps a node's port open while its engine restarts, because peers take a refused connection as a sign that the
+ * process is dead. While the port is open, only failed SWIM probes can mark the node as dead.
  */
 
 import type { Address } from '../model/address.ts';
@@ -11,7 +11,7 @@ const silence: TransportListener = { packet: () => undefined, accepted: () => un
 
 export class PortPlaceholder {
   readonly #create: () => Promise<Transport>;
-  /** The transport that listens, or is being opened; resolves with `undefined` if the port was not available. */
+  /** The transport that holds the port. The promise resolves with `undefined` if the port was not available. */
   #listening: Promise<Transport | undefined> | undefined;
 
   constructor(create: () => Promise<Transport>) {

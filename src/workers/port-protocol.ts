@@ -1,7 +1,7 @@
 /**
- * The messages between the main thread and an engine's thread, all of them plain data. {@link ./port-codec.ts} encodes
- * the messages from the engine; messages to the engine are cloned. Processes that share a node exchange the same
- * messages, so a change may need a new version in `sharing/protocol.ts`.
+ * The messages between the main thread and an engine's thread. All are plain data. Messages from the engine are encoded
+ * by {@link ./port-codec.ts}, and messages to the engine are cloned. Processes that share a node exchange the same
+ * messages, so a change here may need a new version number in `sharing/protocol.ts`.
  */
 
 import type {
@@ -22,7 +22,7 @@ import type { ErrorRecord } from '../model/error.ts';
 import type { Fact } from '../model/fact.ts';
 import type { DriverStats } from './runtime.ts';
 
-/** Maximum number of facts in one batch. */
+/** Maximum number of facts (recorded changes of members) in one batch. */
 export const factsPerBatchMax = 256;
 
 /** Maximum number of messages in one batch: user events, queries, query responses, delegate calls and pauses. */
@@ -32,15 +32,15 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * In a large cluster, this many facts per member may be unacknowledged. Otherwise a mass event would overrun a main
- * thread that is only a little slower than the engine, and cause expensive checkpoints.
+ * In a large cluster, the limit on unacknowledged facts grows to this many per member. Otherwise, when many members
+ * change at once, even a slightly slow main thread would miss facts and need expensive checkpoints.
  */
 export const factsUntakenPerMember = 4;
 
-/** Maximum number of pending commands and other requests of one runtime; further ones fail with `ERR_OVERLOAD`. */
+/** Maximum number of pending commands and other requests per runtime. Further requests fail with `ERR_OVERLOAD`. */
 export const requestsPendingMax = 1024;
 
-/** Engine outputs for the users of this node, besides facts. */
+/** The engine outputs that are delivered to the node's user, other than facts (recorded changes). */
 export type EngineMessage = Extract<
   Output,
   {
@@ -48,30 +48,28 @@ export type EngineMessage = Extract<
   }
 >;
 
-/** A message, and the number of facts of the same batch that precede it. */
+/** A message and its position in a batch. `facts` is the number of the batch's facts that come before it. */
 export interface PositionedMessage {
   readonly facts: number;
   readonly message: EngineMessage;
 }
 
-/** The result of a command. */
 export interface CommandAnswer {
   readonly id: number;
   readonly result: CommandResult;
 }
 
-/** The registrar's reply to a request. */
 export interface RegistrarAnswer {
   readonly id: number;
   readonly reply: RegistrarReply;
 }
 
-/** Updates about services, in the order of delivery. */
+/** Updates about services. They are delivered in the order of these fields. */
 export interface RegistryUpdates {
-  /** At most one delta per owner. Each continues from the last delta that was sent for that owner. */
+  /** At most one delta per member. Each delta builds on the last delta that was sent for that member. */
   readonly catalogue: readonly OwnerDelta[];
   readonly expiries: readonly Expiry[];
-  /** Function checks that are due. */
+  /** Health checks that are due and must run on the main thread, because they are functions. */
   readonly runs: readonly CheckRun[];
   readonly replies: readonly RegistrarAnswer[];
 }
@@ -97,7 +95,7 @@ export interface Batch {
 /** Messages from the engine. */
 export type ToHost =
   | Batch
-  /** The engine has started. The first batch, with a checkpoint and the outputs of the start, was sent before. */
+  /** The engine has started. The first batch, with the initial state and the startup outputs, was already sent. */
   | {
       readonly kind: 'started';
       readonly bound: Address;
@@ -114,14 +112,14 @@ export type ToHost =
       readonly coordinates: CoordinateView;
     }
   /**
-   * `bytes` is undefined if nothing is recorded. `id` is 0 if the engine sends the recording unasked, after a crash.
+   * A flight recording. `bytes` is undefined if recording is off. `id` is 0 if it is sent unrequested, after a crash.
    */
   | {
       readonly kind: 'recording';
       readonly id: number;
       readonly bytes: Uint8Array | undefined;
     }
-  /** The keyring has changed, and a restarted engine must use these keys. A shared node numbers the changes. */
+  /** The keyring has changed, so a restarted engine must use these keys. On a shared node, `version` counts changes. */
   | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
 /** Messages to the engine. */
@@ -136,20 +134,20 @@ export type ToEngine =
       readonly names: readonly string[] | undefined;
     }
   | { readonly kind: 'recording'; readonly id: number }
-  /** The reply is part of a batch, after the changes that the request caused. */
+  /** A request to the registrar. The reply arrives in a batch, after the changes that the request caused. */
   | { readonly kind: 'registrar'; readonly id: number; readonly request: RegistrarRequest }
   /** The result of a function check. */
   | { readonly kind: 'check-ran'; readonly result: CheckRunResult }
   /** A batch was acknowledged. Sent only if the engine has asked for this notification through {@link Receipts}. */
   | { readonly kind: 'taken' }
-  /** The port is free: the placeholder socket is closed. */
+  /** The main thread has closed the socket that held the port, so the engine can bind it. */
   | { readonly kind: 'port-free' }
   /** Close the sockets, then the message port. */
   | { readonly kind: 'close' };
 
 /**
- * The result of starting an engine in the thread. Errors are records, because an `Error` would lose its class
- * and code on the way.
+ * The result of starting an engine in the thread. An error is sent as a plain record, because an `Error` would lose its
+ * class and code between threads.
  */
 export type StartResult =
   { readonly ok: true } | { readonly ok: false; readonly error: ErrorRecord };

@@ -1,6 +1,6 @@
 /**
- * Acknowledges an engine's batches through a counter in shared memory. A message for each batch would wake
- * the engine's thread as often as a network packet does.
+ * Acknowledges an engine's batches through a counter in shared memory. A message per batch is avoided, because it would
+ * wake the engine's thread as often as network packets do.
  */
 
 const taken = 0;
@@ -22,8 +22,8 @@ export class Receipts {
   }
 
   /**
-   * Acknowledges all batches up to this one; called by the main thread.
-   * @returns whether the engine waits for a notification
+   * Acknowledges all batches up to this one. The main thread calls this.
+   * @returns whether the engine has asked to be notified
    */
   take(batch: number): boolean {
     Atomics.store(this.#cells, taken, BigInt(batch));

@@ -1,7 +1,7 @@
 /**
- * Service updates that wait to be sent to the main thread. For the catalogue, only the names of changed owners are
- * kept; their entries are read when a batch is sent. So a blocked main thread costs no memory, and misses only
- * intermediate states.
+ * Queues service updates for the main thread. For catalogue changes, it stores only the names of the changed members
+ * (owners), and reads their entries when a batch is sent. So the queue does not grow while the main thread is blocked,
+ * and that thread misses only intermediate states.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -10,8 +10,8 @@ import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 import type { RegistrarAnswer, RegistryUpdates } from './port-protocol.ts';
 
 /**
- * Approximate size of the catalogue updates in one batch. An owner's delta is never split, so a single one
- * may exceed it.
+ * Approximate maximum size of the catalogue updates in one batch. One member's changes are never split, so they may
+ * exceed this size.
  */
 export const catalogueBatchBytesMax = 256 * 1024;
 
@@ -31,14 +31,14 @@ type Known = Pick<OwnerHead, 'epoch' | 'version'>;
 
 export class RegistryOutbox {
   readonly #options: RegistryOutboxOptions;
-  /** Owners whose changes were not sent yet: at most one entry per owner. */
+  /** The names of the members whose service changes have not been sent yet. */
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, Known>();
-  /** The latest due run of each check, so at most one entry per check. */
+  /** The checks that are due. Only the latest run of each check is kept. */
   #runs = new Map<string, CheckRun>();
-  /** At most one entry per registration, since each expires only once. */
+  /** Expired registrations. The list is bounded, because each registration expires only once. */
   #expiries: Expiry[] = [];
-  /** At most one entry per pending request. */
+  /** The registrar's replies. The list is bounded, because each pending request gets only one reply. */
   #replies: RegistrarAnswer[] = [];
 
   constructor(options: RegistryOutboxOptions) {
@@ -82,7 +82,7 @@ export class RegistryOutbox {
     this.#options.wake();
   }
 
-  /** Takes the updates for the next batch; those that do not fit stay queued for the one after. */
+  /** Removes and returns the updates for the next batch. Updates that do not fit stay in the queue. */
   take(): RegistryUpdates | undefined {
     if (this.isEmpty) return undefined;
     const updates = {
@@ -101,7 +101,7 @@ export class RegistryOutbox {
     const view = this.#options.catalogue();
     const deltas: OwnerDelta[] = [];
     if (view === undefined) {
-      // The engine no longer runs, and the next one will send its own catalogue.
+      // The engine has stopped. Drop its changes, because the next engine will send its own catalogue.
       this.#changed.clear();
       return deltas;
     }

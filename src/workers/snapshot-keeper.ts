@@ -1,6 +1,6 @@
 /**
- * Manages the snapshot file for one engine instance: opens it before the engine starts, records facts, and
- * closes it in bounded time. The members in the file are used to rejoin the cluster.
+ * Manages the snapshot file for one engine instance. It opens the file before the engine starts, records member
+ * changes, and closes the file with a timeout. The members in the file are used to rejoin the cluster.
  */
 
 import type { Checkpoint, Clocks } from '../core/options.ts';
@@ -17,12 +17,12 @@ import type { SnapshotFile, SnapshotStats } from '../snapshot/snapshot-file.ts';
 import { decodeText, encodeText } from '../wire/text.ts';
 import { within } from '../system/within.ts';
 
-/** Settings of the snapshot file, from which a node restores its clocks and members after a restart. Plain data. */
+/** Settings of the snapshot file, as plain data. After a restart, a node restores clocks and members from the file. */
 export interface SnapshotSettings {
   readonly path: string;
   /** Whether to rejoin even if the file says that this node left gracefully. */
   readonly rejoinAfterLeave: boolean;
-  /** The longest time that a line is buffered before it is written. */
+  /** Maximum time that a line is buffered before it is written. */
   readonly flushIntervalMs: number;
 }
 
@@ -34,7 +34,7 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
   readonly resume: Checkpoint | undefined;
   /** The clock that {@link SnapshotKeeper.expire} is called with. */
   now(): number;
-  /** The engine's clocks. */
+  /** The engine's Lamport clocks. */
   clocks(): Clocks;
   /** The engine's current state; `undefined` before it was created. */
   checkpoint(): Checkpoint | undefined;
@@ -42,7 +42,7 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
   readonly disk?: Disk;
 }
 
-/** How long closing, or the restart of an engine, waits for a disk that does not respond. */
+/** Maximum time to wait for an unresponsive disk, when closing the file or restarting an engine. */
 export const snapshotPatienceMs = 1_500;
 
 export class SnapshotKeeper {
@@ -50,7 +50,7 @@ export class SnapshotKeeper {
   #file: SnapshotFile | undefined;
   #opening: Promise<void> | undefined;
   #openAt = Infinity;
-  /** Attempts to open the file that failed. */
+  /** The number of failed attempts to open the file. */
   #failures = 0;
   #hasLeft = false;
   /** Log entries that are buffered until the engine runs; `undefined` from then on. */
@@ -62,9 +62,9 @@ export class SnapshotKeeper {
   }
 
   /**
-   * Opens the file, and returns the initial values of the clocks. Rejects with `ERR_OPTION` if the file
-   * cannot be opened when the node first starts. A restarted engine runs without the file, and retries
-   * opening it.
+   * Opens the file, and returns the initial Lamport clocks. If the file cannot be opened at the node's first start,
+   * this rejects with `ERR_OPTION`. After an engine restart, the engine instead runs without the file and retries
+   * later.
    */
   async open(): Promise<Clocks | undefined> {
     if (this.#options.resume === undefined) await this.#open();
@@ -79,14 +79,14 @@ export class SnapshotKeeper {
     };
   }
 
-  /** The members through which the node can rejoin its cluster, in the order in which to try them. */
+  /** The members through which the node can rejoin its cluster, in the order they should be tried. */
   remembered(): readonly JoinTarget[] {
     const state = this.#file?.state;
     if (state === undefined) return [];
     return rejoinTargets(state, { self: this.#options.self, random: Math.random });
   }
 
-  /** Called when the engine runs. From then on, log entries are passed to the listener. */
+  /** Called once the engine has started. From then on, log entries are passed to the listener. */
   begin(): void {
     const notes = this.#notes ?? [];
     this.#notes = undefined;
@@ -108,7 +108,7 @@ export class SnapshotKeeper {
     return this.#file?.deadline ?? this.#openAt;
   }
 
-  /** Starts whatever is due, without waiting for it. Never throws. */
+  /** Starts any write or retry that is due, without waiting for it to finish. Never throws. */
   expire(now: number): void {
     this.#file?.expire(now);
     if (now < this.#openAt) return;
@@ -121,7 +121,7 @@ export class SnapshotKeeper {
     return { ...stats, errors: stats.errors + this.#failures };
   }
 
-  /** Writes buffered lines, unless the disk does not respond in time. Never rejects. Idempotent. */
+  /** Writes the buffered lines and closes the file. Gives up if the disk is too slow. Never rejects. Idempotent. */
   close(): Promise<void> {
     this.#closed ??= within(
       snapshotPatienceMs,
@@ -144,7 +144,7 @@ export class SnapshotKeeper {
       clocks: () => lastSeen(this.#options.clocks()),
     });
     if (this.#closed !== undefined) return file.close();
-    // The file has missed the facts reported before it was open.
+    // Bring the file up to date, because it has missed the changes made before it was opened.
     const known = this.#options.checkpoint() ?? this.#options.resume;
     file.resume(known?.members ?? []);
     if (this.#hasLeft) file.leave();
@@ -187,9 +187,7 @@ const noFile: SnapshotStats = {
   compactMs: noSamples,
 };
 
-/**
- * Converts Lamport clocks to the latest times seen, which Serf writes to the file. Each is one lower than its clock.
- */
+/** Serf's file stores the latest Lamport times seen. Each of these times is one lower than the clock's value. */
 function lastSeen({ memberTime, eventTime, queryTime }: Clocks): Clocks {
   return { memberTime: memberTime - 1, eventTime: eventTime - 1, queryTime: queryTime - 1 };
 }

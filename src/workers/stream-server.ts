@@ -1,4 +1,4 @@
-/** Serves the stream exchanges that peers start: reads one request, sends the engine's reply, and closes. */
+/** Serves the TCP exchanges that peers start. For each, it reads one request, sends the engine's reply, and closes. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
@@ -14,7 +14,7 @@ import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionListener } from './transport.ts';
 import { TickBudget } from './tick-budget.ts';
 
-/** Maximum number of accepted streams at once, in any state. */
+/** Maximum number of incoming streams that may be open at the same time, in any state. */
 export const streamsMax = 256;
 
 /** Maximum number of bytes buffered for incomplete requests, over all streams. */
@@ -38,9 +38,9 @@ export interface StreamServerOptions {
 export class StreamServer {
   readonly #options: StreamServerOptions;
   readonly #streams = new Map<number, Stream>();
-  /** A small request can decompress to a large one, so reading is limited per event loop tick. */
+  /** Limits the time spent reading per event loop tick, because a small request can decompress to a large one. */
   readonly #budget: TickBudget;
-  /** Several joins that arrive together get the same reply, which is encoded only once. */
+  /** Caches encoded replies, because joins that arrive together get the same reply. */
   readonly #sealedReplies = new WeakMap<StreamMessage, Uint8Array>();
   #nextStream = 1;
   #requestBytes = 0;
@@ -50,15 +50,12 @@ export class StreamServer {
     this.#budget = new TickBudget(() => options.now());
   }
 
-  /** Streams accepted so far. */
+  /** The number of streams accepted so far. */
   get served(): number {
     return this.#nextStream - 1;
   }
 
-  /**
-   * When to call {@link StreamServer.expire}: all streams have the same timeout, so the oldest one expires
-   * first.
-   */
+  /** When to call {@link StreamServer.expire}. All streams have the same timeout, so the oldest expires first. */
   get deadline(): number {
     for (const { deadline } of this.#streams.values()) return deadline;
     return Infinity;
@@ -81,8 +78,8 @@ export class StreamServer {
   }
 
   /**
-   * Sends the engine's reply (`null`: none), then closes the stream or keeps it as `tether`. If the stream is
-   * already closed, only reports the tether as lost.
+   * Sends the engine's reply, unless `message` is null. Then closes the stream, or keeps it open if a `tether` id is
+   * given (see `TetherKeeper`). If the stream is already closed, it only reports that the tether is lost.
    */
   reply({ stream: id, message, tether }: Omit<ReplyOutput, 'kind'>): void {
     const stream = this.#streams.get(id);
@@ -93,7 +90,7 @@ export class StreamServer {
     if (message !== null) {
       const { compressedBytesMin, tally } = this.#options;
       const security = stream.reader.replySecurity;
-      // While a label is being turned on, each reply carries the same label as its request.
+      // While a label is being turned on, a reply uses its request's label. Such a reply may not be cached.
       const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??
@@ -126,7 +123,7 @@ export class StreamServer {
 
   #data(stream: Stream, chunk: Uint8Array): void {
     if (!stream.isReading) return;
-    // Chunks wait in the budget's queue before the reader checks their size, so check it here, too.
+    // Check the size here too, because chunks may wait in a queue before the reader checks them.
     const isTooLarge = stream.bytes + chunk.length > limits.streamBytesMax;
     if (isTooLarge || this.#requestBytes + chunk.length > requestBytesMax) {
       this.#options.countDrop(isTooLarge ? 'too-large' : 'overload');
@@ -142,7 +139,7 @@ export class StreamServer {
     if (stream.isReading) this.#read(stream, () => stream.reader.end());
   }
 
-  /** Forgets the stream after the data received before has been read. */
+  /** Forgets the stream, but only after its queued data has been read. */
   #closed(stream: Stream): void {
     if (!this.#budget.run(() => this.#forget(stream))) this.#forget(stream);
   }
@@ -212,7 +209,7 @@ class Stream {
   /** Bytes of the request so far. */
   bytes = 0;
   isReading = true;
-  /** Receives the connection's events once it has become a tether. */
+  /** Set once the connection is kept open as a tether (see `TetherKeeper`). It then receives all events. */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

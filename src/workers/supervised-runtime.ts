@@ -1,6 +1,6 @@
 /**
- * A runtime that restarts a lost engine. The supervision machine decides whether and when. The next engine starts on
- * the same port, from the last state that the main thread knew.
+ * A runtime that restarts an engine that was lost (ended unexpectedly). The supervision state machine decides whether
+ * and when to restart. The new engine uses the same port, and resumes from the main thread's copy of the state.
  */
 
 import { createActor, waitFor } from 'xstate';
@@ -45,7 +45,7 @@ export const supervisionDefaults: SupervisionOptions = {
   backoffMsMax: 5_000,
 };
 
-/** An engine that has not started after this long counts as lost. */
+/** An engine that has not started after this time is treated as crashed. */
 export const startTimeoutMs = 30_000;
 
 export interface SupervisedOptions {
@@ -54,7 +54,7 @@ export interface SupervisedOptions {
   readonly launch: Launch;
   /** Keeps the port open between two engine instances. */
   readonly placeholder: Pick<PortPlaceholder, 'keep' | 'release'>;
-  /** Releases the resources shared by all engine instances, including the placeholder of the port. */
+  /** Releases the resources that all engine instances share, including the socket that holds the port. */
   release(): Promise<void>;
   readonly supervision?: Partial<SupervisionOptions>;
 }
@@ -81,10 +81,10 @@ export class SupervisedRuntime implements Runtime {
   readonly #recordings = new PendingRequests<Uint8Array | undefined>();
   readonly #registrar = new PendingRequests<RegistrarReply>();
   readonly #dispatcher: BatchDispatcher;
-  /** All reports of engines pass through this queue, so that none overtakes a batch whose delivery was interrupted. */
+  /** All engine messages pass through this queue, so that no message overtakes a partly delivered batch. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
-  /** The recording of the last engine that was lost. */
+  /** The flight recording of the last engine that crashed. */
   #lastWords: Uint8Array | undefined;
   /** The current keys; `undefined` until the keyring first changes. */
   #keys: readonly Uint8Array[] | undefined;
@@ -94,7 +94,7 @@ export class SupervisedRuntime implements Runtime {
   #loss: Loss | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isReferenced = true;
-  /** What the first engine reported at its start. */
+  /** The `started` message of the first engine. */
   #addresses: Started | undefined;
   #closed: Promise<void> | undefined;
 
@@ -241,7 +241,7 @@ export class SupervisedRuntime implements Runtime {
     this.#startTimer(startTimeoutMs, () => void this.#startTookTooLong(instance)); // Never rejects.
   }
 
-  /** The options of the next engine: it listens on the same port and resumes from the state known here. */
+  /** The options for the next engine. It listens on the same port, and resumes from the main thread's state. */
   #instanceOptions(): RuntimeOptions {
     const { runtime } = this.#options;
     const start = this.#opening.forNextInstance();
@@ -326,7 +326,7 @@ export class SupervisedRuntime implements Runtime {
       // Acknowledge the batch even if a listener throws; otherwise the engine would wait forever.
       instance.taken(batch.number);
     }
-    // Never rejects; callers that wait for the end call `close` as well.
+    // `close` never rejects. It is not awaited, because callers that need to wait call `close` themselves.
     if (batch.nameLost !== undefined) void this.close();
   }
 
@@ -396,7 +396,7 @@ export class SupervisedRuntime implements Runtime {
     return new FolkmootError('ERR_WORKER', text, { restarts });
   }
 
-  /** Starts the timer. One is enough, because each state waits for at most one event. */
+  /** Starts or replaces the timer. A single timer is enough, because each state has at most one timeout. */
   #startTimer(afterMs: number, elapsed: () => void): void {
     this.#stopTimer();
     this.#timer = setTimeout(elapsed, afterMs);

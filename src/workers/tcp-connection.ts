@@ -20,7 +20,7 @@ export function peerOf(socket: Socket): Address {
   return { ip: socketIp(socket.remoteAddress ?? ''), port: socket.remotePort ?? 0 };
 }
 
-/** Converts a socket's address to its canonical form, without a zone or an IPv4-mapped prefix. */
+/** Converts a socket's IP address to its canonical form, without an IPv6 zone or an IPv4-mapped prefix. */
 export function socketIp(text: string): string {
   const zone = text.indexOf('%');
   return unmapIp(zone === -1 ? text : text.slice(0, zone));

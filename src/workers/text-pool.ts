@@ -1,6 +1,4 @@
-/**
- * Runs the worker thread from a string of source code, for bundled programs. Piscina can only run a thread from files.
- */
+/** Runs the worker thread from a source code string, for bundled programs. Piscina cannot, because it needs files. */
 
 import { EventEmitter, once } from 'node:events';
 import { Worker } from 'node:worker_threads';
@@ -14,7 +12,7 @@ export interface TextPoolOptions {
   readonly resourceLimits: ResourceLimits;
 }
 
-/** The part of Piscina's interface that the host uses. Each task gets a new thread. */
+/** Implements the part of Piscina's interface that Folkmoot uses. Each task gets a new thread. */
 export class TextPool extends EventEmitter<{ error: [unknown] }> {
   readonly threads: Worker[] = [];
   readonly #text: string;

@@ -1,6 +1,6 @@
 /**
- * Locates the code of the worker thread: a file of this package or, in a program bundled into one file, a
- * string inside that program.
+ * Locates the code of the worker thread. Normally that is a file of this package. In a program that was bundled into
+ * one file, it is a string inside the bundle.
  */
 
 import { existsSync } from 'node:fs';
@@ -13,8 +13,8 @@ import { loadRe2By } from '../wire/re2.ts';
 export type ThreadCode = URL | string;
 
 /**
- * Finds the code of the thread. In a bundled program RE2 is not installed as a package either, so it is
- * loaded from the bundle, too.
+ * Finds the code of the thread. In a bundled program, this also loads RE2 from the bundle, because the RE2 package is
+ * not installed there.
  */
 export async function threadCode(): Promise<ThreadCode> {
   const file = fileBesideThis();
@@ -28,11 +28,11 @@ function fileBesideThis(): URL | undefined {
   // `import.meta.url` is undefined in programs that were bundled as CommonJS.
   const here = import.meta.url as string | undefined;
   if (!here?.startsWith('file:')) return undefined;
-  // webpack replaces `import.meta.url` by the module's path at build time, which is not where the program
-  // runs.
+  // Detect webpack, which replaces `import.meta.url` with the module's build-time path. The program does not run from
+  // that path.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
-  // The file name is computed, because a bundler that recognised it would copy the file without its imports.
-  // The thread is CommonJS in the package, and has this module's extension in the source tree.
+  // The file name is computed, because a bundler that recognised it would copy the file without its imports. The file
+  // ends in `.cjs` in the published package. In the source tree, it has the same extension as this module.
   const files = ['.cjs', extname(here)].map(
     (end) => new URL(`../workers/folkmoot-thread${end}`, here),
   );

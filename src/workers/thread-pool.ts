@@ -12,14 +12,14 @@ import type { TextPoolOptions } from './text-pool.ts';
 import type { ThreadCode } from './thread-code.ts';
 
 /**
- * Default heap limit of the thread in MiB. 10,000 members take tens of MiB, and reading the largest push/pull takes
- * about 150. Without a limit, a leak could take gigabytes and end the whole process instead of the thread.
+ * Default heap limit of the thread, in MiB. 10,000 members need tens of MiB, and reading the largest push/pull needs
+ * about 150 MiB. With a limit, a leak ends only the thread. Without it, a leak could end the whole process.
  */
 export const workerHeapMbMax = 512;
 
 /**
- * Default limit of the heap's young generation in MiB. V8 would let it grow to 48 MiB and fill it with garbage, which
- * costs about 6 MB at a thousand members.
+ * Default limit of the heap's young generation, in MiB. Without it, V8 lets the young generation grow up to 48 MiB and
+ * fills it with garbage. That costs about 6 MB with a thousand members.
  */
 export const workerYoungMbMax = 3;
 
@@ -38,7 +38,7 @@ export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPoo
 }
 
 function filePool(file: URL, how: TextPoolOptions): ThreadPool {
-  // Not imported, so that bundlers leave Piscina out: it starts its threads from a file in its own folder.
+  // Use `require` so that bundlers leave Piscina out. Piscina needs a file in its own folder to start threads.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof PiscinaPackage;
   return new Piscina<StartTask, StartResult>({
     ...how,
@@ -46,8 +46,8 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
     minThreads: 1,
     maxThreads: 1,
     idleTimeout: Infinity,
-    // By default, the thread would block on `Atomics.wait` once the start task has returned, with its timers
-    // and sockets frozen.
+    // By default, the thread would block on `Atomics.wait` after the start task returns. That would freeze its timers
+    // and sockets.
     atomics: 'disabled',
     recordTiming: false,
   });

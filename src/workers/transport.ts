@@ -1,7 +1,6 @@
 /**
- * The network interface of a driver: packets and streams on one port. A transport moves bytes and reports
- * events; it has no clock and no timeouts. The driver checks deadlines, and only after reading everything
- * that has arrived.
+ * The driver's interface to the network: packets and streams on one port. A transport only moves bytes and reports
+ * events. It has no clock and no timeouts, because the driver checks all deadlines after reading what has arrived.
  */
 
 import type { Address } from '../model/address.ts';
@@ -25,9 +24,9 @@ export interface ConnectionListener {
 /** One stream to or from a peer. */
 export interface Connection {
   readonly peer: Address;
-  /** Sends bytes. Those written before the connection is open are sent once it is. */
+  /** Sends bytes. Bytes written before the connection is open are buffered until it opens. */
   write(bytes: Uint8Array): void;
-  /** Ends this side after the bytes written so far. */
+  /** Ends this side of the connection, once the bytes written so far have been sent. */
   end(): void;
   /** Enables TCP keep-alive, so that a peer that silently disappeared is detected. */
   keepAlive(): void;
@@ -49,16 +48,16 @@ export interface TransportCounters {
   packetsSent: number;
   bytesReceived: number;
   bytesSent: number;
-  /** The part of these bytes that was transferred over streams. */
+  /** The part of `bytesReceived` that came over streams. `streamBytesSent` is the same for `bytesSent`. */
   streamBytesReceived: number;
   streamBytesSent: number;
-  /** Packets that could not be handed to the network. */
+  /** The number of packets that could not be handed to the network. */
   sendErrors: number;
-  /** Connections rejected, and failures to accept one. */
+  /** The number of incoming connections that were rejected or could not be accepted. */
   acceptErrors: number;
   /**
    * Counts every event read from the network: packets, chunks, and connections that were accepted, opened or ended.
-   * While it keeps increasing from tick to tick, more data may be waiting in the kernel.
+   * While this counter grows in each event loop tick, more data may be waiting in the kernel.
    */
   reads: number;
 }
@@ -69,8 +68,8 @@ export interface Transport {
   /** The size of the UDP receive buffer that the kernel granted; 0 if there is no such buffer. */
   readonly receiveBufferBytes: number;
   /**
-   * Listens for packets and streams on `bind`, whose port may be 0, and returns the actual address. Rejects
-   * with `ERR_BIND`.
+   * Listens for packets and streams on the address `bind`, whose port may be 0. Returns the actual address. Rejects
+   * with `ERR_BIND` if that fails.
    */
   open(bind: Address, listener: TransportListener): Promise<Address>;
   /** Sends a packet without any guarantee of delivery; failures are only counted. */
@@ -84,7 +83,6 @@ export interface Transport {
   unref(): void;
 }
 
-/** Fresh counters. */
 export function transportCounters(): TransportCounters {
   return {
     packetsReceived: 0,

@@ -20,10 +20,10 @@ import type {
   TransportListener,
 } from './transport.ts';
 
-/** Maximum number of attempts to find a free port. The port that the kernel chooses for UDP may be in use for TCP. */
+/** Maximum attempts to find a free port. Retries are needed because the port chosen for UDP may be in use for TCP. */
 export const bindAttemptsMax = 10;
 
-/** Maximum number of TCP connections open at once, accepted and dialled; further incoming ones are rejected. */
+/** Maximum number of open TCP connections, incoming and outgoing. Further incoming connections are rejected. */
 export const connectionsMax = 512;
 
 /** The smallest receive buffer to request when the kernel refuses larger ones. */
@@ -113,7 +113,7 @@ export class UdpTcpTransport implements Transport {
     this.#isReferenced = true;
     this.#udp?.ref();
     this.#server?.ref();
-    // A destroyed socket has no handle, and would add a listener at each call.
+    // Skip destroyed sockets. They have no handle, so each `ref` call would add another listener.
     for (const socket of this.#connections) if (!socket.destroyed) socket.ref();
   }
 
@@ -131,7 +131,7 @@ export class UdpTcpTransport implements Transport {
   #createUdp(): UdpSocket {
     const type = this.#isIpv6 ? 'udp6' : 'udp4';
     const family = this.#isIpv6 ? 6 : 4;
-    // Every destination is an IP address. Node's default lookup would delay each packet by a tick.
+    // Skip the name lookup, which would delay each packet by a tick. Every destination is already an IP address.
     const lookup = (
       host: string,
       _options: object,
@@ -150,7 +150,7 @@ export class UdpTcpTransport implements Transport {
       this.#counters.bytesReceived += bytes.length;
       listener.packet(bytes, { ip: socketIp(from.address), port: from.port });
     });
-    // Sending to a closed port may raise an error on the socket, which stays open.
+    // Sending to a closed port may raise an error on this socket. The socket stays usable.
     udp.on('error', () => {
       this.#counters.sendErrors += 1;
     });
@@ -221,7 +221,7 @@ function ignore(): void {
 
 async function bindUdp(udp: UdpSocket, bind: Address): Promise<number> {
   const listening = once(udp, 'listening');
-  // Exclusive: the workers of a `node:cluster` must not share a socket, since each is a node of its own.
+  // `exclusive` keeps the workers of a `node:cluster` from sharing a socket, since each is a separate node.
   udp.bind({ address: bind.ip, port: bind.port, exclusive: true });
   await listening;
   return udp.address().port;
@@ -239,14 +239,14 @@ async function listenTcp(server: Server, at: Address, ipv6Only: boolean): Promis
   await listening;
 }
 
-/** Requests a receive buffer, a smaller one if the kernel refuses, and returns the size granted. */
+/** Requests a receive buffer size, and tries smaller sizes if the kernel refuses. Returns the granted size. */
 function growReceiveBuffer(udp: UdpSocket, wantedBytes: number): number {
   for (let bytes = wantedBytes; bytes >= receiveBufferBytesMin; bytes = Math.floor(bytes / 2)) {
     try {
       udp.setRecvBufferSize(bytes);
       break;
     } catch {
-      // Linux silently reduces a size above its limit; other systems refuse it, so try a smaller one.
+      // Try a smaller size. Linux silently reduces a size above its limit, but other systems refuse it.
     }
   }
   const reported = udp.getRecvBufferSize();

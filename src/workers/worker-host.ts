@@ -24,8 +24,8 @@ import { within } from '../system/within.ts';
 export const closeTimeoutMs = 2_000;
 
 /**
- * Receive buffer of the placeholder socket that keeps the port while there is no thread. Packets sent to it
- * are lost anyway.
+ * Receive buffer size of the socket that holds the port while the thread restarts. It can be small, because its packets
+ * are discarded.
  */
 const placeholderBufferBytes = 64 * 1024;
 
@@ -34,15 +34,15 @@ export interface WorkerOptions {
   /** Heap limits of the thread. A thread that exceeds them ends and is restarted. */
   readonly resourceLimits?: ResourceLimits;
   readonly supervision?: Partial<SupervisionOptions>;
-  /** The module to run in the thread; by default the one of this package. */
+  /** The module to run in the thread. The default is Folkmoot's own `folkmoot-thread`. */
   readonly entry?: URL;
   /** A pool that was started in advance. If it is given, `entry` and `resourceLimits` are ignored. */
   readonly pool?: ThreadPool | undefined;
 }
 
 /**
- * Starts an engine in a worker thread. Resolves once the engine listens. By then the listener has received the first
- * checkpoint and the facts of the start.
+ * Starts an engine in a worker thread, and resolves once the engine listens. By then, `listener` has received the
+ * initial state (a checkpoint) and the changes made at startup.
  *
  * @throws FolkmootError `ERR_BIND`, `ERR_OPTION`, or `ERR_WORKER` if the thread does not start.
  */
@@ -65,13 +65,13 @@ export async function startWorker(
   });
 }
 
-/** Loads the transport only when a thread was lost, because the main thread needs no sockets otherwise. */
+/** Loads the transport lazily, because the main thread needs sockets only after the worker thread has crashed. */
 async function placeholderTransport(): Promise<Transport> {
   const { UdpTcpTransport } = await import('./udp-tcp-transport.ts');
   return new UdpTcpTransport({ receiveBufferBytes: placeholderBufferBytes });
 }
 
-/** A Piscina pool of one thread, which Piscina replaces when it ends. */
+/** A Piscina pool with one thread. If the thread ends, Piscina replaces it. */
 export class Thread {
   readonly #pool: ThreadPool;
   #lastError: unknown;
@@ -88,7 +88,7 @@ export class Thread {
   launch(options: RuntimeOptions, listener: InstanceListener): EngineInstance {
     const { port1, port2 } = new MessageChannel();
     this.#lastError = undefined;
-    // Piscina would wait forever for a thread that exits while starting, so abort the task then.
+    // Abort the task if the thread exits while starting, because Piscina would otherwise wait forever.
     const ended = new AbortController();
     const how = { transferList: [port2], signal: ended.signal };
     const receipts = new Receipts();
@@ -102,10 +102,7 @@ export class Thread {
     return instance;
   }
 
-  /**
-   * Ends the thread. Waits for that only until a timeout, because a thread blocked by a disk cannot be
-   * terminated.
-   */
+  /** Ends the thread. The wait has a timeout, because a thread that is blocked on disk I/O cannot be terminated. */
   end(): Promise<void> {
     this.#ended ??= within(closeTimeoutMs, this.#pool.destroy());
     return this.#ended;
@@ -162,7 +159,7 @@ class ThreadInstance implements EngineInstance {
       const result = await started;
       if (!result.ok) this.#lose(lossOf(FolkmootError.from(result.error)));
     } catch (error) {
-      // The thread ended, or never received the task. In both cases it must not be used any more.
+      // The thread has ended or never received the task. Either way, the thread must not be used again.
       if (!isAbort(error)) this.#startError = error;
       this.#port.close();
       await this.#worker?.terminate();
@@ -188,7 +185,7 @@ class ThreadInstance implements EngineInstance {
 
   ref(): void {
     this.#port.ref();
-    // With only the port referenced, the process could exit between the end of the thread and its restart.
+    // Reference the worker too. Otherwise the process could exit between the thread's end and its restart.
     this.#worker?.ref();
   }
 

@@ -1,6 +1,4 @@
-/**
- * Gives the commands of all processes unique ids for the engine, because each process numbers its own commands from 1.
- */
+/** Renumbers the commands of all processes for the engine, because each process numbers its own commands from 1. */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandResult } from '../../core/output.ts';
@@ -23,7 +21,7 @@ export class CommandRoutes {
     this.#send = send;
   }
 
-  /** Without a route, the result is discarded. */
+  /** Sends a command to the engine. `route` says who gets the result. Without it, the result is discarded. */
   send(command: Command, route?: CommandRoute): void {
     this.#lastId += 1;
     if (route !== undefined) this.#routes.set(this.#lastId, route);

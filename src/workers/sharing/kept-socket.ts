@@ -1,7 +1,4 @@
-/**
- * Listens on a Unix socket, and recreates the socket if its file is removed, for example by a cleaner of temporary
- * files.
- */
+/** Listens on a Unix socket. Recreates the socket if its file is removed, for example by a temp-file cleaner. */
 
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync } from 'node:fs';
@@ -34,7 +31,7 @@ export class KeptSocket {
     this.#restore().catch(() => undefined);
   }
 
-  /** Removes the file. Connections that were accepted stay. */
+  /** Stops listening, and removes the socket file. Accepted connections stay open. */
   close(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
@@ -50,7 +47,7 @@ export class KeptSocket {
   async #listen(): Promise<void> {
     const server = createServer(this.#serve).unref();
     this.#server = server;
-    // If a connection cannot be accepted, the other process connects again.
+    // Ignore a failure to accept a connection, because the other process will connect again.
     server.on('error', () => undefined);
     await once(server.listen({ path: this.#path, exclusive: true }), 'listening');
     chmodSync(this.#path, 0o600);
@@ -62,6 +59,6 @@ export function restoreFolderOf(path: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   } catch {
-    // The following `listen` fails too, and reports the cause.
+    // Ignore the error, because the following `listen` also fails and reports the cause.
   }
 }

@@ -1,4 +1,4 @@
-/** Messages on a Unix socket, each behind its length. */
+/** Sends and receives length-prefixed messages on a Unix socket. */
 
 import { once } from 'node:events';
 import { lstatSync } from 'node:fs';
@@ -10,20 +10,20 @@ import { PortCodec } from '../port-codec.ts';
 
 const lengthBytes = 4;
 
-/** Bytes of one message; the largest hold all members or all services. */
+/** Maximum size of one message. The largest messages hold all members or all services. */
 const messageBytesMax = 256 * 1024 * 1024;
 
 export class MessageSocket<In, Out> {
   readonly #socket: Socket;
   readonly #reader = new PortCodec<In>();
   readonly #writer = new PortCodec<Out>();
-  /** The length of the next message, once it has been read. */
+  /** The length of the next message. It is set once the length prefix has been read. */
   #length: number | undefined;
 
-  /** Closes the socket when it receives an invalid message. */
+  /** Passes each message to `receive`. If an invalid message arrives, the socket is closed. */
   constructor(socket: Socket, receive: (message: In) => void) {
     this.#socket = socket;
-    // The event `close` follows.
+    // Ignore errors, because a `close` event always follows.
     socket.on('error', () => undefined);
     socket.on('readable', () => this.#drain(receive));
   }
@@ -40,7 +40,7 @@ export class MessageSocket<In, Out> {
     try {
       for (let next = this.#read(); next !== undefined; next = this.#read()) receive(next);
     } catch (error) {
-      // A program may survive the error, and `readable` is not emitted again for what has arrived.
+      // Continue later, in case the program survives the error. `readable` does not fire again for buffered data.
       setImmediate(() => this.#drain(receive));
       throw error;
     }
@@ -59,7 +59,7 @@ export class MessageSocket<In, Out> {
       const message = this.#reader.decode(bytes);
       if (typeof message === 'object' && message !== null) return message;
     } catch {
-      // The other process died within a message, or is none of ours.
+      // The other process died in the middle of a message, or is not a Folkmoot process.
     }
     socket.destroy();
     return undefined;
@@ -67,14 +67,14 @@ export class MessageSocket<In, Out> {
 }
 
 /**
- * Connects to the primary; `undefined` if there is none.
+ * Connects to the primary (the process that runs the engine). Returns `undefined` if there is no primary.
  *
- * @throws FolkmootError `ERR_OPTION` if something else is at the path.
+ * @throws FolkmootError `ERR_OPTION` if the file at `path` is not a socket that belongs to this user.
  */
 export async function connectToPrimary(path: string): Promise<Socket | undefined> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return undefined;
-  // The primary supplies the keys and the addresses of services, so another user must not pose as one.
+  // Check the owner. The primary supplies keys and service addresses, so another user must not impersonate it.
   if (!found.isSocket() || found.uid !== process.geteuid?.()) {
     throw optionError(
       'sharedSocket',

@@ -1,9 +1,9 @@
 /**
- * Shows that a process has the state of a shared node. The process listens on a socket of its own, beside the shared
- * socket. The kernel accepts connections there while the process is blocked, and refuses them once it has died.
+ * Lets other processes see that this process holds the state of a shared node. The process listens on its own socket,
+ * next to the shared socket. The kernel accepts connections there even while the process is blocked, and refuses them
+ * once it has died.
  *
- * A new process has neither the members nor the current keys, so it lets one of the present processes take over the
- * node.
+ * A new process knows neither the members nor the current keys. So it lets an existing process take over the node.
  */
 
 import { once } from 'node:events';
@@ -18,12 +18,12 @@ import { KeptSocket } from './kept-socket.ts';
 /** The maximum length in bytes of a Unix socket's path, on Linux and on other systems. */
 const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
-/** The process's id, which is appended to the path of the shared socket. */
+/** Matches the process id that is appended to the path of the shared socket. */
 const suffix = /^\.[\da-f]{8}$/;
 
 /**
- * Returns the socket; the process counts as present until it is closed. Never rejects, because a node also works
- * without this socket.
+ * Opens this process's own socket. The process counts as present until that socket is closed. Never rejects, because a
+ * node also works without the socket.
  */
 export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;
@@ -35,7 +35,7 @@ export async function showPresence(sharing: Sharing): Promise<KeptSocket | undef
   return socket;
 }
 
-/** Returns the sockets of the processes that are present, and removes the sockets of dead processes. Never rejects. */
+/** Returns the socket paths of live processes, and removes the sockets of dead processes. Never rejects. */
 export async function presentProcesses(sharedPath: string): Promise<readonly string[]> {
   const shared = basename(sharedPath);
   const names = await readdir(dirname(sharedPath)).catch(() => []);
@@ -55,7 +55,7 @@ async function isPresent(path: string): Promise<boolean> {
     return true;
   } catch (error) {
     if (systemCode(error) === 'ECONNREFUSED') await rm(path);
-    // The backlog of a blocked process is full.
+    // `EAGAIN` means that the backlog is full, so the process is blocked but alive.
     return systemCode(error) === 'EAGAIN';
   } finally {
     socket.destroy();

@@ -1,4 +1,4 @@
-/** The primary's socket: admits secondaries, and passes on their requests. */
+/** The socket of the primary (the process with the engine). It admits other processes and forwards their requests. */
 
 import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -14,10 +14,10 @@ import { KeptSocket } from './kept-socket.ts';
 import { connectToPrimary, MessageSocket } from './message-socket.ts';
 import type { Hello, NodeIdentity, ToPrimary, ToSecondary } from './protocol.ts';
 
-/** Processes that share a node, besides the primary. */
+/** Maximum number of processes that may share a node, not counting the primary. */
 export const secondariesMax = 256;
 
-/** How long a new connection may be silent before its hello. Silent connections count towards `secondariesMax`. */
+/** Maximum time that a new connection may take to send `hello`. Until then, it counts towards `secondariesMax`. */
 const helloMsMax = 10_000;
 
 export interface SecondaryLink {
@@ -25,7 +25,7 @@ export interface SecondaryLink {
   readonly receipts: Receipts;
 }
 
-/** What serves a secondary that was admitted. */
+/** Handles the requests of one secondary process after it was admitted. */
 export interface Attachment {
   receive(request: ClientRequest): void;
   detach(): void;
@@ -34,7 +34,7 @@ export interface Attachment {
 export interface SecondaryServerOptions {
   readonly path: string;
   readonly identity: NodeIdentity;
-  /** `undefined`: this primary is ending, and the secondary has to wait for the next. */
+  /** Returns `undefined` if this primary is ending. The secondary must then wait for the next primary. */
   attach(hello: Hello, link: SecondaryLink): Attachment | undefined;
 }
 
@@ -49,9 +49,9 @@ export class SecondaryServer {
   }
 
   /**
-   * Listens, in place of the socket that a dead primary left. The caller has to hold the gossip port.
+   * Starts to listen, replacing any socket file that a dead primary left. The caller must hold the gossip port.
    *
-   * @throws FolkmootError `ERR_BIND` if another node listens there; `ERR_OPTION` if nobody can.
+   * @throws FolkmootError `ERR_BIND` if another node listens on the path, or `ERR_OPTION` if the path is unusable.
    */
   async open(): Promise<void> {
     const { path } = this.#options;
@@ -121,7 +121,7 @@ export class SecondaryServer {
   }
 }
 
-/** Shared memory cannot cross a socket, so the registrar gets a local buffer that holds the secondary's beats. */
+/** Gives the registrar a local buffer with the secondary's heartbeats, because shared memory cannot cross a socket. */
 function withBeat(message: ClientRequest, beat: BeatWriter | undefined): ClientRequest {
   if (message.kind !== 'registrar' || message.request.kind !== 'watch-main') return message;
   return beat === undefined
