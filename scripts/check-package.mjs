@@ -138,8 +138,8 @@ async function weighPage() {
 function deadLinks(paths) {
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
   return [...readme.matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
-    .map(([, link]) => posix.join(link, '.'))
-    .filter((link) => !paths.some((path) => path === link || path.startsWith(`${link}/`)));
+    .map(([, target]) => posix.join(target, '.'))
+    .filter((target) => !paths.some((path) => path === target || path.startsWith(`${target}/`)));
 }
 
 /** Each package whose code is copied into this one must be in the SBOM, and the library must copy none. */

@@ -68,9 +68,13 @@ async function start(
   { entry, script }: Build,
 ): Promise<Record<string, number>> {
   const program = launchEmbedded({ name: 'embedded', profile, entry });
-  const programMs = await embeddedRuns(program)
-    .then(() => performance.now() - program.startedAtMs)
-    .finally(() => program.kill());
+  let programMs: number;
+  try {
+    await embeddedRuns(program);
+    programMs = performance.now() - program.startedAtMs;
+  } finally {
+    await program.kill();
+  }
   const agent = await launch({ kind: 'ours', peer, name: 'started', profile, script });
   try {
     const client = await whenReady(agent);
@@ -79,14 +83,14 @@ async function start(
     return {
       'start of a program that embeds a node': programMs,
       'start of an agent': agentMs,
-      '`folkmoot members`': await members(script, agent.rpcAddress),
+      '`folkmoot members`': await membersMs(script, agent.rpcAddress),
     };
   } finally {
     await agent[Symbol.asyncDispose]();
   }
 }
 
-function members(script: string, rpcAddress: string): Promise<number> {
+function membersMs(script: string, rpcAddress: string): Promise<number> {
   return runMs([process.execPath, script, 'members', `-rpc-addr=${rpcAddress}`]);
 }
 
@@ -99,7 +103,7 @@ function onceRunning(context: RunContext, { script }: Build): Promise<Samples> {
   } = context;
   const options = { kind: 'ours', peer, profile, members: nodes, script } as const;
   return withCrowdedAgent(options, async ({ agent, client }) => {
-    await members(script, agent.rpcAddress);
+    await membersMs(script, agent.rpcAddress);
     if (!isQuick) await pause(cacheSavedMs);
     const times = isQuick
       ? { warmUpMs: 100, durationMs: 200 }

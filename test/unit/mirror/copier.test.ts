@@ -17,7 +17,7 @@ afterEach(() => void vi.useRealTimers());
 function mirror() {
   const services = new Map<string, Record<string, unknown>>();
   const link: { loses?: 'request' | 'response' | undefined } = {};
-  const refusal = () => new FolkmootError('ERR_RPC', 'refused', {} as never);
+  const refusal = () => new FolkmootError('ERR_RPC', 'refused', {});
   const ask = async (command: string, body: { id: string }): Promise<void> => {
     const { id } = body;
     if (link.loses === 'request') throw new Error('no connection');

@@ -52,7 +52,7 @@ describe('register', () => {
     ]);
     expect(first.status).toBe('fulfilled');
     expect(second).toMatchObject({
-      reason: { code: 'ERR_STATE', message: expect.stringMatching(/id 'log' already/) },
+      reason: { code: 'ERR_STATE', message: expect.stringMatching(/already has .* the id 'log'/) },
     });
     await registry.register({ service: 'log', id: 'log-2', port: 2 });
     expect(registry.resolve('log')).toHaveLength(2);

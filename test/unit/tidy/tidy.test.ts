@@ -9,7 +9,7 @@ const sources = typeScriptFiles('src');
 const tracked = trackedFiles();
 
 /** Folders that group others. Each folder in a group is a layer of its own. */
-const groups = new Set(['clients', 'backends', 'ports', 'diagnostics']);
+const groupFolders = new Set(['clients', 'backends', 'ports', 'diagnostics']);
 
 const protocol = ['model', 'coordinates', 'machines', 'catalogue', 'wire', 'core'];
 const onTop = [
@@ -251,7 +251,7 @@ function circlesIn(files: readonly SourceFile[]): readonly string[] {
 
 function folderOf({ path }: SourceFile): string {
   const [, first = '', second = '', third] = path.split('/');
-  return groups.has(first) && third !== undefined ? second : first.replace(/\.ts$/, '');
+  return groupFolders.has(first) && third !== undefined ? second : first.replace(/\.ts$/, '');
 }
 
 function mayImport(file: SourceFile, from: string, isType: boolean): boolean {
