@@ -1,4 +1,4 @@
-/** Checks that the address which this node advertises leads to it. */
+/** Checks that this node can be reached at its advertised address. */
 
 import type { PingFault } from '../../index.ts';
 import { isLoopback } from '../../model/address.ts';
@@ -15,7 +15,7 @@ export interface AdvertisedAddress {
   readonly ip: string;
   /** The addresses of this machine. */
   readonly ownIps: ReadonlySet<string>;
-  /** The result of pinging the advertised address from here; `undefined`: this node itself answered. */
+  /** Why a ping from this node to its advertised address failed; `undefined` if this node itself answered. */
   readonly self: PingFault | undefined;
 }
 

@@ -1,15 +1,15 @@
-/** Records name conflicts from the start of the agent, so that the doctor can report them. */
+/** Records every name conflict since the agent started, so that the doctor can report them. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { FolkmootNode, NameConflict } from '../../index.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 
-/** A conflict that has not recurred for this long is probably resolved, because each push/pull would repeat it. */
+/** A conflict counts as resolved after this long, because each push/pull would repeat an unresolved one. */
 const freshMs = 5 * 60_000;
 
 export class Disputes {
-  /** The latest conflict for each name, ordered by time. */
+  /** The latest conflict for each name, oldest first. */
   readonly #byName = new Map<string, NameConflict>();
 
   /** Records conflicts until the node ends. */

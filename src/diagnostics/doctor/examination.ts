@@ -15,7 +15,7 @@ export interface Finding {
 export interface Examination {
   readonly node: string;
   readonly address: string;
-  /** The members that were asked to dial back, by name. */
+  /** The names of the members that were asked to connect back to this node. */
   readonly peers: readonly string[];
   /** The worst verdict among the findings. */
   readonly verdict: FindingVerdict;

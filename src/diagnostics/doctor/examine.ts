@@ -40,7 +40,7 @@ export interface Subject {
   readonly disputes: Disputes;
   /** How many members to test. */
   readonly count: number;
-  /** Whether the process runs nothing but the node. */
+  /** Whether the process is a standalone agent, which runs nothing but the node. */
   readonly isAgent: boolean;
 }
 
@@ -53,7 +53,7 @@ export async function examine(subject: Subject): Promise<Examination> {
     Promise.all(gone(node).map((member) => lookFor(node, member))),
     callByTcp(node, node.name),
   ]);
-  // A node with a wrong key or label sends a probe about once a second. Waiting shows whether that is still happening.
+  // A node with a wrong key or label probes about once a second, so a short wait shows whether it continues.
   if (hasStrangers(before)) await delay(watchMs);
   const after = await node.stats();
   const address = formatAddress(node.address);

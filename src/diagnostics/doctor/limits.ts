@@ -1,30 +1,27 @@
-/** The limits of an examination. */
+/** The limits of one run of `folkmoot doctor` (an examination). */
 
-/** Maximum number of members that one examination asks to dial back. */
+/** Maximum number of members that one examination asks to connect back to this node. */
 export const peersMax = 64;
 export const peersDefault = 8;
 /** Maximum number of failed members that one examination tries to reach. */
 export const missingMax = 8;
-/**
- * Maximum number of other members' examinations that this node helps with at once. It answers further requests with
- * `busy`.
- */
+/** Maximum number of concurrent connection tests for other members. Further requests get the answer `busy`. */
 export const visitsMax = 4;
 /** Maximum number of name conflicts that are remembered. The oldest are forgotten first. */
 export const conflictsMax = 64;
-/** Total size of the largest gossip packets that memberlist sends. */
+/** Size of the largest gossip packet that memberlist sends, including all overhead. */
 export const fullBytes = 1_400;
-/** Size of a test message over TCP. Like a push/pull, it needs many packets. */
+/** Size of a test message over TCP. It is large enough to need many packets, as a push/pull does. */
 export const streamBytes = 20_000;
-/** Time limit for a TCP connection, and for an answer over it. */
+/** Maximum time to wait for a TCP connection, or for an answer on that connection. */
 export const dialMsMax = 3_000;
-/** How long to check whether packets with a wrong key or label are still arriving. */
+/** How long the doctor watches for more packets with a wrong key or label. */
 export const watchMs = 2_500;
-/** Timeout for an ack by UDP. After it, the ping counts as lost. */
+/** Maximum time to wait for an ack by UDP. After this time, the ping counts as lost. */
 export const pingMsMax = 1_000;
-/** Number of pings of each size. Some loss is normal, so the check fails only if all of them are lost. */
+/** Maximum number of pings of each size. Some loss is normal, so the check fails only if all are lost. */
 export const pingTriesMax = 3;
-/** Time limit for the answer to an echo query. Most answers take one or two gossip rounds. */
+/** Maximum time to wait for the answer to an echo query. Most answers take one or two gossip rounds. */
 export const echoMsMax = 2_500;
-/** Time limit for the answer to a visit query, which has to wait for the other member's own tests. */
+/** Maximum time to wait for another member's report. That member has to run its own tests first. */
 export const visitMsMax = 12_000;

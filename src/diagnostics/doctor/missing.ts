@@ -10,7 +10,7 @@ import { listed } from './words.ts';
 export interface Missing {
   readonly name: string;
   readonly address: string;
-  /** `undefined`: the member answers. */
+  /** Why the ping failed; `undefined` if the member answered. */
   readonly fault: PingFault | undefined;
 }
 
@@ -19,7 +19,7 @@ export async function lookFor(node: Pick<FolkmootNode, 'ping'>, member: Member):
   return { name: member.name, address: formatAddress(member), fault };
 }
 
-/** A failed member that does not answer is as expected, so it causes no finding. */
+/** Reports failed members whose address still answers. Silence is expected, so it is not reported. */
 export function missingFindings(all: readonly Missing[]): readonly Finding[] {
   const show = ({ name, address }: Missing): string => `${name} at ${address}`;
   const present = all.filter(({ fault }) => fault === undefined);

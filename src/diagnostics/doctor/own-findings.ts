@@ -1,4 +1,4 @@
-/** Findings from the node's own statistics: about its network, its machine and its neighbours. */
+/** Derives findings about the network, the machine and other nodes from this node's own statistics. */
 
 import type { NodeStats } from '../../index.ts';
 import type { Freeze } from '../../registry/api.ts';
@@ -13,14 +13,9 @@ export interface Numbers {
   readonly after: NodeStats;
 }
 
-/**
- * Pauses of at least this length are reported. It is the probe timeout in a LAN, so such a pause can cause a suspicion.
- */
+/** Minimum pause that is reported. It equals the LAN probe timeout, so such a pause can cause a suspicion. */
 const pauseMsBad = 500;
-/**
- * A health score that counts as bad. Lifeguard's worst is 8; at this score, probes already take
- * several times longer.
- */
+/** Lowest Lifeguard health score that counts as bad (8 is the worst). At 4, probes take several times longer. */
 const healthScoreBad = 4;
 
 const wireDrops = {
@@ -39,12 +34,12 @@ const wireRemedies = {
   label: 'give all members the same -label, or keep the other cluster off this port',
 } as const;
 
-/** Whether packets with another key or label have arrived. */
+/** Whether any packet with a wrong encryption key or label has arrived. */
 export function hasStrangers({ wireDrops: drops }: NodeStats): boolean {
   return Object.keys(wireDrops).some((kind) => (drops[kind as keyof typeof wireDrops] ?? 0) > 0);
 }
 
-/** Reports whether others send packets to this node with another key or label. */
+/** Reports whether other nodes send packets with a wrong encryption key or label to this node. */
 export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   const kinds = Object.keys(wireDrops) as (keyof typeof wireDrops)[]; // `Object.keys` loses their type.
   const findings = kinds.flatMap((kind): Finding[] => {
@@ -62,7 +57,7 @@ export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   return [{ check: 'keys', verdict: 'ok', text }];
 }
 
-/** `wanted` is in bytes. A size of 0 means that the kernel does not report it. */
+/** Checks the size of the receive buffer against `wanted` (bytes). Size 0 means the kernel does not report it. */
 export function bufferFinding({ receiveBufferBytes }: NodeStats, wanted: number): Finding {
   const check = 'receive-buffer';
   const size = `${receiveBufferBytes} bytes`;
@@ -95,7 +90,7 @@ export function pauseFinding({ pausedMsMax }: NodeStats): Finding {
   return { check, verdict: 'warn', text, remedy };
 }
 
-/** Reports restarts of the engine's thread. Without any, there is no finding. */
+/** Reports restarts of the engine's thread. Returns no finding if there were none. */
 export function restartFindings({ restarts }: NodeStats): readonly Finding[] {
   if (restarts === 0) return [];
   const text = `the gossip thread was lost and restarted ${restarts} times`;

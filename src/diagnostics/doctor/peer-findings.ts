@@ -60,7 +60,7 @@ function tcpIn(tests: readonly PeerTest[], address: string): readonly Finding[] 
   return [{ check: 'tcp-in', verdict: 'fail', text, remedy }];
 }
 
-/** Reports TCP connections that open but cannot carry a large message. Returns no finding if all of them work. */
+/** Reports TCP connections that open but cannot carry a large message. Returns no finding if there are none. */
 function streams(tests: readonly PeerTest[]): readonly Finding[] {
   const out = tests.flatMap(({ name, out: { stream } }) =>
     stream === undefined ? [] : [`to ${name}: ${stream.text}`],
@@ -97,8 +97,8 @@ function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
 
 function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-in';
-  // An ack proves that inbound UDP works. A missing ack proves that it fails only if the member has received this
-  // node's packets.
+  // An ack proves that inbound UDP works. A missing ack proves the opposite only if the member has received this node's
+  // packets.
   const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
   if (known.length === 0) return [];
   const unheard = known.filter(({ out }) => out.udp === 0);
@@ -136,7 +136,7 @@ function tooLarge(
   };
 }
 
-/** Reports members from which nothing came back. For these, the direction of the loss is unknown. */
+/** Reports members from which no UDP packet came back. It is unknown in which direction packets are lost. */
 function silent(tests: readonly PeerTest[]): readonly Finding[] {
   const bad = tests.filter(({ out, report }) => out.udp === 0 && !isAble(report));
   if (bad.length === 0) return [];

@@ -10,18 +10,17 @@ import type { Reachability } from './reachability.ts';
 
 type TestingNode = Pick<FolkmootNode, 'query' | 'ping' | 'name'>;
 
-/** The results for one member. */
 export interface PeerTest {
   readonly name: string;
   /** The outbound direction, as tested by this node. */
   readonly out: Reachability;
-  /** Whether the member acknowledged or answered the query, directly or through a relay. */
+  /** Whether the member acknowledged or answered this node's query, directly or through a relay. */
   readonly isHeard: boolean;
   /** The inbound direction, as tested by the member; `undefined` if the member cannot test it or did not answer. */
   readonly report: VisitReport | undefined;
 }
 
-/** The number of members that also relay each answer, if there are any. */
+/** The number of other members that relay a copy of each answer, if the cluster has that many. */
 const relayFactor = 2;
 
 export async function testPeer(node: TestingNode, member: Member): Promise<PeerTest> {
@@ -33,8 +32,8 @@ export async function testPeer(node: TestingNode, member: Member): Promise<PeerT
 }
 
 /**
- * Asks a member to test the connection back to this node. A quick echo comes first, to avoid a long wait for members
- * that lack this feature.
+ * Asks a member to test the connection back to this node. A quick echo query is sent first, to avoid a long wait for a
+ * member that does not support the test.
  */
 async function askToVisit(
   node: TestingNode,

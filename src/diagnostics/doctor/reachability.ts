@@ -6,19 +6,18 @@ import type { FolkmootNode, PingFault } from '../../index.ts';
 import { dial } from './dial.ts';
 import { dialMsMax, fullBytes, pingMsMax, pingTriesMax, streamBytes } from './limits.ts';
 
-/** The results of testing a connection. */
 export interface Reachability {
-  /** The address that was dialled, which is the member's address as the tester knows it. */
+  /** The member's address as the testing node knows it. The test connects to this address. */
   readonly dialled: string;
-  /** The error of connecting by TCP; empty if it succeeded. */
+  /** Why the TCP connection failed; empty if it succeeded. */
   readonly tcp: string;
-  /** The error of sending a large message by TCP; `undefined` if it succeeded or there was no connection. */
+  /** Why sending a large message by TCP failed; `undefined` if it succeeded or there was no connection. */
   readonly stream: PingFault | undefined;
   /** Size of the largest UDP packet that was acknowledged; 0 if none was. */
   readonly udp: number;
 }
 
-/** The size for a ping without padding. */
+/** The size to request for a ping without padding. */
 export const smallBytes = 1;
 
 /** Tests TCP and UDP at the same time. Rejects only if the node ends. */

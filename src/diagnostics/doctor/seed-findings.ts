@@ -1,4 +1,4 @@
-/** Findings about how this node finds its cluster, and whether it still has its address. */
+/** Reports how this node finds its cluster, and whether the node still has its own address. */
 
 import type { NodeStats, SeedStats } from '../../index.ts';
 import { formatAddress } from '../../model/address.ts';

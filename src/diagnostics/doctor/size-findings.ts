@@ -1,4 +1,4 @@
-/** Compares what a node costs with what a cluster of its size should cost (docs/COSTS.md). */
+/** Compares a node's resource usage with the usual values for its cluster size (docs/COSTS.md). */
 
 import type { RestingCost } from '../../node/sizing.ts';
 import type { Finding } from './examination.ts';
@@ -8,13 +8,13 @@ export interface NodeUsage {
   readonly expected: RestingCost;
   readonly uptimeMs: number;
   readonly bytesSent: number;
-  /** `undefined` if the process runs a program besides the node. */
+  /** The usage of the process; `undefined` if the process also runs an application besides the node. */
   readonly process: { readonly memoryMb: number; readonly cpuMs: number } | undefined;
-  /** `undefined` without a registry. */
+  /** The size of the service catalogue; `undefined` if the node has no registry. */
   readonly catalogue: { readonly bytes: number; readonly bytesMax: number } | undefined;
 }
 
-/** Before this uptime, averages are dominated by the cost of starting. */
+/** Minimum uptime for reporting averages. Before that, the cost of starting dominates them. */
 const settledMs = 10 * 60_000;
 
 /** The catalogue counts as nearly full at this fraction of its limit. */

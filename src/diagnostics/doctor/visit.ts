@@ -1,6 +1,6 @@
 /**
- * Helps with another member's examination: tests the connection to that member, and reports the result. The request
- * travels by gossip and the response is also relayed, so both can arrive even if the direct route works in only one
+ * Runs a connection test for another member's `folkmoot doctor`, and reports the result. The request travels by gossip,
+ * and the response is also sent through relays. So both can arrive even if the direct route works in only one
  * direction.
  */
 
@@ -17,14 +17,14 @@ export const echoQuery = 'folkmoot:doctor-echo';
 
 /** A member's report on its connection to the node being examined. */
 export interface VisitReport extends Omit<Reachability, 'stream'> {
-  /** The error of sending a large message by TCP; empty if it succeeded. */
+  /** Why sending a large message by TCP failed; empty if it succeeded. */
   readonly stream: string;
   /**
-   * Whether packets from the examined node arrive here. If they do but no ping was acknowledged, that node cannot
-   * receive UDP.
+   * Whether the reporting member receives packets from the examined node. If it does, but none of its pings was
+   * acknowledged, the examined node cannot receive UDP.
    */
   readonly hears: boolean;
-  /** Whether the member declined, because it takes part in too many examinations. */
+  /** Whether the member declined the test, because it is already running too many tests for others. */
   readonly busy: boolean;
 }
 
@@ -39,7 +39,7 @@ const nothing: VisitReport = {
   busy: false,
 };
 
-/** Takes part in the examinations of other members until the node is shut down. */
+/** Answers other members' requests for a connection test, until the node is shut down. */
 export function receiveVisits(node: VisitingNode): void {
   let running = 0;
   node.answer(echoQuery, () => 'heard');
@@ -55,7 +55,8 @@ export function receiveVisits(node: VisitingNode): void {
 }
 
 /**
- * Tests only the address that this node knows for the member, so that nobody can make members connect to a third party.
+ * Tests the connection to a member. It uses only the address that this node already knows, so that nobody can make
+ * members connect to a third party.
  */
 async function visit(node: VisitingNode, name: string): Promise<VisitReport> {
   const asker = node.members.get(name);
@@ -72,8 +73,8 @@ async function isEchoed(node: VisitingNode, name: string): Promise<boolean> {
 }
 
 /**
- * Parses a member's report; `undefined` if the response is not a report. Another program might answer queries of the
- * same name.
+ * Parses a member's report. Returns `undefined` for any other response, because another program might answer queries of
+ * the same name.
  */
 export function readReport(answer: Uint8Array): VisitReport | undefined {
   let value: unknown;

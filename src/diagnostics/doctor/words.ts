@@ -1,6 +1,6 @@
 /** Phrases for findings about several members. */
 
-/** How many names or faults a line lists. */
+/** Maximum number of names or faults in one line. */
 const shown = 5;
 
 export function goodOf(bad: readonly unknown[], all: readonly unknown[]): string {

@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * The name of the node at an `ip:port`. A TCP stream comes from an unknown port, so the IP address alone counts if
-   * only one node has it.
+   * The name of the node at an `ip:port`. TCP streams come from an unknown port, so the IP address alone is enough if
+   * only one node has that address.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

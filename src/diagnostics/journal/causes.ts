@@ -1,24 +1,21 @@
 /**
- * Completes the causes of facts for users. The engine only notes the cause within one step. Earlier
- * facts show who suspected the member before and which leave intent was received. These grounds are
- * added when facts are read, so that the facts in the engine and in recordings stay unchanged.
+ * Adds details to the cause of each fact (recorded change): who suspected the member, and which leave intent was
+ * received. The engine records only the immediate cause, so these details come from earlier facts. They are added when
+ * facts are read, so that the facts in the engine and in recordings stay unchanged.
  */
 
 import type { Cause, Fact, Grounds } from '../../model/fact.ts';
 
 /** Processes the facts from one node's engine in order and completes their causes. */
 export class Causes {
-  /** The accusers of each suspected member. */
+  /** For each suspected member, the names of the nodes that suspect it. */
   readonly #accusers = new Map<string, readonly string[]>();
   /** The leave intent of each member that is leaving. */
   readonly #leaves = new Map<string, Grounds>();
-  /**
-   * The cause of the latest fact. The consequences of a fact come right after it and get the same
-   * cause.
-   */
+  /** The cause of the latest fact. Facts that are its consequences follow it directly and get this cause too. */
   #last: Cause = { kind: 'checkpoint' };
 
-  /** The same fact with its complete cause. */
+  /** Returns the fact with the details added to its cause. */
   complete(fact: Fact): Fact {
     const known = fact.cause.kind === 'consequence' ? this.#last : fact.cause;
     const grounds = this.#groundsOf(fact, known);
@@ -39,7 +36,7 @@ export class Causes {
         return {
           ...this.#acquit(name),
           ...this.#leaves.get(name),
-          // Empty if the fact was missed: then the accuser is unknown.
+          // `from` is empty if the fact was derived from a checkpoint, so the accuser is unknown.
           ...(fact.from !== '' && { by: fact.from }),
         };
       case 'node-left':
@@ -74,9 +71,9 @@ export class Causes {
   }
 
   #accuse(name: string, before: readonly string[], by: string): Grounds | undefined {
-    // The accuser is unknown, because the fact was missed.
+    // The accuser is unknown, because the fact was derived from a checkpoint.
     if (by === '') return undefined;
-    // A node that has probed on demand can also confirm its own suspicion.
+    // The accuser may be listed already, because a probe on demand can confirm a node's own suspicion.
     const accusers = before.includes(by) ? before : [...before, by];
     this.#accusers.set(name, accusers);
     return { accusers, by };
@@ -99,8 +96,8 @@ export class Causes {
 }
 
 /**
- * Whether a record was removed on request. In facts derived from a checkpoint, the reason `prune` is a
- * guess, and does not show that.
+ * Whether a member was removed on request (pruned). A fact derived from a checkpoint does not count, because its reason
+ * `prune` is only a guess.
  */
 function isPrune(fact: Extract<Fact, { kind: 'member-reaped' }>, { kind }: Cause): boolean {
   return fact.reason === 'prune' && kind !== 'checkpoint';

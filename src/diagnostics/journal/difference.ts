@@ -1,6 +1,6 @@
 /**
- * Derives the facts that turn the known members into those of a checkpoint. Subscribers then see missed changes as
- * ordinary facts, and the state that is computed from facts stays correct.
+ * Derives facts (change records) from the difference between the known members and a checkpoint (a copy of all
+ * members). Subscribers then see missed changes as ordinary facts, so any state computed from facts stays correct.
  */
 
 import { evolve } from '../../model/evolve.ts';
@@ -10,11 +10,11 @@ import type { Member, MemberState, NodeState } from '../../model/member.ts';
 import { sameDescription, sameTags } from './same-member.ts';
 
 /**
- * Returns the shortest sequence of facts that turns `known` into `members`. All of them have the cause `checkpoint`.
+ * Returns the shortest sequence of facts that turns `known` into `members`. All facts have the cause `checkpoint`.
  *
- * Changes that left no trace, such as a refuted suspicion, are not reconstructed. A member that joined and departed
- * during the gap does get a join first. Times come from the member records where possible, and otherwise from `at`. The
- * accusers are unknown, so they are empty.
+ * Changes that left no trace, such as a refuted suspicion, are not reconstructed. A member that both joined and
+ * departed between the two states still gets a join fact first. Times come from the member records where possible, and
+ * otherwise from `at`. The accusers are unknown, so they are empty.
  */
 export function factsBetween(
   known: ReadonlyMap<string, Member>,
@@ -39,7 +39,7 @@ const cause: Cause = { kind: 'checkpoint' };
 /** A fact without the fields that `NodeFacts` fills in. The type distributes over the union. */
 type FactParts<F extends Fact> = F extends Fact ? Omit<F, 'name' | 'cause'> : never;
 
-/** The facts about one node so far, and the state that they lead to. */
+/** Collects the derived facts about one node, and tracks the state that they lead to. */
 class NodeFacts {
   readonly #name: string;
   readonly #facts: Fact[];
@@ -94,14 +94,14 @@ function addChange(facts: NodeFacts, before: Member | undefined, now: Member, at
 }
 
 /**
- * Whether the member has joined or rejoined during the gap. A changed `goneSince` shows that it rejoined and departed
- * again.
+ * Whether the member joined or rejoined between the two states. A changed `goneSince` shows that it rejoined and
+ * departed again.
  */
 function hasMemberJoined(before: Member | undefined, now: Member): boolean {
   if (!isListed(now)) return false;
   if (before === undefined || !isListed(before)) return true;
   if (!isGone(before)) return false;
-  // A forced leave turns a failed member into a left one, but keeps the time of the failure.
+  // A forced leave changes `failed` to `left` but keeps `goneSince`, so it is not mistaken for a rejoin.
   return !isGone(now) || before.goneSince !== now.goneSince;
 }
 
@@ -109,20 +109,20 @@ function hasMemberJoined(before: Member | undefined, now: Member): boolean {
 function hasNodeJoined(before: Member | undefined, now: Member): boolean {
   if (before === undefined) return true;
   if (isUp(before.nodeState)) {
-    // The node has been up since a different time, and had no suspicion to refute. So it must have restarted.
+    // If a node that was not suspected has a new `nodeStateSince`, it must have restarted.
     const isSame = before.nodeStateSince === now.nodeStateSince;
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // A departed node is forgotten after a while. If it had come back before that, its member record would show it.
+  // A departed node is forgotten after a while. A rejoin before that would show in its member record.
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);
 }
 
 /**
- * Adds the newer alive message of a node that stayed up, which is a refutation if the node was
- * suspected.
+ * Adds a fact for the newer alive message of a node that stayed up. If the node was suspected, the fact is a
+ * refutation.
  */
 function addDescription(facts: NodeFacts, now: Member, at: number): void {
   const before = facts.member;
@@ -159,7 +159,7 @@ function addNodeState(facts: NodeFacts, now: Member): void {
   }
 }
 
-/** A forgotten node must have departed first. The member's state shows whether it left or failed. */
+/** Adds the departure that must precede forgetting a node. The member's state shows whether it left or failed. */
 function addDeparture(facts: NodeFacts, now: Member): void {
   if (!isUp(facts.nodeState)) return;
   const at = now.goneSince ?? now.nodeStateSince;

@@ -26,7 +26,7 @@ function headline({ name, observer, status, since }: Reasons, now: number): stri
   return `${what}, since ${timeText(since)} (for ${durationText(now - since)}).`;
 }
 
-/** Notes about missing steps, and where to find more. */
+/** Returns notes on which steps are missing from the explanation, and where to find them. */
 function remarks({ name, status, gaps, refutedBefore, journalSince, chain }: Reasons): string[] {
   const lines: string[] = [];
   const more = `history({ name: '${name}' }) has them`;

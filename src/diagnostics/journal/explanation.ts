@@ -1,4 +1,4 @@
-/** Explains the status of a member: the facts that led to it, in order, with their causes. */
+/** Explains the status of a member by listing the facts (recorded changes) that led to it, with their causes. */
 
 import type { Fact } from '../../model/fact.ts';
 import { AddressBook } from './address-book.ts';
@@ -6,17 +6,17 @@ import type { Journal, JournalEntry } from './journal.ts';
 import { isMissed, Narrator } from './narrator.ts';
 import type { KnownStatus, NarratedFact } from './narrator.ts';
 
-/** Maximum number of steps in a chain. Beyond this, the oldest step after the join is dropped. */
+/** Maximum number of steps in an explanation. Beyond this, the oldest step after the join is dropped. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts, and of this node's own refutations, in a chain. The latest ones are kept. */
+/** Maximum number of name conflicts in an explanation, and also of this node's own refutations. The latest are kept. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
 export interface Step {
-  /** When, in milliseconds of the node's clock (Unix epoch). */
+  /** The time of the step, in milliseconds since the Unix epoch, on the node's clock. */
   readonly at: number;
-  /** The fact and its direct consequences. */
+  /** The fact (recorded change) of this step, and its direct consequences. */
   readonly entries: readonly JournalEntry[];
   /** The step as one line of English. */
   readonly text: string;
@@ -30,23 +30,20 @@ export interface Reasons {
   readonly status: KnownStatus;
   /** When the member got this status, by the observer's clock; `undefined` if that is unknown. */
   readonly since: number | undefined;
-  /** The steps that led to the status, oldest first, since the member last joined. */
+  /** The steps that led to the status since the member last joined, oldest first. */
   readonly chain: readonly Step[];
-  /**
-   * Number of earlier suspicions that the member refuted since it last joined; they are not in the
-   * chain.
-   */
+  /** Number of earlier suspicions that the member refuted since it last joined. `chain` does not list them. */
   readonly refutedBefore: number;
   /**
-   * What is missing. `dropped`: the journal has reached its limit and lost the beginning.
-   * `checkpoint`: some facts never reached this thread, so their causes are unknown.
+   * Why steps are missing. `dropped`: the journal is full and has dropped its oldest entries. `checkpoint`: some
+   * changes never reached this thread, so their causes are unknown.
    */
   readonly gaps: readonly ('dropped' | 'checkpoint')[];
   /** The time at which the journal begins; `undefined` if it has dropped nothing yet. */
   readonly journalSince: number | undefined;
 }
 
-/** Explains the status of `name` as it is after the latest entry. */
+/** Explains the status that the member `name` has after the journal's latest entry. */
 export function reasonsFor(journal: Journal, name: string, observer: string): Reasons {
   const base = journal.base.get(name);
   const book = new AddressBook();
@@ -69,7 +66,7 @@ export function reasonsFor(journal: Journal, name: string, observer: string): Re
   };
 }
 
-/** Collects the facts about one node that explain its status. */
+/** Collects the facts (recorded changes) that explain the status of one node. */
 class Story {
   readonly #narrator: Narrator;
   #steps: NarratedFact[] = [];
@@ -107,7 +104,7 @@ class Story {
     this.refutedBefore = 0;
   }
 
-  /** Removes earlier suspicions or leaves when a new one begins. Refuted suspicions are still counted. */
+  /** A new suspicion or leave removes the steps of the previous one. Refuted suspicions are still counted. */
   #forgetWhatIsSettled(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;
@@ -146,7 +143,7 @@ const suspicionKinds: ReadonlySet<Fact['kind']> = new Set([
 const leaveKinds: ReadonlySet<Fact['kind']> = new Set(['member-leaving', 'member-stayed'] as const);
 const asideKinds = ['name-conflicted', 'node-refreshed'] as const;
 
-/** Whether a fact is relevant for the status. */
+/** Whether a fact helps to explain a member's status. */
 function bears(fact: Fact): boolean {
   switch (fact.kind) {
     case 'node-suspected':
@@ -174,7 +171,7 @@ function bears(fact: Fact): boolean {
   }
 }
 
-/** Whether a fact starts a new chain: the node joined, or came back. */
+/** Whether a fact starts a new explanation, because the node joined or rejoined. */
 function comes(fact: Fact): boolean {
   return fact.kind === 'node-joined' || (fact.kind === 'member-joined' && isMissed(fact));
 }

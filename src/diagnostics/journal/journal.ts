@@ -1,6 +1,6 @@
 /**
- * Keeps the latest facts in order, and a base: the state of the members before those facts. Together they give the
- * current members.
+ * Keeps the latest facts (recorded changes) in order. It also keeps the base, which is the state of the members before
+ * those facts. Applying the facts to the base gives the current members.
  */
 
 import { evolve } from '../../model/evolve.ts';
@@ -8,7 +8,9 @@ import type { Members } from '../../model/evolve.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/** The default number of facts to keep. They take a few megabytes, and cover at least an hour in a busy cluster. */
+/**
+ * The default number of facts to keep. This many take a few megabytes, and cover at least an hour in a busy cluster.
+ */
 export const journalEntriesMaxDefault = 10_000;
 
 /** A fact and its index. Indexes start at 1 and have no gaps. */
@@ -18,13 +20,13 @@ export interface JournalEntry {
 }
 
 export interface JournalOptions {
-  /** Number of facts kept, at least 1; older ones are folded into the base. */
+  /** Maximum number of facts to keep, at least 1. Older facts are applied to the base state and dropped. */
   readonly journalEntriesMax?: number;
 }
 
 /**
- * Keeps the latest facts. A fact is applied to the base before it is dropped, so `replay()` gives the same result as
- * applying all facts from the start.
+ * Keeps the latest facts (recorded changes). An old fact is applied to a base state before it is dropped, so `replay()`
+ * gives the same result as applying all facts from the start.
  */
 export class Journal {
   readonly #entriesMax: number;
@@ -62,7 +64,7 @@ export class Journal {
     return this.#base;
   }
 
-  /** All entries kept, oldest first. A copy. */
+  /** A copy of all entries, oldest first. */
   get entries(): readonly JournalEntry[] {
     return [...this.#ring.slice(this.#oldest), ...this.#ring.slice(0, this.#oldest)];
   }
@@ -105,9 +107,8 @@ export class Journal {
   }
 
   /**
-   * The members as they were at `time` (Unix epoch ms, not before {@link Journal.baseAt}), as a new
-   * map. A fact that was missed and later derived from a checkpoint counts from the time when it
-   * happened.
+   * The members as they were at `time`, as a new map. `time` is in Unix epoch ms, and must not be before {@link
+   * Journal.baseAt}. A change that was learnt late, from a checkpoint, counts from the time when it happened.
    */
   at(time: number): Members {
     const wanted = this.entries.filter(({ fact }) => fact.at <= time);
@@ -115,7 +116,7 @@ export class Journal {
   }
 }
 
-/** Folds entries into the members that were known before them. */
+/** Applies journal entries to the members that were known before those entries. */
 export function replay(
   entries: Iterable<JournalEntry>,
   checkpointMembers: Iterable<Member> = [],

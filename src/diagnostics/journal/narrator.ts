@@ -1,4 +1,4 @@
-/** Describes the facts about one node in English. Each step has one fact and its consequences. */
+/** Describes the facts (recorded changes) about one node in English. A step is one fact plus its consequences. */
 
 import { evolve } from '../../model/evolve.ts';
 import type { Members } from '../../model/evolve.ts';
@@ -19,7 +19,7 @@ export interface NarratedFact {
 }
 
 export interface NarratorOptions {
-  /** The node before the first fact. */
+  /** The node's state before the first fact. */
   readonly before: Member | undefined;
   /** The node that keeps the journal. */
   readonly observer: string;
@@ -49,7 +49,7 @@ export class Narrator {
     if (before.nodeState === 'suspect') this.#suspectedAt = before.nodeStateSince;
   }
 
-  /** The node after the facts so far; `undefined` once it is forgotten. */
+  /** The node's state after the facts so far; `undefined` once the node is forgotten. */
   get member(): Member | undefined {
     return this.#members.get(this.#name);
   }
@@ -66,7 +66,7 @@ export class Narrator {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
-  /** Returns the step of an entry. If the entry is a consequence of the latest step, it joins that step. */
+  /** Returns the step that an entry belongs to. A consequence of the latest step is added to that step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);
@@ -135,15 +135,15 @@ const suspicionEnds: ReadonlySet<Fact['kind']> = new Set([
   'node-left',
 ] as const);
 
-/** Whether an entry is a consequence of the one right before it. */
+/** Whether `entry` is a consequence of `last`, the entry right before it. */
 function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
   if (last === undefined || entry.index !== last.index + 1) return false;
   return isMissed(entry.fact) ? isMissed(last.fact) : isConsequence(entry.fact, last.fact);
 }
 
 /**
- * Whether a Serf fact is a direct consequence of the previous fact, which is then a SWIM fact or an intent with
- * `prune`.
+ * Whether a fact about a Serf member is a direct consequence of the previous fact. Such a previous fact is either a
+ * SWIM state change or an intent with `prune`.
  */
 function isConsequence(fact: Fact, { kind }: Fact): boolean {
   switch (fact.kind) {
@@ -174,7 +174,7 @@ function isConsequence(fact: Fact, { kind }: Fact): boolean {
   }
 }
 
-/** Whether the original fact was missed, so that this one was derived from a checkpoint. */
+/** Whether this fact was derived from a checkpoint, because the original fact was missed. */
 export function isMissed(fact: Fact | undefined): boolean {
   return fact?.cause.kind === 'checkpoint';
 }

@@ -18,7 +18,7 @@ export function sameMember(a: Member, b: Member): boolean {
   );
 }
 
-/** Same incarnation, address, tags (also as bytes) and versions. */
+/** Whether two records have the same incarnation, address, tags (decoded and as bytes) and versions. */
 export function sameDescription(a: Member, b: Member): boolean {
   return (
     a.incarnation === b.incarnation &&
@@ -29,7 +29,7 @@ export function sameDescription(a: Member, b: Member): boolean {
   );
 }
 
-/** Same keys with the same values, in any order. */
+/** Whether both have the same keys and values, in any order. */
 export function sameTags(a: Tags, b: Tags): boolean {
   if (a.size !== b.size) return false;
   for (const [key, value] of a) if (b.get(key) !== value) return false;

@@ -1,4 +1,4 @@
-/** Facts as English sentences: what happened, which node reported it, and for what reason. */
+/** Formats facts (recorded changes) as English sentences: what happened, which node reported it, and why. */
 
 import { capabilityKey } from '../../catalogue/capability.ts';
 import { formatAddress, sameAddress } from '../../model/address.ts';
@@ -11,9 +11,9 @@ import { durationText } from './time-text.ts';
 export interface Setting {
   /** The node that keeps the journal. */
   readonly observer: string;
-  /** The member before the fact. */
+  /** The member's state before the fact. */
   readonly before: Member | undefined;
-  /** When the running suspicion began; `undefined` if there is none. */
+  /** When the current suspicion began; `undefined` if there is none. */
   readonly suspectedAt: number | undefined;
   /** Number of members that have confirmed the current suspicion. */
   readonly confirmations: number;
@@ -21,7 +21,7 @@ export interface Setting {
   readonly nameAt: (address: string) => string | undefined;
 }
 
-/** The sentence for a fact that does not follow from another one. */
+/** The sentence for a fact that is not a consequence of another fact. */
 export function sentenceOf(fact: Fact, setting: Setting): string {
   const { observer } = setting;
   const heard = heardText(fact.cause, setting);
@@ -236,7 +236,7 @@ function probeText(report: ProbeReport, observer: string): string {
   return `${observer} probed it and had no answer within ${durationText(timeoutMs)}: ${parts.join('; ')}.`;
 }
 
-/** How the observer learnt of the fact, as the end of a sentence; may be empty. */
+/** The end of a sentence that says how the observer learnt of the change. It may be empty. */
 function heardText(cause: Cause, setting: Setting): string {
   switch (cause.kind) {
     case 'gossip':
@@ -278,7 +278,7 @@ function who(name: string): string {
   return name === '' ? 'somebody' : name;
 }
 
-/** How long the suspicion had run, if there was one. */
+/** A phrase that says how long the suspicion lasted, if there was a suspicion. */
 function afterText(since: number | undefined, at: number): string {
   return since === undefined ? '' : ` after ${durationText(at - since)}`;
 }

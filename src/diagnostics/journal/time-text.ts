@@ -9,14 +9,14 @@ const dayMs = 24 * hourMs;
 export function durationText(ms: number): string {
   const rounded = Math.max(0, Math.round(ms));
   if (rounded < secondMs) return `${rounded} ms`;
-  // A value that would round up to a full larger unit is shown in that unit: never 60 s or 60 min.
+  // Switch to the larger unit just early enough that rounding never gives `60 s` or `60 min`.
   if (rounded < minuteMs - 50) return `${trimmed(rounded / secondMs)} s`;
   if (rounded < hourMs - secondMs / 2) return pair(rounded, [minuteMs, 'min'], [secondMs, 's']);
   if (rounded < dayMs - minuteMs / 2) return pair(rounded, [hourMs, 'h'], [minuteMs, 'min']);
   return pair(rounded, [dayMs, 'd'], [hourMs, 'h']);
 }
 
-/** ISO 8601 in UTC, to the millisecond. */
+/** Formats a time as ISO 8601 in UTC, with milliseconds. */
 export function timeText(at: number): string {
   return new Date(at).toISOString();
 }

@@ -9,13 +9,13 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 import { changedTags } from './sentences.ts';
 
 export interface TimelineStep {
-  /** The index of its first fact: identifies the step, and orders the steps. */
+  /** The journal index of the step's first entry. It identifies the step, and orders the steps. */
   readonly index: number;
-  /** When, in milliseconds of the node's clock (Unix epoch). */
+  /** The time of the step, in milliseconds since the Unix epoch, on the node's clock. */
   readonly at: number;
-  /** The node that it is about. */
+  /** The name of the node that the step is about. */
   readonly name: string;
-  /** The status of that node afterwards. */
+  /** The status of that node after the step. */
   readonly status: KnownStatus;
   readonly text: string;
 }
@@ -38,7 +38,7 @@ export class Timeline {
     }
   }
 
-  /** The steps since the last call, oldest first. Facts without a visible effect are left out. */
+  /** The steps since the last call, oldest first. Changes without a visible effect are omitted. */
   read(): readonly TimelineStep[] {
     const entries = this.#journal.since(this.#lastIndex);
     for (const { fact } of entries) if ('address' in fact) this.#book.note(fact.name, fact.address);
@@ -67,7 +67,7 @@ export class Timeline {
     );
   }
 
-  /** Drops a forgotten node, or a node's former addresses, because a page may stay open for months. */
+  /** Frees the data of a forgotten node, or a node's old addresses, because a web page may stay open for months. */
   #dropPast(name: string): void {
     const member = this.#narrators.get(name)?.member;
     if (member !== undefined && !this.#book.hasMoved(name)) return;

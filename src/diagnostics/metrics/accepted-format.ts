@@ -2,7 +2,7 @@
 
 import type { TextFormat } from './text-format.ts';
 
-/** Returns OpenMetrics if the header prefers it to plain text, as Prometheus's header does. */
+/** Returns OpenMetrics if the `Accept` header prefers it to plain text. Prometheus sends such a header. */
 export function acceptedFormat(accept = ''): TextFormat {
   const ranges = accept.split(',').map(rangeOf);
   const qualityOf = (wanted: RegExp): number =>

@@ -2,7 +2,7 @@
 
 import type { MetricValues } from './metric.ts';
 
-/** One number of a metric. */
+/** The value of one time series of a metric. */
 export interface FlatSample {
   /** The suffix of the metric's name: `_bucket`, `_sum` or `_count` for histograms. */
   readonly suffix: string;
@@ -20,7 +20,7 @@ export function flatSamples({
     if (typeof value === 'number') return [{ suffix: '', labels, value }];
     let count = 0;
     const buckets = value.counts.map((inside, bucket): FlatSample => {
-      // Each bucket includes the lower ones.
+      // The count of each bucket includes all lower buckets.
       count += inside;
       const limit = value.limits[bucket] ?? Infinity;
       return { suffix: '_bucket', labels: [...labels, ['le', limit]], value: count };

@@ -1,4 +1,4 @@
-/** Measures the event loop lag of this thread. This needs a timer, so it runs only while somebody reads the result. */
+/** Measures the event loop lag of this thread. Measuring needs a timer, so it stops when nobody reads the result. */
 
 import { Histogram } from '../../model/histogram.ts';
 import type { HistogramCounts } from '../../model/histogram.ts';
@@ -6,7 +6,7 @@ import type { HistogramCounts } from '../../model/histogram.ts';
 export const lagTimes = {
   /** Interval at which the delay is measured. */
   intervalMs: 100,
-  /** The timer stops if nobody has read the result for this long. Scrape intervals are shorter than this. */
+  /** The timer stops if nobody has read the result for this long. This is longer than usual scrape intervals. */
   idleMs: 300_000,
 } as const;
 
@@ -19,7 +19,7 @@ export class LoopLag {
   #measuredAt = 0;
   #readAt = 0;
 
-  /** `now`: milliseconds of a clock that never goes backwards. */
+  /** `now` returns the time in milliseconds on a monotonic clock. */
   constructor(now: () => number) {
     this.#now = now;
   }

@@ -6,12 +6,12 @@ export interface MetricDescription {
   /** The name follows Prometheus's conventions: it uses a base unit, and a counter ends in `_total`. */
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
-  /** One sentence, without its full stop. */
+  /** The help text: one sentence, without a full stop. */
   readonly help: string;
   readonly labels: readonly string[];
 }
 
-/** One value of a metric, with the values of its labels in the order of the description. */
+/** One value of a metric, with its label values. They are in the same order as the description's label names. */
 export interface Sample {
   readonly labels: readonly string[];
   readonly value: number | HistogramCounts;

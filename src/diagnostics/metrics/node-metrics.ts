@@ -21,7 +21,7 @@ export class NodeMetrics {
   constructor(node: FolkmootNode) {
     this.#node = node;
     this.#internals = internalsOf(node);
-    // `closed` never rejects.
+    // `closed` never rejects, so no `catch` is needed.
     void node.closed.then(() => this.#lag.stop());
   }
 
@@ -37,7 +37,7 @@ export class NodeMetrics {
     try {
       this.#stats = await this.#node.stats();
     } catch (error) {
-      // While the thread restarts, and after shutdown, the last counters are still valid.
+      // Keep the last statistics, which stay valid while the engine's thread restarts and after shutdown.
       if (!FolkmootError.is(error)) throw error;
     }
     const { requests, openRegistry } = this.#internals;
@@ -53,7 +53,10 @@ export class NodeMetrics {
   }
 }
 
-/** The metrics of a node. Throws `ERR_OPTION` unless the node comes from `createNode` of this same copy of Folkmoot. */
+/**
+ * Returns the metrics of a node. Throws `ERR_OPTION` if the node was not created by `createNode`, or was created by
+ * another installed copy of Folkmoot.
+ */
 export function metricsOf(node: FolkmootNode): NodeMetrics {
   const internals = internalsOf(node);
   internals.metrics ??= new NodeMetrics(node);

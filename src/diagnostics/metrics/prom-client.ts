@@ -6,25 +6,25 @@ import type { NodeMetrics } from './node-metrics.ts';
 import { metrics } from './table.ts';
 import type { Metric } from './table.ts';
 
-/** A prom-client `Registry`. The type of its metrics is left open, because they are classes with private members. */
+/** A prom-client `Registry`. Its metrics are left untyped here, because they are classes with private members. */
 export interface PromRegistry {
   registerMetric(metric: never): void;
 }
 
 /** The part of a metric's interface that a prom-client registry uses. */
 class Collector {
-  /** The name is mutable: for OpenMetrics the registry removes `_total`, and expects the new name in the result. */
+  /** Mutable, because for OpenMetrics the registry removes `_total` from the name and expects the new name back. */
   name: string;
   readonly help: string;
   readonly type: MetricDescription['type'];
-  /** How prom-client combines the processes of a Node.js cluster. */
+  /** How prom-client combines the values from the processes of a Node.js cluster. */
   readonly aggregator: 'sum' | 'max';
   readonly #own: string;
   readonly #source: NodeMetrics;
 
   constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
-    // Use `max` for values that several processes report: gauges of the whole cluster, and the counters of a shared
-    // node.
+    // Use `max` if several processes report the same value, because a sum would count it repeatedly. This applies to
+    // cluster-wide gauges and to the counters of a shared node.
     this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;
@@ -34,7 +34,7 @@ class Collector {
   }
 
   async get(): Promise<object> {
-    // The registry collects all metrics at once, so they share one reading.
+    // The registry collects all metrics at the same time, so these calls share one read of the node.
     const values = await this.#source.read();
     const own = values.find(({ name }) => name === this.#own);
     const { name, help, type, aggregator } = this;
@@ -60,7 +60,7 @@ class Collector {
 }
 
 export function collectInto(register: PromRegistry, source: NodeMetrics, isShared: boolean): void {
-  // The registry uses only what a Collector has.
+  // The registry uses only the members that `Collector` implements.
   for (const metric of metrics)
     register.registerMetric(new Collector(metric, source, isShared) as never);
 }

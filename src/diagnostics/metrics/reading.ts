@@ -1,4 +1,4 @@
-/** What the metrics of a node are computed from. */
+/** The raw data from which the metrics of a node are computed. */
 
 import type { HistogramCounts } from '../../model/histogram.ts';
 import type { Member } from '../../model/member.ts';
@@ -7,7 +7,6 @@ import type { RequestTally } from '../../node/request-tally.ts';
 import type { Freeze, ServiceInstance } from '../../registry/api.ts';
 
 export interface Reading {
-  /** The name of the node. */
   readonly name: string;
   readonly members: Iterable<Member>;
   /** `undefined` until the engine's thread has answered for the first time. */
@@ -20,7 +19,7 @@ export interface Reading {
 }
 
 export interface Services {
-  /** All known instances by the name of their service. */
+  /** All known instances, by service name. */
   readonly instances: ReadonlyMap<string, readonly ServiceInstance[]>;
   readonly freeze: Freeze;
 }

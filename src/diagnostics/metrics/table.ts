@@ -232,7 +232,7 @@ export const metrics: readonly Metric[] = [
 
 const msPerSecond = 1_000;
 
-/** A metric without labels that is read from the engine's statistics. */
+/** Defines an unlabelled metric whose value comes from the engine's statistics. */
 function ofThread(
   type: Metric['type'],
   name: string,
@@ -261,7 +261,7 @@ function bySource(
   });
 }
 
-/** `all` includes the bytes of streams. */
+/** Splits a byte count into UDP and TCP. `all` is the total, and `streams` is the TCP part. */
 function byTransport(all: number | undefined, streams: number | undefined): readonly Sample[] {
   if (all === undefined || streams === undefined) return [];
   return byLabel([

@@ -37,7 +37,7 @@ function labelText(value: string | number, format: TextFormat): string {
   return format === 'openmetrics' && Number.isInteger(value) ? `${value}.0` : numberText(value);
 }
 
-/** Only OpenMetrics escapes quotation marks here. */
+/** Escapes a help text. Quotation marks are escaped only in OpenMetrics. */
 function helpText(help: string, format: TextFormat): string {
   return format === 'openmetrics' ? labelText(help, format) : escaped(help);
 }

@@ -35,7 +35,7 @@ export function exportMetrics(
   const observables = instruments.map(({ instrument }) => instrument);
   meter.addBatchObservableCallback(collect, observables);
   const stop = (): void => meter.removeBatchObservableCallback(collect, observables);
-  // `closed` never rejects.
+  // `closed` never rejects, so no `catch` is needed.
   void node.closed.then(stop);
   return stop;
 }

@@ -1,4 +1,4 @@
-/** The operations of all nodes and clients of this process as spans of OpenTelemetry. */
+/** Exports the operations of all nodes and clients in this process as OpenTelemetry spans. */
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
@@ -51,7 +51,7 @@ function end(span: Span, { failure, attributes = {} }: Outcome): void {
   span.end();
 }
 
-/** The error type by which failures are grouped. The message is unsuitable, because it has too many distinct values. */
+/** The error type, which is used to group failures. Error messages vary too much for that. */
 function typeOf(failure: Error | string): string {
   if (typeof failure === 'string') return failure;
   const { code } = failure as NodeJS.ErrnoException;

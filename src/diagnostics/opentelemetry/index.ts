@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/opentelemetry`: metrics and spans by `@opentelemetry/api`. */
+/** The public exports of `folkmoot/opentelemetry`: metrics and spans through `@opentelemetry/api`. */
 
 export { exportMetrics } from './export-metrics.ts';
 export { exportSpans } from './export-spans.ts';

@@ -1,17 +1,17 @@
 /** The memory limits of a flight recorder. */
 
-/** Limits of the recorded inputs. When either is exceeded, the oldest inputs are dropped. */
+/** Limits of the recorded inputs. When either limit is exceeded, the oldest inputs are dropped. */
 export interface RecorderBounds {
   /** Maximum number of inputs to keep. An idle node has about 10 per second, whatever the size of the cluster. */
   readonly inputsMax: number;
   /**
-   * Maximum number of encoded bytes to keep. An input has 60 to 150 on average, but a push/pull contains
-   * every member.
+   * Maximum total size of the encoded inputs. An input takes 60 to 150 bytes on average. A push/pull is larger, because
+   * it contains every member.
    */
   readonly bytesMax: number;
 }
 
-/** Enough for two to three hours of an idle node. */
+/** These defaults hold two to three hours of an idle node's inputs. */
 export const recorderDefaults: RecorderBounds = {
   inputsMax: 100_000,
   bytesMax: 16 * 1024 * 1024,

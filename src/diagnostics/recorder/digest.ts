@@ -6,9 +6,8 @@ const offsetBasis = 0x811c9dc5;
 const prime = 0x01000193;
 
 /**
- * A 32-bit FNV-1a hash of plain data. A value has the same digest after encoding and decoding, because `undefined`
- * properties are skipped and all types of byte arrays are treated alike. Known encryption keys are replaced by their
- * placeholders.
+ * A 32-bit FNV-1a hash of plain data. It skips `undefined` properties and treats all types of byte arrays alike, so a
+ * value keeps its digest after encoding and decoding. Known encryption keys are replaced by their substitutes.
  */
 export function digestOf(value: unknown, guard: KeyGuard): number {
   const digest = new Digest(guard);
@@ -35,7 +34,7 @@ class Digest {
       case 'number':
         return this.#text(`n${value}`);
       case 'bigint':
-        // Hashed like a number, because a decoder may return an integer as either type.
+        // A bigint is hashed like a number, because a decoder may return an integer as either type.
         return this.#text(`n${value}`);
       case 'boolean':
         return this.#byte(value ? 1 : 2);

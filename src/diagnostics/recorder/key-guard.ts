@@ -1,6 +1,6 @@
 /**
- * Keeps encryption keys out of recordings, although key queries carry them through the engine. Each key is always
- * replaced by the same placeholder of equal length, so that a replay behaves like the original run.
+ * Keeps encryption keys out of recordings. This is needed because key queries carry keys through the engine. Each key
+ * always gets the same substitute of equal length, so that a replay behaves like the original run.
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
@@ -10,10 +10,10 @@ import type { Input } from '../../core/input.ts';
 import type { PacketMessage, StreamMessage } from '../../model/message.ts';
 import { isKeyQuery, serfTypes } from '../../wire/message-types.ts';
 
-/** Maximum number of keys remembered. Beyond that the oldest is forgotten, until it is seen again. */
+/** Maximum number of keys remembered. Beyond this, the oldest key is forgotten until it is seen again. */
 export const guardedKeysMax = 256;
 
-/** Shorter values are not treated as keys, because they would often match by chance. */
+/** Minimum length of a key. Shorter values are not replaced, because they would often match by chance. */
 const keyBytesMin = 8;
 
 interface Secret {
@@ -23,16 +23,16 @@ interface Secret {
 
 export class KeyGuard {
   readonly #codec: Codec;
-  /** A secret salt that is never recorded, so that nobody can test guessed keys against the placeholders. */
+  /** A secret salt that is never recorded, so that nobody can test guessed keys against the substitute values. */
   readonly #salt = randomBytes(32);
-  /** Each key as raw bytes and as a base64 string. Both forms are indexed by their own base64 encoding. */
+  /** Each key is stored twice: as raw bytes and as base64 text. Each entry is indexed by the base64 of its bytes. */
   readonly #secrets = new Map<string, Secret>();
 
   constructor(codec: Codec) {
     this.#codec = codec;
   }
 
-  /** Remembers a key, so that it and its base64 text are replaced from now on. */
+  /** Remembers a key, so that it is replaced from now on, both as raw bytes and as base64 text. */
   learn(key: Uint8Array): void {
     if (key.length < keyBytesMin) return;
     const substitute = this.#substitute(key);
@@ -41,7 +41,7 @@ export class KeyGuard {
     this.#remember(Buffer.from(text), Buffer.from(substitute.toString('base64')));
   }
 
-  /** Replaces known keys by their placeholders, in a copy. Returns `bytes` itself if it contains no known key. */
+  /** Returns a copy in which known keys are replaced by substitutes, or `bytes` itself if it has no known key. */
   bytes<T extends Uint8Array>(bytes: T): T | Buffer {
     let copy: Buffer | undefined;
     for (const { bytes: secret, substitute } of this.#secrets.values()) {
@@ -63,8 +63,8 @@ export class KeyGuard {
   }
 
   /**
-   * Remembers the keys in an input. Returns the input to record, in which {@link KeyGuard.bytes} still has to
-   * replace the keys. If a message may carry keys but cannot be read, its payload is zeroed.
+   * Remembers the keys in an input, and returns the input to record. The keys in it are not replaced yet: {@link
+   * KeyGuard.bytes} does that. If a message may carry keys but cannot be read, its payload is zeroed.
    */
   inspect(input: Input): Input {
     switch (input.kind) {
@@ -126,7 +126,7 @@ export class KeyGuard {
   #learnText(text: string): void {
     const key = Buffer.from(text, 'base64');
     if (key.toString('base64') === text) return this.learn(key);
-    // The text is not canonical base64, so the encoded key would not match it; remember the text itself.
+    // Remember the text itself: it is not canonical base64, so the re-encoded key would not match it.
     const bytes = Buffer.from(text);
     if (bytes.length >= keyBytesMin) this.#remember(bytes, this.#substitute(bytes));
   }
@@ -163,7 +163,7 @@ function mayCarryKeys(payload: Uint8Array): boolean {
   return carriers.has(payload[0]);
 }
 
-/** Replaces `part` of the bytes by `other`, which has the same length and is zero by default. */
+/** Returns a copy of `bytes` with `part` replaced by `other`. `other` has the same length (default: zeros). */
 function replaced(
   bytes: Uint8Array,
   part: Uint8Array,

@@ -23,7 +23,7 @@ export class RecordedEngine extends Engine {
     const recorded = recorder.begin(input);
     try {
       const outputs = super.step(input, now);
-      // The members restored at the start are not reported as facts, so record them separately.
+      // The engine emits no facts (change records) for members restored at the start, so record those members here.
       const members =
         input.kind === 'start' && this.#hasResumed ? this.checkpoint().members : undefined;
       recorder.record(recorded, now, { outputs, members, error: undefined });

@@ -1,7 +1,7 @@
 /**
- * A flight recorder: keeps the latest inputs of an engine, each with its results, so that they can be
- * replayed on a new engine. Memory is limited. Dropped inputs are folded into a base state, so that the
- * members are known at every recorded input.
+ * A flight recorder: keeps the latest inputs of an engine and their results, so that they can be replayed on a new
+ * engine. To limit memory, old inputs are dropped. Their changes are applied to a base state, so that the members are
+ * still known at every recorded input.
  */
 
 import type { EngineDependencies } from '../../core/engine.ts';
@@ -26,14 +26,13 @@ interface Change {
   /** The number of the step, counted from 1 since the engine was created. */
   readonly number: number;
   readonly facts: readonly Fact[];
-  /** All members after the step, if the change was not made by facts. */
+  /** All members after the step. It is set only if `facts` does not describe the change. */
   readonly members: readonly Member[] | undefined;
 }
 
-/** The results of one engine step. */
 export interface StepOutcome {
   readonly outputs: readonly Output[];
-  /** All known members, after a start from a checkpoint. */
+  /** All known members. It is set only when the engine starts from a checkpoint (saved state). */
   readonly members: readonly Member[] | undefined;
   readonly error: string | undefined;
 }
@@ -52,7 +51,6 @@ export interface RecorderOptions {
 const movedUpAfter = 1_024;
 
 export class Recorder {
-  /** The dependencies to create the engine with. */
   readonly dependencies: EngineDependencies;
   readonly #parts: RecorderOptions;
   readonly #guard: KeyGuard;
@@ -61,7 +59,7 @@ export class Recorder {
   readonly #tape = new Tape();
   #dropped = 0;
   #changes: Change[] = [];
-  /** The number of changes at the front that are already part of the base. */
+  /** The number of changes at the front of the array that were already applied to the base state. */
   #slack = 0;
   #replies: KeyringReply[] = [];
 
@@ -103,7 +101,7 @@ export class Recorder {
     while (tape.length > inputsMax || tape.bytes > bytesMax) this.#drop();
   }
 
-  /** The recording so far, in a buffer of its own. */
+  /** Returns the recording so far, in a new buffer. */
   recording(): Uint8Array<ArrayBuffer> {
     const { seed, options, now, dependencies } = this.#parts;
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
@@ -151,7 +149,8 @@ export class Recorder {
 }
 
 /**
- * The digest of the outputs. It omits facts, which are compared separately, and log entries, whose wording may change.
+ * The digest of the outputs. Facts (change records) are omitted, because they are compared separately. Log entries are
+ * omitted, because their wording may change.
  */
 export function digestOutputs(outputs: readonly Output[], guard: KeyGuard): number {
   const said = outputs.filter(({ kind }) => kind !== 'fact' && kind !== 'note');

@@ -10,17 +10,17 @@ import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import { lengthBytes, Tape } from './tape.ts';
 
-/** Increased when older recordings could be misread. */
+/** The version of the format. Increase it if older recordings could be misread. */
 export const recordingVersion = 1;
 
 /** The parameters with which the engine was created. */
 export interface RecordingStart {
   readonly options: EngineOptions;
-  /** The seed of its random number generator, `seededRandom`. */
+  /** The seed of the engine's random number generator, `seededRandom`. */
   readonly seed: number;
-  /** When it was created, in milliseconds of its clock (Unix epoch). */
+  /** When the engine was created, in milliseconds since the Unix epoch, on its own clock. */
   readonly at: number;
-  /** Whether it had a keyring. The keys themselves are not recorded. */
+  /** Whether the engine had a keyring. The keys themselves are not recorded. */
   readonly hasKeyring: boolean;
 }
 
@@ -33,10 +33,10 @@ export interface RecordedStep {
   readonly at: number;
   readonly input: Input;
   readonly facts: readonly Fact[];
-  /** The digest of all outputs except facts and log entries; see {@link ./digest.ts}. */
+  /** The digest of all outputs except facts (change records) and log entries. See {@link ./digest.ts}. */
   readonly digest: number;
   readonly keyring: readonly KeyringReply[];
-  /** The message of the error that the engine threw, if it did. Then this is the last step. */
+  /** The error message, if the engine threw. A step with an error is the last step. */
   readonly error: string | undefined;
 }
 
@@ -49,7 +49,7 @@ export interface Recording {
   readonly steps: readonly RecordedStep[];
 }
 
-/** Everything except the steps; `structures` are needed to decode those. */
+/** A recording without its steps. msgpackr needs `structures` to decode the steps. */
 interface Header extends Omit<Recording, 'steps'> {
   readonly steps: number;
   readonly structures: readonly (readonly string[])[];
@@ -58,11 +58,11 @@ interface Header extends Omit<Recording, 'steps'> {
 const packing = {
   // Preserves `Uint8Array`s and `Map`s.
   moreTypes: true,
-  // Otherwise a few bytes of a message would keep the whole recording in memory.
+  // Copy decoded bytes, because a view of a few bytes would keep the whole recording in memory.
   copyBuffers: true,
 };
 
-/** Encodes steps one by one, to be appended to a {@link Tape}. */
+/** Encodes steps one by one, so that each can be appended to a {@link Tape} (a queue of byte strings). */
 export class StepEncoder {
   readonly #structures: string[][] = [];
   readonly #packr = new Packr({ ...packing, structures: this.#structures });
@@ -72,7 +72,7 @@ export class StepEncoder {
     return this.#packr.pack(step);
   }
 
-  /** Encodes a whole recording. `pieces` are the steps from the tape, which this same encoder must have encoded. */
+  /** Encodes a whole recording. `pieces` holds the encoded steps, which must come from this same encoder. */
   recording(
     parts: Omit<Header, 'structures'>,
     pieces: readonly Uint8Array[],
@@ -87,7 +87,7 @@ export class StepEncoder {
 /**
  * Reads a recording.
  *
- * @throws FolkmootError `ERR_OPTION` if the bytes are not a recording, or are one of another version.
+ * @throws FolkmootError `ERR_OPTION` if the bytes are not a recording, or if the recording has another format version.
  */
 export function readRecording(bytes: Uint8Array): Recording {
   const hasMagic = magic.every((byte, index) => bytes[index] === byte);

@@ -1,4 +1,4 @@
-/** A queue of byte strings, stored back to back in large blocks, so that small ones have almost no overhead. */
+/** A queue of byte strings. They are stored back to back in large blocks, so small strings cost almost no overhead. */
 
 /** The size of the big-endian length before each byte string. */
 export const lengthBytes = 4;
@@ -7,7 +7,7 @@ const blockBytes = 64 * 1024;
 
 interface Block {
   readonly bytes: Buffer;
-  /** Where the oldest remaining byte string begins, and where the next one will be written. */
+  /** The oldest remaining byte string starts at `begin`. The next byte string will be written at `end`. */
   begin: number;
   end: number;
 }
@@ -27,7 +27,7 @@ export class Tape {
     return this.#bytes;
   }
 
-  /** All byte strings with their lengths, in large pieces. Copy them, because the blocks are reused. */
+  /** All byte strings with their length prefixes, in large pieces. Copy the pieces, because their memory is reused. */
   get pieces(): readonly Uint8Array[] {
     return this.#blocks.map(({ bytes, begin, end }) => bytes.subarray(begin, end));
   }
