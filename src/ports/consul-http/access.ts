@@ -1,4 +1,4 @@
-/** Access control of Consul's HTTP API: by tokens, and by the host name of the request. */
+/** Access control for Consul's HTTP API. It checks the token and the host name of each request. */
 
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
@@ -40,7 +40,7 @@ export function resolveAccess(options: AccessOptions): Access {
   return { readToken, writeToken, hosts: hosts.map((host) => host.toLowerCase()), scriptChecks };
 }
 
-/** Whether anybody on another machine could register services, and make members leave. */
+/** Whether anyone on another machine could register services and make members leave. */
 export function isOpenToOthers(listen: Address, { writeToken }: Access): boolean {
   return writeToken === '' && !isLoopback(listen.ip);
 }
@@ -50,7 +50,7 @@ export interface Refusal {
   readonly text: string;
 }
 
-/** The `Host` header that was allowed last: most clients send the same one again and again. */
+/** Caches the last allowed `Host` header, because most clients send the same header with every request. */
 const allowedLast = new WeakMap<Access, string>();
 
 type Asking = Pick<IncomingMessage, 'headers' | 'method' | 'url'>;
@@ -60,8 +60,8 @@ export function refusalOf(request: Asking, access: Access): Refusal | undefined 
   const { headers, method } = request;
   const { readToken, writeToken } = access;
   const given = tokenOf(request);
-  // Against DNS rebinding: a web page could make its own host name point to this machine, and then send
-  // requests from its visitor's browser. Such a page has no token.
+  // Check the host name to prevent DNS rebinding. A web page could point its own host name at this machine, and then
+  // send requests from a visitor's browser. Such a page has no token, so a valid token skips this check.
   const { host = '' } = headers;
   if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
     const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;

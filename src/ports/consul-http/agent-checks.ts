@@ -43,7 +43,7 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
   await said(() => registry.own.putCheck(serviceId, check));
 }
 
-/** Idempotent. Consul shows maintenance as a check, so removing that check ends it. */
+/** Removes a check, and is idempotent. Consul shows maintenance as a check, so removing it ends maintenance. */
 async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string): Promise<void> {
   const [, serviceId] = /^_service_maintenance:(.+)$/s.exec(id) ?? [];
   await said(async () => {
@@ -83,6 +83,6 @@ async function report(
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
   await said(() => registration.report(name, status, output));
-  // A new status wakes blocking queries by itself. A new output is not gossiped, so they are woken here.
+  // A change of output alone is not gossiped and would wake no blocking query, so wake the queries here.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);
 }

@@ -45,7 +45,7 @@ export const agentHealthRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Consul's statuses of a service, from the best to the worst, with their status codes. */
+/** Maps Consul's service statuses to HTTP status codes, from the best status to the worst. */
 const codes = { passing: 200, warning: 429, critical: 503, maintenance: 503 } as const;
 
 type Health = keyof typeof codes;
@@ -66,7 +66,7 @@ function healthOf(instance: ServiceInstance, { context }: ConsulCluster) {
   };
 }
 
-/** The placeholder that Consul returns for a check's definition on these endpoints. */
+/** The empty check definition that Consul returns on these endpoints. */
 const noDefinition = {
   Interval: '0s',
   Timeout: '0s',

@@ -1,4 +1,4 @@
-/** The endpoints that are about the agent itself, and commands to it. */
+/** The endpoints that describe or control the agent itself. */
 
 import { map } from 'rxjs';
 
@@ -22,7 +22,7 @@ export const agentRoutes: Routes<AgentRoute> = {
   ...agentHealthRoutes,
   ...agentCoordinateRoutes,
   ...fireRoutes,
-  // Start-up scripts wait for a leader before they use an agent.
+  // Report this node as the leader, because start-up scripts wait for a leader before they use an agent.
   'status/leader': { ...read(({ node }) => formatAddress(node.address)), needsCluster: true },
   'status/peers': { ...read(({ node }) => [formatAddress(node.address)]), needsCluster: true },
   'prometheus/http_sd': {
@@ -72,7 +72,7 @@ async function refuseExternal(): Promise<never> {
   throw new ConsulError(501, text);
 }
 
-/** In Consul's WAN pool, the name of a member ends in its datacenter. */
+/** Lists the members. For Consul's WAN pool, each name ends in the name of the datacenter. */
 function membersOf(query: URLSearchParams, { node, datacenter }: ConsulCluster): readonly object[] {
   const suffix = query.get('wan') ? `.${datacenter}` : '';
   return node.members$

@@ -7,7 +7,7 @@ type Headers = Readonly<Record<string, string>>;
 /** An encoded body that can be sent more than once. */
 export class ReadyBody {
   readonly bytes: Buffer;
-  /** The gzipped body. It is created when the first client accepts gzip. */
+  /** The gzipped body. It is created for the first client that accepts gzip. */
   zipped: Promise<Buffer> | undefined;
 
   constructor(bytes: Buffer) {

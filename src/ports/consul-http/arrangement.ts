@@ -9,7 +9,7 @@ import type { FilterFields } from './filter/filter-fields.ts';
 type Arrange = <T>(items: readonly T[], nodeOf: (item: T) => string) => readonly T[];
 
 /**
- * Returns a function that filters and sorts a list whose items have these fields.
+ * Returns a function that filters and sorts a list. `fields` describes the items of the list.
  *
  * @throws ConsulError if the filter is not valid.
  */

@@ -7,7 +7,7 @@ import { parseJson } from '../../system/parse-json.ts';
 import { decodeText } from '../../system/read-text.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** The non-zero fields of an object, by their {@link fieldName}. */
+/** The fields of an object that do not have Go's zero value, keyed by {@link fieldName}. */
 export type Fields = ReadonlyMap<string, unknown>;
 
 /**
@@ -24,7 +24,7 @@ export function parse(body: Uint8Array | undefined): unknown {
   }
 }
 
-/** Normalises a key. The API writes `ServiceID`, whereas configuration files write `service_id`. */
+/** Normalises a key, because the API writes `ServiceID` where configuration files write `service_id`. */
 export function fieldName(key: string): string {
   return key.toLowerCase().replaceAll('_', '');
 }
@@ -50,10 +50,10 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   return fields;
 }
 
-/** Maps with user-defined keys. Their keys matter even if the values are empty. */
+/** The fields that are maps with user-defined keys. Such a map counts as set even if all its values are empty. */
 const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 
-/** The deepest nesting in Consul's definitions. */
+/** Maximum nesting depth of Consul's service and check definitions. */
 const nestingMax = 8;
 
 /**

@@ -23,7 +23,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/services': (_, query, cluster) => ({
-    // The services of the selected nodes can change even if the list of all services does not.
+    // With `node-meta`, the result can change even if the list of all services stays the same.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
       // Consul lists its own servers as the service `consul`, and some clients rely on that.
@@ -73,7 +73,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
   },
 };
 
-/** Returns a function that lists those services of a member that match the filter. */
+/** Returns a function that lists a member's services, filtered as the query requests. */
 function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
   const test = filterOf(query, filterFields.service);
   return ({ name }: Member) => {
@@ -83,7 +83,7 @@ function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
   };
 }
 
-/** Returns a filter for instances that have all requested tags, and whose node has all requested metadata. */
+/** Returns a predicate for instances. They must have all requested tags, and their node all requested metadata. */
 export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
   const tags = [...new Set(query.getAll('tag').map(nameKey))];
   const isAnyNode = !query.has('node-meta');
@@ -92,7 +92,7 @@ export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
     (isAnyNode || hasMeta(cluster.node.members.get(instance.node)?.tags ?? new Map(), query));
 }
 
-/** Whether the tags of a member have all requested metadata. */
+/** Whether a member's tags contain all the metadata that the query asks for. */
 export function hasMeta(tags: ReadonlyMap<string, string>, query: URLSearchParams): boolean {
   return [...new Set(query.getAll('node-meta'))].every((pair) => {
     const [key = '', ...value] = pair.split(':');

@@ -59,7 +59,7 @@ const checkFields: readonly string[] = [
   'ScriptArgs',
   'AliasNode',
   'AliasService',
-  // These two fields only apply to kinds of checks that are refused anyway.
+  // These two fields are ignored, because they only apply to kinds of checks that Folkmoot refuses.
   'Shell',
   'H2PingUseTLS',
   // These fields are ignored, because Folkmoot has no ACLs and only one namespace.
@@ -75,9 +75,7 @@ const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
 
 const consulTimeoutMs = { script: 30_000, others: 10_000 };
 
-/**
- * The headers that Consul sends unless the check sets them. Servers use them to leave health checks out of their logs.
- */
+/** The default headers of Consul's HTTP checks. Servers rely on them to keep health checks out of their logs. */
 const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**
@@ -96,7 +94,7 @@ export function checkOfDefinition(
   const serviceId = textAt(fields, 'ServiceID');
   const check = converted(fields, { id: title, title }, rules);
   if (serviceId !== '') return { serviceId, check };
-  // As in Consul, a failing check of the node never deregisters anything.
+  // As in Consul, a failing node-level check never deregisters anything.
   const { deregisterCriticalAfterMs: _never, ...ofNode } = check;
   return { serviceId, check: ofNode };
 }
@@ -155,7 +153,7 @@ function converted(
   };
 }
 
-/** Reads what a check runs, and its timing. */
+/** Reads what a check runs, and its timing options. */
 function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
   const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
   const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };
@@ -236,7 +234,7 @@ function withHost(target: string): string {
   return /^:\d/.test(target) ? `127.0.0.1${target}` : target;
 }
 
-/** Converts the headers, each of which has a list of values. */
+/** Converts the headers. In Consul's format, each header has a list of values. */
 function headersOf(fields: Fields): Readonly<Record<string, string>> {
   const own = [...mapAt(fields, 'Header')]
     .map(([name, values]) => [name, listOf(values ?? [], name).join(', ')] as const)

@@ -9,9 +9,9 @@ import type { ShapeContext } from './shapes.ts';
 export type HealthCheck = ReturnType<typeof checkShape>;
 
 /**
- * The checks of a node: `serfHealth`, which shows whether the node is alive, and {@link nodeRecordChecks}.
+ * The checks of a node: `serfHealth`, which shows whether the node is alive, plus {@link nodeRecordChecks}.
  *
- * @param isKept Whether to show a failed member as passing, so that clients keep its services as `resolve` does.
+ * @param isKept Whether to show a failed member as passing. Clients then keep using its services, as `resolve` does.
  */
 export function nodeChecks(
   member: Member,
@@ -63,7 +63,7 @@ export function serviceChecks(
 
 const out = { status: 'critical', type: 'maintenance' } as const;
 
-/** Only the owner of a check knows its output. */
+/** Converts a check to Consul's format. Only the node that runs a check knows its output. */
 function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeContext): Check {
   const { name, status, id = name, title, notes = '', kind = '' } = check;
   const last = own.outputOf(instance, name);
@@ -73,7 +73,7 @@ function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeCon
     name: title ?? titleOf(name, instance),
     status,
     notes,
-    // An output that belongs to a different status is out of date, so it is hidden.
+    // Hide an output that was recorded with a different status, because it is out of date.
     output: last?.status === status ? last.output : '',
     type: kind,
   };

@@ -45,7 +45,7 @@ export class ConsulCluster {
   readonly ready: ReadyAnswers;
   readonly events = new EventLog();
   readonly responses = new OpenResponses();
-  /** `undefined` for a node that is embedded in a program. */
+  /** The actions of a standalone agent; `undefined` for a node that is embedded in a program. */
   readonly actions: AgentActions | undefined;
   readonly scriptChecks: boolean;
   readonly #subscription = new Subscription();
@@ -140,9 +140,9 @@ export class ConsulCluster {
   }
 
   /**
-   * As {@link Indexes.passes}.
+   * Waits for a change, like {@link Indexes.passes}.
    *
-   * @throws ConsulError 429 if too many requests wait already.
+   * @throws ConsulError 429 if too many requests are already waiting.
    */
   async passes(key: string, wait: Wait, signal: AbortSignal): Promise<void> {
     if (this.indexes.waiting < consulHttpLimits.waitersMax) {
@@ -158,7 +158,7 @@ export class ConsulCluster {
   /** Called when a member's address or metadata has changed. Wakes the queries about that member and its services. */
   #nodeChanged(name: string): void {
     const offers = this.instancesOf(name).flatMap((instance) => keysOfOffer(instance));
-    // Lists of services can be filtered by the metadata of their nodes.
+    // `services` is included, because lists of services can be filtered by node metadata.
     const own = ['nodes', 'coordinates', 'services', `offers/${name}`];
     this.indexes.touch(new Set([...own, ...this.#keysOfHealth(name), ...offers]));
   }

@@ -15,7 +15,7 @@ import type { ServerTls, ServerTlsOptions } from './server-tls.ts';
 
 export interface ServerSetting {
   readonly listen: Address;
-  /** `undefined`: HTTP without TLS. */
+  /** The certificates; `undefined` for plain HTTP. */
   readonly tls: ServerTls | undefined;
   readonly connectionsMax: number;
 }
@@ -26,7 +26,7 @@ export interface ServerSetting {
  */
 const backlog = 4_096;
 
-/** How many connections beyond the maximum still get a 429 response. Further connections are closed without one. */
+/** Maximum number of connections over the connection limit that still get a 429 response. The rest are closed. */
 const surplusMax = 100;
 
 export class ConsulHttpServer implements AsyncDisposable {
@@ -35,7 +35,7 @@ export class ConsulHttpServer implements AsyncDisposable {
   readonly #closed: () => void;
   readonly #connectionsMax: number;
   readonly #tls: ServerTls | undefined;
-  /** Connections beyond the maximum, whose first request is refused. */
+  /** The connections that exceed the connection limit. Their first request is refused. */
   readonly #surplus = new WeakSet<Socket>();
   #connections = 0;
   #address: Address;
@@ -58,7 +58,8 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often Node.js checks the two timeouts. It skips complete requests, so blocking queries cost nothing here.
+      // How often Node.js checks the header and request timeouts. Blocking queries add no cost, as complete requests
+      // are skipped.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =
@@ -67,7 +68,7 @@ export class ConsulHttpServer implements AsyncDisposable {
         : createTlsServer({ ...options, ...tls, requestCert: tls.ca !== undefined });
     this.#server.maxConnections = connectionsMax + surplusMax;
     this.#server.on('connection', (socket: Socket) => {
-      // The node needs the last file descriptors itself.
+      // Refuse the connection if few file descriptors are left, because the node itself needs them.
       if (isAmongLast(socket)) socket.destroy();
     });
     this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
@@ -84,16 +85,16 @@ export class ConsulHttpServer implements AsyncDisposable {
     });
   }
 
-  /** The address on which the server listens; port 0 is replaced by the actual port once it is open. */
+  /** The address that the server listens on. Once the server is open, port 0 is replaced by the actual port. */
   get address(): Address {
     return this.#address;
   }
 
   /**
-   * Replaces the certificates, for new connections.
+   * Replaces the certificates for new connections.
    *
-   * @throws FolkmootError `ERR_OPTION`, also if the server was opened without TLS, or if this would change
-   *   whether clients need a certificate.
+   * @throws FolkmootError `ERR_OPTION` if the certificates are invalid, if the server was opened without TLS, or if the
+   * call would change whether clients need a certificate.
    */
   setTls(tls: ServerTlsOptions): void {
     const context = resolveServerTls(tls);
@@ -101,7 +102,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     if (!(this.#server instanceof TlsServer) || before === undefined) {
       throw optionError('tls', '(hidden)', 'This server has no TLS: open another one with it.');
     }
-    // Node.js decides this once for a server: without this check, a new `ca` would be ignored.
+    // Node.js decides only once whether a server asks for client certificates, so it would ignore a new `ca`.
     if ((context.ca === undefined) !== (before.ca === undefined)) {
       const remedy =
         'Whether clients need a certificate is decided when a server opens: open another one.';

@@ -23,10 +23,7 @@ export interface ApiRequest {
   readonly signal: AbortSignal;
 }
 
-/**
- * The parameters of a blocking query: the answer is held back until the index is higher than `after`, or
- * `waitMs` have passed.
- */
+/** A blocking query's parameters. The response waits until the index exceeds `after`, for at most `waitMs`. */
 export interface Wait {
   readonly after: number;
   readonly waitMs: number;

@@ -6,7 +6,7 @@ import { Answer, json } from './answer.ts';
 import type { AgentRoute, ReadRoute, Routes } from './route.ts';
 
 export const coordinateRoutes: Routes<ReadRoute> = {
-  // Coordinates change all the time. A client that waits gets new ones when the members change, or after `wait`.
+  // Coordinates change constantly, so a blocking query returns only when the members change or `wait` expires.
   'coordinate/nodes': (_, __, cluster) => ({
     key: 'coordinates',
     read: async () => {

@@ -11,7 +11,7 @@ import type { ShapeContext } from './shapes.ts';
 
 const closing = Buffer.from(']');
 
-/** How many instances are serialised before the event loop may run. */
+/** Number of instances to serialise before yielding to the event loop. */
 const textsPerStep = 50;
 
 interface EntryText {
@@ -36,22 +36,24 @@ export class EntryTexts {
   readonly #context: ShapeContext;
   readonly #texts = new WeakMap<ServiceInstance, EntryText>();
   readonly #queue = new SlicedQueue();
-  /** How many instances have been serialised so far. */
+  /** The number of instances that have been serialised so far. */
   #made = 0;
 
   constructor(context: ShapeContext) {
     this.#context = context;
   }
 
-  /** Returns the current instances as a JSON array. With `passing`, includes only instances that pass all checks. */
+  /**
+   * Returns the current instances as a JSON array. If `passing` is set, only instances that pass all checks are listed.
+   */
   async listOf(current: () => readonly ServiceInstance[], passing: boolean): Promise<ReadyBody> {
     const entries = await this.#queue.resultOf(this.#read(current));
     return joined(entries.filter((entry) => entry.isPassing || !passing));
   }
 
   /**
-   * Serialises the uncached instances in steps. If it has paused, it reads the list again, so that the result is
-   * consistent.
+   * Serialises the uncached instances, with pauses. The list may change during a pause, so it is then read again to get
+   * a consistent result.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];
@@ -102,7 +104,7 @@ export class EntryTexts {
 function joined(entries: readonly EntryText[]): ReadyBody {
   if (entries.length === 0) return new ReadyBody(Buffer.from('[]'));
   const list = Buffer.concat([...entries.map(({ bytes }) => bytes), closing]);
-  // The bracket overwrites the first comma.
+  // The opening bracket overwrites the comma before the first instance.
   list.write('[');
   return new ReadyBody(list);
 }

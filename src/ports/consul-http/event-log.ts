@@ -33,7 +33,7 @@ export function eventShape({ name, payload, time }: FiredEvent) {
 
 /**
  * Clients compute the index of an event as the XOR of the two halves of its ID. The second half is chosen so that the
- * index grows with the Lamport time. If the index fell, Consul's watch would run all old events again.
+ * index grows with the Lamport time. If the index decreased, Consul's watch would handle all old events again.
  */
 function eventId(content: string, time: LamportTime): string {
   const hash = createHash('sha256').update(content).digest();
@@ -57,9 +57,7 @@ export class EventLog {
     return this.#events.filter((event) => name === '' || event.Name === name);
   }
 
-  /**
-   * The index of {@link list}, from which clients find the last event that they have seen. It is 1 for an empty list.
-   */
+  /** The index for the result of {@link list}; 1 if the list is empty. Clients use it to find their last seen event. */
   indexOf(name: string): string {
     const last = this.list(name).at(-1);
     if (last === undefined) return '1';

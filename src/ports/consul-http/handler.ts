@@ -38,7 +38,7 @@ const missing: Readonly<Record<string, readonly [text: string, status?: number] 
   session: ['Folkmoot has no sessions'],
   txn: ['Folkmoot has no key-value store'],
   acl: ['ACL support disabled', 401],
-  // Agent tokens belong to Consul's ACL system.
+  // Agent tokens are part of Consul's ACL system, which Folkmoot lacks.
   'agent/token': ['ACL support disabled', 401],
   connect: ['Folkmoot has no service mesh', 404],
   'agent/connect': ['Folkmoot has no service mesh', 404],
@@ -71,7 +71,7 @@ export async function handle(
   return send(answer, request, response);
 }
 
-/** The most memory that the body of a request can take. */
+/** An upper bound for the size of a request's body, derived from its headers. */
 function announcedBytes({ headers }: IncomingMessage): number {
   const isChunked = headers['transfer-encoding'] !== undefined;
   const bytes = isChunked ? Infinity : Number(headers['content-length']) || 0;
@@ -184,7 +184,7 @@ async function readWhenNew(
       'X-Consul-Knownleader': 'true',
       'X-Consul-Lastcontact': '0',
       'X-Consul-Effective-Consistency': consistency,
-      // All answers come from the memory of this node, which is never behind.
+      // Always report a fresh cache hit, because every response comes from this node's current state in memory.
       ...(query.has('cached') && { 'X-Cache': 'HIT', Age: '0' }),
     });
   });
@@ -198,8 +198,8 @@ function unknown([group = '', kind = '']: readonly string[]): Answer {
 }
 
 /**
- * Reads the body, and refuses it as soon as it is too long. The rest is then discarded. Closing the connection instead
- * could keep the client from reading the response.
+ * Reads the body, and refuses it as soon as it is too long. The rest of the body is then discarded. The connection is
+ * not closed, because the client might then fail to read the response.
  *
  * @throws ConsulError 413
  */

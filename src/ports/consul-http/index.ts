@@ -15,7 +15,7 @@ import { resolveServerTls } from './server-tls.ts';
 import type { ServerTlsOptions } from './server-tls.ts';
 
 export interface ConsulHttpOptions extends AccessOptions {
-  /** The name of the datacenter, which stands for the whole cluster. Default `dc1`. */
+  /** The datacenter name that Consul's clients use for the whole cluster. Default `dc1`. */
   readonly datacenter?: string;
 }
 

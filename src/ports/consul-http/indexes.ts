@@ -1,9 +1,9 @@
 /**
- * The indexes of Consul's blocking queries. Each key has an index that grows with every change. A client sends the
- * index that it knows, and gets a response once the key has a higher one. Keys are case-insensitive.
+ * The indexes of Consul's blocking queries. Each key has an index that grows with every change. A client sends the last
+ * index that it saw, and gets a response once the key's index is higher. Keys are case-insensitive.
  *
- * An index combines the time of the change with a number that identifies the agent. The time keeps indexes growing
- * across restarts. The number reveals an index from another agent, which cannot be compared with this agent's.
+ * An index combines the time of the change with an agent number. The time keeps indexes growing across restarts. The
+ * agent number identifies indexes from other agents, which cannot be compared with this agent's indexes.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,15 +11,13 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** How many different agent numbers there are. More would push indexes beyond 2^53, the limit of safe integers. */
+/** Maximum number of distinct agent numbers. More would push indexes beyond 2^53, the limit of safe integers. */
 const agentsMax = 1_024;
 
 /** Times are counted from the start of 2020. */
 const firstTime = Date.UTC(2020, 0);
 
-/**
- * Maximum number of keys with an index of their own. Names of events and of former services would otherwise pile up.
- */
+/** Maximum number of keys with their own index. Without it, names of events and removed services would pile up. */
 const keysMax = 100_000;
 
 export class Indexes {
@@ -46,11 +44,11 @@ export class Indexes {
     return this.#byKey.get(nameKey(key)) ?? this.#others;
   }
 
-  /** Gives these keys a common new index, and wakes the requests that wait for them. */
+  /** Gives all these keys the same new index, and wakes the requests that wait for them. */
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of Array.from(keys, nameKey)) {
-      // Do not delete the key first to move it to the end. V8 keeps deleted entries, and later look-ups would scan them
+      // Update in place. After a delete and re-insert, V8 would keep the deleted entries, and look-ups would scan them
       // all.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
@@ -58,7 +56,7 @@ export class Indexes {
     if (this.#byKey.size > keysMax) this.#forget();
   }
 
-  /** Drops the older half of the keys. They then share the highest of their indexes. */
+  /** Drops the older half of the keys. All dropped keys then share one index, the highest that any of them had. */
   #forget(): void {
     for (const [key, index] of [...this.#byKey].sort(([, a], [, b]) => a - b)) {
       if (this.#byKey.size <= keysMax / 2) return;
@@ -68,8 +66,8 @@ export class Indexes {
   }
 
   /**
-   * Resolves when the key has a higher index than `after`, when `waitMs` have passed, or when `signal` is
-   * aborted. Resolves at once if `after` is not an index that this agent has given since it started.
+   * Resolves when the key's index exceeds `after`, when `waitMs` has passed, or when `signal` is aborted. Resolves at
+   * once if this agent has not issued the index `after` since it started.
    */
   passes(asked: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
     const key = nameKey(asked);
@@ -95,7 +93,6 @@ export class Indexes {
     });
   }
 
-  /** The number of waiting requests. */
   get waiting(): number {
     return this.#waiting;
   }

@@ -1,6 +1,6 @@
 /**
- * Maps a change to the responses that it affects, so that no other blocking query is woken. As in Consul, a change of
- * health does not wake queries for the catalog.
+ * Maps a change to the responses that it affects, so that only their blocking queries are woken. As in Consul, a change
+ * of health does not wake catalog queries.
  */
 
 import { isDeepStrictEqual } from 'node:util';

@@ -20,11 +20,11 @@ import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
 
-/** The kernel takes a body of this size at once, so counting it as held would only cost time. */
+/** Maximum size of a body that is not counted towards the memory limit. The kernel accepts such a body at once. */
 const smallBodyBytes = 16_384;
 
 export interface ConsulApiOptions extends Access {
-  /** The name of the datacenter, which stands for the whole cluster. */
+  /** The datacenter name that Consul's clients use for the whole cluster. */
   readonly datacenter: string;
 }
 
@@ -34,7 +34,7 @@ export interface ConsulHandler {
   close(): void;
 }
 
-/** `actions` is given only by a standalone agent. */
+/** Creates the request listener. Only a standalone agent passes `actions`. */
 export function consulHandler(
   node: FolkmootNode,
   options: ConsulApiOptions,
@@ -71,8 +71,7 @@ export function consulHandler(
       return;
     }
     const kind = UiHandler.kindOf(request);
-    // The web page's files are public. The page then asks the user for the token, and sends it with each request for
-    // data.
+    // The web page's files need no token. The page asks the user for one, and sends it with each request for data.
     const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);
     if (refusal === undefined && kind !== undefined) void page(request, response);
     else if (refusal === undefined) void handle(request, response, cluster);
@@ -86,10 +85,7 @@ export function consulHandler(
   return Object.assign(answer, { close });
 }
 
-/**
- * @throws FolkmootError `ERR_BIND`; `ERR_OPTION` for an address that other machines can reach, unless there
- *   is a write token.
- */
+/** @throws FolkmootError `ERR_BIND`; `ERR_OPTION` if other machines can reach the address and no write token is set. */
 export async function openConsulHttp(
   node: FolkmootNode,
   { listen, tls }: Omit<ServerSetting, 'connectionsMax'>,
@@ -110,7 +106,7 @@ export async function openConsulHttp(
     handler.close();
     throw error;
   }
-  // Neither promise rejects.
+  // Neither `closed` nor `close()` rejects, so no `catch` is needed.
   void node.closed.then(() => server.close());
   return server;
 }

@@ -15,9 +15,9 @@ interface Held {
 
 export class OpenResponses {
   readonly #bytesMax: number;
-  /** The responses that wait behind another one on the same connection. */
+  /** The pipelined responses of each connection that wait for an earlier response. */
   readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
-  /** The counted bodies, oldest first. A body that several responses share is counted once. */
+  /** The bodies that count towards the memory limit, oldest first. A shared body is counted once. */
   readonly #held = new Map<object, Held>();
   #bytes = 0;
 
@@ -25,7 +25,7 @@ export class OpenResponses {
     this.#bytesMax = bytesMax;
   }
 
-  /** Call this for each new response. Returns `false` if the request must be dropped: its connection is closed. */
+  /** Call this for each new response. Returns `false` if the connection is closed, so the request must be dropped. */
   admit(response: ServerResponse): boolean {
     if (response.socket !== null) return true;
     const { socket } = response.req;
@@ -38,7 +38,7 @@ export class OpenResponses {
     return true;
   }
 
-  /** Counts `bytes` until the response closes. Beyond the limit, closes the connections of the oldest responses. */
+  /** Counts `bytes` until the response closes. Over the memory limit, the oldest responses lose their connections. */
   hold(response: ServerResponse, bytes: number, sharedBody: object = {}): void {
     if (bytes === 0 || response.closed || response.req.socket.destroyed) return;
     let held = this.#held.get(sharedBody);
@@ -70,7 +70,7 @@ export class OpenResponses {
     this.#held.delete(key);
   }
 
-  /** When a connection closes, Node.js emits `close` only for the response that is being sent. This adds the others. */
+  /** Emits `close` on all queued responses when the socket closes. Node.js does so only for the one being sent. */
   #follow(socket: Socket): Set<ServerResponse> {
     const responses = new Set<ServerResponse>();
     this.#pipelined.set(socket, responses);

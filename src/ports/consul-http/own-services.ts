@@ -1,5 +1,5 @@
 /**
- * Caches the outputs of this node's checks. They are not gossiped, so the main thread has to fetch them from the
+ * Caches the outputs of this node's checks. Outputs are not gossiped, so the main thread has to fetch them from the
  * engine's thread.
  */
 
@@ -14,7 +14,7 @@ type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
 /** The outputs that were fetched for one service. */
 interface Reported {
-  /** The instance at the time of fetching. */
+  /** The instance as it was when the outputs were fetched. */
   readonly instance: ServiceInstance | undefined;
   readonly outputs: readonly CheckOutput[];
 }
@@ -23,12 +23,12 @@ interface Reported {
 const outputsAgeMsMax = 1_000;
 
 /**
- * Maximum number of unchanged services whose outputs are refreshed at a time. Further services take turns, so that the
- * engine's thread has time for gossip.
+ * Maximum number of unchanged services whose outputs are fetched in one refresh. The others wait for a later refresh,
+ * so that the engine's thread has time for gossip.
  */
 const outputsTurnMax = 64;
 
-/** How long a response waits for outputs. The engine's thread may be restarting. */
+/** Maximum time that a response waits for check outputs, because the engine's thread may be restarting. */
 const outputsWaitMsMax = 100;
 
 export class OwnServices {
@@ -37,7 +37,7 @@ export class OwnServices {
   readonly #reported = new Map<string, Reported>();
   /** When the outputs of all services were last requested. */
   #askedAt = Number.NEGATIVE_INFINITY;
-  /** The ids of the services that have changed since that request. Their outputs may be stale. */
+  /** The ids of the services that have changed since `#askedAt`. Their cached outputs may be stale. */
   readonly #changed: Set<string>;
   #asking: Promise<void> | undefined;
   #revision = 0;
@@ -124,7 +124,7 @@ export class OwnServices {
     this.#revisions.delete(id);
   }
 
-  /** The services to refresh: those that have changed, and periodically those with the oldest outputs. */
+  /** The ids of the services to refresh: all changed services and, periodically, those with the oldest outputs. */
   #toAsk(): readonly string[] {
     const { own } = this.#registry;
     const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;

@@ -11,7 +11,7 @@ import type { Indexes } from './indexes.ts';
 import type { OwnServices } from './own-services.ts';
 import { headersOf, send } from './send.ts';
 
-/** The versions of the data behind a response. The response is valid while they stay the same. */
+/** The versions of the data that a response was built from. The response is valid while they stay the same. */
 interface Basis {
   /** The index key that the response depends on. */
   readonly key: string;
@@ -33,13 +33,11 @@ interface Asked {
   readonly mayKeep: boolean;
 }
 
-/** Maximum number and total size of cached responses. The oldest are dropped first. */
+/** Maximum number of cached responses, and their maximum total size. The oldest are dropped first. */
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/**
- * The keys whose responses can be cached: lists of members, services and checks, which only change with their index.
- */
+/** The index keys of cacheable responses. These lists of members, services and checks change only with their index. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
@@ -48,11 +46,11 @@ export class ReadyAnswers {
   readonly #byUrl = new Map<string, Kept>();
   /** The responses that are being built. One change may wake thousands of requests, which then share one response. */
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
-  /** Different answers are made one after another, so that other clients are served in between. */
+  /** Builds different responses one after another, so that other clients are served in between. */
   readonly #queue = new SlicedQueue();
   #queued = 0;
   #bytes = 0;
-  /** How often a client has changed a local service. */
+  /** The number of times that clients have changed a local service. */
   #changes = 0;
 
   constructor(indexes: Indexes, own: OwnServices) {
@@ -75,7 +73,7 @@ export class ReadyAnswers {
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
-    // Read the versions before building the response. A change in between then invalidates the response.
+    // Read the versions before building the response, so that a change during the build invalidates it.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
@@ -148,7 +146,7 @@ export function sharedUrl(url: string): string {
     .slice(start + 1)
     .split('&')
     .filter((parameter) => {
-      // A name may be percent-encoded.
+      // Decode the parameter's name, because it may be percent-encoded.
       const [name = ''] = new URLSearchParams(parameter).keys();
       return !['index', 'wait', 'token'].includes(name);
     });

@@ -3,10 +3,10 @@
 import type { ConsulCluster } from './cluster.ts';
 import type { ApiRequest } from './consul-request.ts';
 
-/** An endpoint that answers at once: information about the agent itself, and commands to it. */
+/** An endpoint that answers at once. It describes or controls the agent itself. */
 export interface AgentRoute {
   readonly method: 'GET' | 'PUT';
-  /** Whether the answer would be wrong before the node knows its cluster. */
+  /** Whether the response would be wrong while the starting node does not know its cluster yet. */
   readonly needsCluster?: boolean;
   /**
    * `rest` is the path below the route. A result that is not an {@link Answer} is sent as JSON. `undefined` gives an
@@ -23,8 +23,8 @@ export interface Readable {
   /** The index key that the response depends on. Only changes of this key wake waiting requests. */
   readonly key: string;
   /**
-   * Returns a custom index to show to clients instead of the key's index. A client waits while its index equals this
-   * one.
+   * Returns an index that clients see instead of the key's index. A request waits while the index that it sent equals
+   * the returned index.
    */
   readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */
@@ -37,7 +37,7 @@ export type ReadRoute = (rest: string, query: URLSearchParams, cluster: ConsulCl
 /** Routes by their paths below `/v1/`. */
 export type Routes<Route> = Readonly<Record<string, Route>>;
 
-/** Finds the route with the longest path that a request begins with, and the rest of the request's path. */
+/** Finds the route whose path is the longest prefix of the request's path. Also returns the rest of the path. */
 export function routeAt<Route>(
   routes: Routes<Route>,
   path: readonly string[],
@@ -50,5 +50,5 @@ export function routeAt<Route>(
   return undefined;
 }
 
-/** The number of parts of the longest route, `agent/health/service/name`. */
+/** Maximum number of path segments in a route. The longest route is `agent/health/service/name`. */
 const routePartsMax = 4;

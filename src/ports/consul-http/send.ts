@@ -12,16 +12,16 @@ import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 
 /**
- * Maximum number of bodies that are being compressed. Each takes 256 KiB while it waits for the thread pool, which the
- * whole process shares. Further bodies are sent uncompressed.
+ * Maximum number of bodies being compressed at once. Further bodies are sent uncompressed. Each compression holds 256
+ * KiB while it waits for the thread pool, which the whole process shares.
  */
 const compressionsMax = 64;
 let compressions = 0;
 
-/** Shorter answers are not worth compressing. */
+/** Minimum size of a body that is worth compressing. */
 const gzipBytesMin = 200;
 
-/** `headers` is the result of {@link headersOf}. A cache can pass it to save that work. */
+/** Sends a response. `headers` is the result of {@link headersOf}, which a cache can pass to avoid recomputing it. */
 export function send(
   answer: Answer,
   request: IncomingMessage,
@@ -49,7 +49,7 @@ function compressed(body: Buffer): Promise<Buffer> | undefined {
 /** The headers to send, as a flat array of names and values. */
 export function headersOf({ headers }: Answer): string[] {
   return [
-    // A value may contain untrusted text.
+    // Sanitise the header values, because they may contain untrusted text.
     ...Object.entries(headers).map(([name, value]) => [name, value.replaceAll(/[^ -~]/g, '?')]),
     ['Vary', 'Accept-Encoding'],
     // A body may contain untrusted text, so browsers must never treat it as HTML.

@@ -19,7 +19,7 @@ export interface ServerTls {
   readonly ca?: string;
 }
 
-/** @throws FolkmootError `ERR_OPTION`, which never contains a key. */
+/** @throws FolkmootError `ERR_OPTION`. The error never contains a private key. */
 export function resolveServerTls(options: ServerTlsOptions): ServerTls {
   refuseUnknown('tls', options, ['cert', 'key', 'ca']);
   const { cert, key, ca } = parseTls('tls', options);

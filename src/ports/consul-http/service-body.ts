@@ -85,7 +85,7 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
   };
 }
 
-/** Empty objects normally count as unset, but `Connect: { SidecarService: {} }` requests a sidecar. */
+/** Whether a definition asks for a sidecar. Even the empty object in `Connect: { SidecarService: {} }` does. */
 function asksForSidecar(definition: unknown): boolean {
   const at = (value: unknown, name: string): unknown =>
     Object.entries(isObject(value) ? value : {}).find(([key]) => fieldName(key) === name)?.[1];

@@ -1,4 +1,4 @@
-/** An instance as `health/service` shows it: with its node, and the checks of both. */
+/** Formats an instance for `health/service`: the service, its node, and the checks of both. */
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';

@@ -1,4 +1,4 @@
-/** Detects changes of the list `catalog/services`, without scanning all instances after each change. */
+/** Detects whether the response to `catalog/services` has changed, without scanning all instances each time. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -8,7 +8,7 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 
 interface Shown {
   readonly tags: readonly string[];
-  /** The spellings of the service's name, which differ in case. The list has an entry for each. */
+  /** The spellings of the service's name that differ only in case. `catalog/services` lists each spelling. */
   readonly spellings: Set<string>;
 }
 
@@ -37,7 +37,7 @@ export class ServiceList {
   }
 }
 
-/** Whether a change affects a field that the list shows. */
+/** Whether a change affects a field that `catalog/services` shows. */
 function isListed({ before, now }: InstanceChange): boolean {
   return before?.service !== now?.service || !isDeepStrictEqual(before?.tags, now?.tags);
 }

@@ -1,6 +1,4 @@
-/**
- * Members and services in Consul's JSON format. The fields are in Consul's order, so that outputs are easy to compare.
- */
+/** Members and services in Consul's JSON format. Fields are in Consul's order, to ease comparison with Consul. */
 
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -15,9 +13,9 @@ export interface ShapeContext {
   readonly datacenter: string;
   /** Looks up the member of an instance; `undefined` if that member is gone. */
   readonly member: (name: string) => Member | undefined;
-  /** The checks and the maintenance of a node itself; `undefined` if it has neither. */
+  /** Looks up the record with a node's own checks and maintenance mode; `undefined` if the node has neither. */
   readonly nodeRecord: (name: string) => ServiceInstance | undefined;
-  /** Whether services of a failed member are kept, because it restarts or the registry is frozen. */
+  /** Whether a failed member's services are still listed: it is restarting, or many members failed at once. */
   readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
   /** The index at which the current version of an instance was first seen. */
@@ -25,7 +23,7 @@ export interface ShapeContext {
   readonly own: OwnServices;
 }
 
-/** Clients use the version to decide which features they may use. */
+/** The Consul version that this server reports. Clients use it to decide which features they may use. */
 export const consulVersion = '1.8.7';
 
 const statusNumbers: Readonly<Record<MemberStatus, number>> = {
@@ -37,7 +35,7 @@ const statusNumbers: Readonly<Record<MemberStatus, number>> = {
 };
 
 /**
- * A member in the format of `agent/members`. Consul's clients read the kind of agent from certain tags, so these
+ * A member in the format of `agent/members`. Consul's clients read the kind of agent from certain tags, so those tags
  * default to the values of a Consul client agent.
  */
 export function memberShape(member: Member, datacenter: string): object {
@@ -120,7 +118,7 @@ interface ServiceAddress {
   readonly Port: number;
 }
 
-/** The addresses of a service by tag: those that were registered, and those that Consul derives from an IP address. */
+/** The tagged addresses of a service: the registered ones, plus those that Consul derives from an IP address. */
 function taggedAddresses(
   instance: ServiceInstance,
 ): Readonly<Record<string, ServiceAddress>> | undefined {

@@ -54,8 +54,8 @@ export const uiRoutes: Routes<ReadRoute> = {
 };
 
 /**
- * An empty list, for features that Folkmoot lacks. Consul's web interface needs this response to show a service or a
- * node.
+ * Returns an empty list for a feature that Folkmoot lacks. Consul's web interface needs this response to show a service
+ * or a node.
  */
 function none(): ReturnType<ReadRoute> {
   return { key: 'none', read: () => [] };

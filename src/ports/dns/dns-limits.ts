@@ -8,7 +8,7 @@ export interface DnsLimits {
   readonly udpBytesMax: number;
   /** Maximum number of TCP connections at one time. */
   readonly connectionsMax: number;
-  /** How long a connection may go without a complete query. */
+  /** Maximum time that a connection may stay open without sending a complete query. */
   readonly idleMs: number;
 }
 
@@ -18,7 +18,7 @@ export const dnsLimits: DnsLimits = {
   idleMs: 10_000,
 };
 
-/** How long a query waits for the node to become ready. This is shorter than the timeout of resolvers. */
+/** Maximum time that a query waits for the node to become ready. It is shorter than the timeout of resolvers. */
 export const readyMsMax = 900;
 
 /** Maximum number of queries that wait for the node to become ready. Further queries get SERVFAIL at once. */

@@ -1,28 +1,28 @@
-/** Parses DNS names by the scheme of Consul: `web.service`, `v1.web.service.eu`, `db-1.node`, … */
+/** Parses DNS names in Consul's naming scheme, such as `web.service`, `v1.web.service.eu` and `db-1.node`. */
 
 import { ipFromBytes } from '../../model/address.ts';
 
 export type Target =
-  /** `[tag.]name.service[.where]`, or by RFC 2782 `_name._tcp[.service][.where]` and `_name._tag[.service][.where]`. */
+  /**
+   * A service: `[tag.]name.service[.where]`. The RFC 2782 forms are `_name._tcp[.service][.where]` and
+   * `_name._tag[.service][.where]`.
+   */
   | {
       readonly kind: 'service';
       readonly service: string;
       readonly tag: string | undefined;
-      /** Whether the tag could also be a protocol, such as `udp`. If no instance has such a tag, it is ignored. */
+      /** Whether the tag could also be a protocol, such as `udp`. Such a tag is ignored if no instance has it. */
       readonly isTagOptional?: boolean;
-      /** A zone, or the name of the datacenter, which means all zones. */
+      /** The zone to search. The name of the datacenter selects all zones. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */
   | { readonly kind: 'node'; readonly name: string; readonly where: string | undefined }
-  /**
-   * An IP address in hexadecimal. An SRV record points to such a name if the instance has a different address than its
-   * member.
-   */
+  /** An IP address in hexadecimal. SRV records use such a name if an instance's address differs from its member's. */
   | { readonly kind: 'address'; readonly ip: string; readonly where: string | undefined }
   /** The name server. */
   | { readonly kind: 'server' }
-  /** `service`, `node`, `addr`, a zone or the datacenter: a name without records, but with other names below it. */
+  /** A name that has subdomains but no records: `service`, `node`, `addr`, a zone or the datacenter. */
   | { readonly kind: 'between'; readonly where: string | undefined }
   | { readonly kind: 'nothing' };
 
@@ -33,12 +33,12 @@ const nameLengthMax = 253;
 
 const nothing: Target = { kind: 'nothing' };
 
-/** Parses a name, given without the domain and in lower case. */
+/** Parses a name. It must be in lower case, and must not include the domain. */
 export function targetOf(name: string): Target {
   if (name === 'ns') return { kind: 'server' };
   const labels = name.split('.');
   const last = labels.length - 1;
-  // The kind (`service`, `node` or `addr`) is either the last label, or is followed by a zone or datacenter.
+  // The kind (`service`, `node` or `addr`) is the last label, or the label before a zone or datacenter.
   const places = [
     { at: last, where: undefined },
     { at: last - 1, where: labels[last] },
@@ -48,7 +48,7 @@ export function targetOf(name: string): Target {
     if (read === undefined) continue;
     return at === 0 ? { kind: 'between', where } : read(labels.slice(0, at), where);
   }
-  // Names by RFC 2782 may leave out `service`.
+  // Names in the RFC 2782 form may omit `service`.
   for (const { at, where } of places) {
     if (labels[at]?.startsWith('_') === true) return readService(labels.slice(0, at + 1), where);
   }

@@ -1,4 +1,4 @@
-/** The names under which a DNS server answers, and how long its answers are valid. */
+/** The options of a DNS server: which names it answers for, and how long its answers are valid. */
 
 import { parseInteger } from '../../model/parse-option.ts';
 import { optionError } from '../../node/option-values.ts';

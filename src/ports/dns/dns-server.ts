@@ -18,7 +18,7 @@ import { writeResponse } from './write-response.ts';
 /** The largest UDP response that resolvers accept without EDNS. */
 const plainUdpBytes = 512;
 const tcpBytes = 65_535;
-/** Maximum number of attempts with port 0: the port that the system chooses for UDP may already be in use for TCP. */
+/** Maximum number of attempts to bind port 0. The port that the system picks for UDP may be in use for TCP. */
 const portTriesMax = 16;
 /** How long the pipelined queries of one connection may run before other clients get a turn. */
 const sliceMs = 5;
@@ -26,9 +26,9 @@ const sliceMs = 5;
 /** Statistics of a DNS server. Counters never decrease. */
 export interface DnsStats {
   readonly queries: number;
-  /** Messages that are not a DNS query. */
+  /** Number of received messages that were not DNS queries. */
   readonly unreadable: number;
-  /** Connections that were refused at `connectionsMax`, or for lack of file descriptors. */
+  /** Number of connections that were refused because of `connectionsMax`, or for lack of file descriptors. */
   readonly refused: number;
 }
 
@@ -57,7 +57,7 @@ export class DnsServer implements AsyncDisposable {
     this.#responded = responded;
   }
 
-  /** The address on which the server listens; port 0 is replaced by the actual port once it is open. */
+  /** The address that the server listens on. Once the server is open, port 0 is replaced by the actual port. */
   get address(): Address {
     return this.#address;
   }
@@ -105,15 +105,14 @@ export class DnsServer implements AsyncDisposable {
     const isIpv6 = address.ip.includes(':');
     const socket = createSocket({
       type: isIpv6 ? 'udp6' : 'udp4',
-      // Responses always go to IP addresses. Without this function, Node.js would delay each one for an asynchronous
-      // look-up.
+      // Responses always go to IP addresses, so skip Node.js's asynchronous look-up, which would delay each response.
       lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
     });
     socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));
     await listen('DNS', address, socket, () =>
       socket.bind({ address: address.ip, port: address.port }),
     );
-    // A response that cannot be sent is like a lost packet: the client asks again.
+    // Ignore send errors. They have the same effect as a lost packet, so the client asks again.
     socket.on('error', () => undefined);
     return socket;
   }
@@ -172,7 +171,7 @@ export class DnsServer implements AsyncDisposable {
         }
       }
     });
-    // Reading is paused while the client does not read its responses.
+    // Resume reading, which is paused while the client does not read its responses.
     socket.on('drain', () => setImmediate(() => socket.resume()));
   }
 
@@ -214,7 +213,7 @@ export class DnsServer implements AsyncDisposable {
   }
 }
 
-/** Puts queries back into the socket. They are read again in the next tick, or when the client has caught up. */
+/** Puts unprocessed queries back into the socket, to be read in the next tick or once the client catches up. */
 function postpone(socket: Socket, queries: Buffer): void {
   if (!socket.isPaused()) setImmediate(() => socket.resume());
   socket.pause().unshift(queries);

@@ -1,4 +1,4 @@
-/** The members that DNS answers for, by their names in lower case. */
+/** An index of the members that the DNS server answers for, by lower-case name. */
 
 import type { Member } from '../../model/member.ts';
 

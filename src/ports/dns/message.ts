@@ -72,8 +72,7 @@ export interface DnsQuery {
   /** `undefined` if there is no question, more than one, or one that cannot be read. */
   readonly question: DnsQuestion | undefined;
   /**
-   * The question as it was received. The response repeats it with the same upper and lower case, which some
-   * resolvers check.
+   * The question as it was received. The response repeats these bytes, because some resolvers check the letter case.
    */
   readonly questionBytes: Uint8Array;
   /** The client's EDNS record, which says how large a UDP response it accepts. */
@@ -89,7 +88,6 @@ export interface DnsQuery {
 
 /** Answer records and additional records that are already encoded. */
 export interface ReadyRecords {
-  /** The total size of the records. */
   readonly bytes: number;
   /** Writes as many records as fit between the offsets `start` and `bytesMax`. */
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled;
@@ -100,7 +98,7 @@ export interface Filled {
   readonly end: number;
   readonly answers: number;
   readonly additionals: number;
-  /** Whether answers were left out. */
+  /** Whether some answer records were omitted because they did not fit. */
   readonly isCut: boolean;
 }
 
@@ -110,13 +108,13 @@ export interface DnsAnswer {
   readonly isAuthoritative: boolean;
   readonly answers: readonly DnsRecord[];
   readonly authorities: readonly DnsRecord[];
-  /** Records that save the client further queries; left out if there is no room. */
+  /** Records that spare the client further queries. They are omitted if they do not fit. */
   readonly additionals: readonly DnsRecord[];
   /** The same answers and additional records, already encoded. Each response shuffles them. */
   readonly ready?: ReadyRecords;
 }
 
-/** An answer without records, which resolvers do not cache. */
+/** Returns an answer without records. Resolvers do not cache such an answer. */
 export function refusal(rcode: Rcode): DnsAnswer {
   return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
 }

@@ -22,7 +22,7 @@ export async function openDns(
 ): Promise<DnsServer> {
   const zone = new Zone(options);
   const internals = internalsOf(node);
-  // Read for each query, because a program may close its registry and open another.
+  // Look up the registry for each query, because a program may close its registry and open another.
   const registry = (): ServiceRegistry | undefined =>
     internals.openRegistry as ServiceRegistry | undefined; // The registry stores itself there.
   const resolve = ((service: string) => registry()?.resolve(service) ?? []) as Registry['resolve'];
@@ -42,7 +42,7 @@ export async function openDns(
     internals.requests.answered('dns', rcode),
   );
   await server.open();
-  // Neither promise rejects.
+  // Neither `closed` nor `close()` rejects, so no `catch` is needed.
   void node.closed.then(() => server.close());
   return server;
 }

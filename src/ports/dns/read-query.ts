@@ -11,10 +11,10 @@ const recursionDesiredFlag = 0x0100;
 const limits = { bytesMax: queryBytesMax, recordsMax: queryRecordsMax };
 const noBytes = new Uint8Array(0);
 
-/** Returns `undefined` for a message that must not be answered, not even with an error. */
+/** Decodes a query. Returns `undefined` for a message that must get no response, not even an error. */
 export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
   if (bytes.length < dnsHeaderBytes) return undefined;
-  // The header is read here, because a malformed query gets a response, too.
+  // Read the header without the decoder, because even a malformed query gets a response.
   const flags = uint16(bytes, 2);
   if ((flags & isResponseFlag) !== 0) return undefined;
   const { questions = [], additionals = [] } = decodeDns(bytes, limits) ?? {};
@@ -39,8 +39,8 @@ export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
 }
 
 /**
- * The offset after the question's name. Returns `undefined` if the decoded name is not exactly the one that was sent,
- * for example because a label contains a dot: `web\.service` must not be answered as `web.service`.
+ * The offset after the question's name. Returns `undefined` if the decoded name differs from the name that was sent.
+ * For example, `web\.service` has a dot inside a label, and must not be answered as `web.service`.
  */
 function endOfName(name: string, bytes: Uint8Array): number | undefined {
   let at = dnsHeaderBytes;

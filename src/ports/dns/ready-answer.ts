@@ -1,6 +1,6 @@
 /**
- * The encoded answer for a service, which can be sent many times in random order. Each record refers to its name by a
- * pointer to the question, so its bytes are the same in every response.
+ * The encoded records of a service, which can be sent many times, each time in random order. The name in each record is
+ * a pointer to the question, so a record has the same bytes in every response.
  */
 
 import { randomInteger } from '../../model/random.ts';
@@ -12,21 +12,17 @@ const none: readonly Uint8Array[] = [];
 
 interface ReadyRecord {
   readonly bytes: Uint8Array;
-  /** The address records of an SRV record's target, without their owner name. Several records may share them. */
+  /** The address records of an SRV record's target, without their owner name. Several SRV records may share them. */
   readonly additionals: readonly Uint8Array[];
 }
 
-/**
- * The offset of the target in an SRV record: 2 bytes of name pointer, 10 of fixed fields, and 6 of priority, weight and
- * port.
- */
+/** The offset of the target in an SRV record: name pointer (2 bytes), fixed fields (10), priority, weight, port (6). */
 const srvTargetAt = 18;
 const recordBytesMax = 1_024;
 
 export class ReadyAnswer implements ReadyRecords {
   /** The records grouped by rank, the preferred group first. Each response shuffles the records within a group. */
   readonly #groups: readonly ReadyRecord[][];
-  /** The size of all records. */
   readonly bytes: number;
 
   /** Records for which `rankOf` returns the same number form one group. */
@@ -59,11 +55,11 @@ export class ReadyAnswer implements ReadyRecords {
     this.bytes = bytes;
   }
 
-  /** Writes records from `start` to `bytesMax`, in random order within each group. */
+  /** Writes records between the offsets `start` and `bytesMax`, in random order within each group. */
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** Where the target of each set of additional records was written. */
+    /** For each set of additional records, the offset of the SRV target name that they belong to. */
     const targets = new Map<readonly Uint8Array[], number>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {
@@ -108,6 +104,6 @@ function encode(record: DnsRecord): Uint8Array {
   const writer = new ResponseWriter(recordBytesMax);
   writer.point(record.name, headerBytes);
   writer.records([record]);
-  // A copy, because a view would keep the writer's whole buffer in memory.
+  // Return a copy, because a view would keep the writer's whole buffer in memory.
   return new Uint8Array(writer.written);
 }

@@ -26,7 +26,7 @@ export class ResponseWriter {
     this.#buffer = Buffer.allocUnsafe(bytesMax + ednsBytes);
   }
 
-  /** `bytes` is the encoded question, and `name` the name in it. */
+  /** Writes the question. `bytes` is the encoded question, and `name` is the name that it contains. */
   question(bytes: Uint8Array, name: string): void {
     const labels = name.split('.');
     let at = this.#at;

@@ -9,11 +9,11 @@ import type { MemberNames } from './member-names.ts';
 import { addressRecord } from './message.ts';
 import type { DnsRecord, Named } from './message.ts';
 
-/** The records of a name that exists, before they are filtered by the requested type. */
+/** The records of an existing name, before they are filtered by the requested type. */
 export interface Found {
   readonly records: readonly DnsRecord[];
   readonly additionals?: readonly DnsRecord[];
-  /** The rank of each record, the preferred records first. Records of the same rank are sent in random order. */
+  /** The rank of each record. Preferred ranks are sent first, and records of equal rank in random order. */
   readonly ranks?: ReadonlyMap<DnsRecord, number>;
 }
 
@@ -23,7 +23,7 @@ export interface RecordSetting {
   readonly members: MemberNames;
 }
 
-/** The priority of all SRV records. Resolvers try lower ones first (RFC 2782). */
+/** All SRV records have this same priority. Resolvers try records with a lower priority first (RFC 2782). */
 const priority = 1;
 
 /** A and AAAA records; a CNAME record if the instances have host names only. */
@@ -68,7 +68,7 @@ export function srvRecords(instances: readonly ServiceInstance[], setting: Recor
   return { records: [...ranks.keys()], ranks, additionals: [...additionals.values()] };
 }
 
-/** The weight is at least 1, unless the instance has a warning weight of 0 in order to shed all load. */
+/** The SRV weight, normally at least 1. It is 0 for an instance in the warning state whose warning weight is 0. */
 function srvWeight(instance: ServiceInstance, scale: number): number {
   if (instance.status === 'warning' && instance.warningWeight === 0) return 0;
   return Math.min(weightMax, Math.max(1, Math.round(weightOf(instance) * scale)));
@@ -81,7 +81,7 @@ function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly stri
   return [...new Map(ips.map((ip) => [ip.includes(':'), ip])).values()];
 }
 
-/** As in Consul, these tagged addresses override the address of an instance. SRV records use the last one. */
+/** The tagged LAN addresses, which override the instance's address as in Consul. SRV records use the last one. */
 function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
   return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {
     const ip = parseIp(taggedAddresses[tag]?.address ?? '');
@@ -89,7 +89,7 @@ function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[]
   });
 }
 
-/** The address of an instance. If that is the very name being queried, returns the member's address to avoid a loop. */
+/** The host of an instance. If that host is the queried name itself, returns the member's address to avoid a loop. */
 function hostOf({ address, node }: ServiceInstance, { named, members }: RecordSetting): string {
   const host = address.endsWith('.') ? address.slice(0, -1) : address;
   return host.toLowerCase() === named.name.toLowerCase() ? (members.get(node)?.ip ?? '') : host;

@@ -5,12 +5,12 @@ import { rcodes } from './message.ts';
 import type { DnsAnswer, DnsQuery, Filled, ReadyRecords } from './message.ts';
 import { ednsBytes, headerBytes, ResponseWriter } from './response-writer.ts';
 
-/** One of the EDNS flags. */
+/** The EDNS flag DO (DNSSEC OK). */
 const dnssecOkFlag = 0x8000;
 
 /**
- * Writes the response to a query, in at most `bytesMax` bytes. If answers do not fit, they are left out and
- * the flag TC (truncated) is set; additional records are left out without the flag.
+ * Writes the response to a query, in at most `bytesMax` bytes. Answer records that do not fit are omitted, and the flag
+ * TC (truncated) is set. Additional records that do not fit are omitted without setting the flag.
  */
 export function writeResponse(
   query: DnsQuery,

@@ -36,7 +36,7 @@ export interface ZoneSource {
   readonly now: number;
 }
 
-/** How many CNAME records are followed for one query. */
+/** Maximum number of CNAME records that are followed for one query. */
 const aliasesMax = 4;
 const followedTypes: ReadonlySet<number> = new Set([
   recordTypes.A,
@@ -44,7 +44,7 @@ const followedTypes: ReadonlySet<number> = new Set([
   recordTypes.ANY,
 ]);
 
-/** Maximum number and total size of cached answers. At either limit, the whole cache is cleared. */
+/** Maximum number of cached answers, and their maximum total size. At either limit, the cache is cleared. */
 const keptMax = 1_024;
 const keptBytesMax = 4 * 1024 * 1024;
 
@@ -62,7 +62,7 @@ interface Asked {
   readonly source: ZoneSource;
 }
 
-/** The result for a name that has no records but has subdomains. NXDOMAIN would deny the subdomains too (RFC 8020). */
+/** The result for a name with subdomains but no records. NXDOMAIN would deny the subdomains too (RFC 8020). */
 const parent: Found = { records: [] };
 
 export class Zone {
@@ -142,7 +142,7 @@ export class Zone {
     );
   }
 
-  /** The records of a name that another record points to; `undefined` if this zone does not have it. */
+  /** The records of a name that another record points to; `undefined` if this zone does not have that name. */
   #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
     const lower = name.toLowerCase();
     const domain = this.#domainOf(lower);
@@ -274,7 +274,7 @@ export class Zone {
     return this.#isHere(where) || zone.toLowerCase() === where;
   }
 
-  /** The longest configured domain that the name ends in. One domain may be a subdomain of another. */
+  /** The longest configured domain that the name ends in. Several may match, because domains can be nested. */
   #domainOf(name: string): string | undefined {
     const around = this.#options.domains.filter((one) => name === one || name.endsWith(`.${one}`));
     return around.toSorted((a, b) => b.length - a.length)[0];
@@ -303,7 +303,7 @@ function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean)
   return [...source.services()].some((name) => source.listed(name).some(test));
 }
 
-/** The names for a reverse look-up: the member with this address, or else the services with this address. */
+/** The names for a reverse look-up. Returns the member with this address or, if there is none, the services. */
 function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
   const { members, services, listed } = source;
   const ofMember = members
@@ -311,7 +311,7 @@ function ownersOf(ip: string, domain: string, source: ZoneSource): readonly stri
     .map(({ name }) => `${name}.node.${domain}`)
     .find(isDnsName);
   if (ofMember !== undefined) return [ofMember];
-  // Only IPv6 addresses can be written in several ways.
+  // Parse only IPv6 addresses, because only they can be written in several ways.
   const isThere = ({ address }: ServiceInstance): boolean =>
     address === ip || (address.includes(':') && parseIp(address) === ip);
   return [...services()]

@@ -1,4 +1,4 @@
-/** The read-only registry of an observer. It works on a copy of a member's catalogue. */
+/** The read-only registry of an observer. It reads a copy of one member's catalogue of services. */
 
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import { FolkmootError } from '../../model/error.ts';

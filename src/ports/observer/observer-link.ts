@@ -1,4 +1,4 @@
-/** The connection of an observer. It follows one member, and switches to the next member when that one is lost. */
+/** The RPC connection of an observer. It follows one member, and switches to the next if the connection is lost. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
@@ -17,7 +17,7 @@ import type { ExtensionName } from '../rpc/server/extensions.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 
-/** How long a new observer waits for a member that is starting. */
+/** Maximum time that a new observer waits for a starting member to become ready. */
 const openMsMax = 60_000;
 
 export class ObserverLink {
@@ -47,7 +47,7 @@ export class ObserverLink {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        // No delay is needed here, because a member waits before it answers that it is not ready.
+        // Retry without a delay, because a member already waits before it answers that it is not ready.
         failures = isNotReady(error) ? 0 : failures + 1;
         const isOver = failures === 0 ? processNow() >= deadline : failures === length;
         if (isOver) throw explained(error);
@@ -86,7 +86,7 @@ export class ObserverLink {
         if (signal.aborted) return;
         this.#lost(error);
         await this.#turnToNext();
-        // Jitter keeps all observers of a lost member from connecting to the next member at the same moment.
+        // Add jitter, so that the observers of a lost member do not all connect to the next member at once.
         const delayMs = backOffMs((failures += 1), reconnectBackOff, Math.random);
         await pause(delayMs, undefined, { signal }).catch(() => undefined);
       }

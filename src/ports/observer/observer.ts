@@ -1,4 +1,7 @@
-/** An observer sees the cluster without joining it. It applies one member's facts to the same views that a node has. */
+/**
+ * An observer sees the cluster without joining it. It applies the changes that one member reports to the same views
+ * that a node uses.
+ */
 
 import { NEVER, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -50,7 +53,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // The view is created after the first response, so that members that failed earlier do not trigger a freeze.
+  // Create the view only after the first response. Otherwise old failures would look like a mass failure and freeze it.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -79,7 +82,9 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   };
 }
 
-/** Adds an empty state for each stored owner that `states` lacks, which removes that owner from the store. */
+/**
+ * Adds an empty state for each stored owner (member with services) that `states` lacks, so that the store removes it.
+ */
 function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
   const present = new Set(states.map(({ owner }) => owner));
   const gone = [...store.owners].filter((owner) => !present.has(owner));

@@ -6,7 +6,7 @@ import type { KeyOperationResponse, ResponseOf } from './protocol.ts';
 /** The results of a key operation on all members. */
 export interface RpcKeyReport {
   readonly messages: ReadonlyMap<string, string>;
-  /** For `list`: the number of members that have each key. Keys are in base64. */
+  /** For the operation `list`: the number of members that have each key. Keys are in base64. */
   readonly keys: ReadonlyMap<string, number>;
   readonly nodes: number;
   readonly errors: number;
@@ -20,7 +20,7 @@ export interface BackendKeyReport extends Omit<RpcKeyReport, 'keys'> {
   readonly keys: RpcKeyReport['keys'] | null;
 }
 
-/** `undefined`: the operation was refused. */
+/** Builds the response to a key operation. `given` is `undefined` if the operation was refused. */
 export function keyResponse(given: BackendKeyReport | undefined): KeyOperationResponse {
   const report = given ?? none;
   return {
@@ -52,7 +52,7 @@ export function keyReport(response: KeyOperationResponse): RpcKeyReport {
 
 type CoordinateResponse = ResponseOf<'get-coordinate'>;
 
-/** `undefined`: the coordinate of the node is not known. */
+/** Builds the response for a node's coordinate, which is `undefined` if it is not known. */
 export function coordinateResponse(coordinate: Coordinate | undefined): CoordinateResponse {
   return {
     Coord: {

@@ -8,7 +8,7 @@ import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';
 
-/** Events for streams. Member events and coalescable user events are grouped, as in Serf. */
+/** The events that RPC streams carry. Member events and coalescable user events are grouped, as in Serf. */
 export type AgentEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly Member[] }
   | {
@@ -23,7 +23,7 @@ export type AgentEvent =
       readonly time: number;
       readonly name: string;
       readonly payload: Uint8Array;
-      /** In milliseconds, on the clock of `processNow()`. */
+      /** The deadline of the query in milliseconds, on the clock of `processNow()`. */
       readonly deadlineAt: number;
       /** Responds to the query. If this fails, the client receives the error's message. */
       respond(payload: Uint8Array): Promise<void>;
@@ -41,7 +41,7 @@ export interface BackendQuery {
   readonly signal: AbortSignal;
 }
 
-/** What a query returns: acks (with `payload` null) and responses. */
+/** An ack or a response to a query. The `payload` of an ack is null. */
 export interface BackendAnswer {
   readonly kind: 'ack' | 'response';
   readonly from: string;
@@ -52,7 +52,7 @@ export interface BackendAnswer {
 export interface RpcBackend {
   /** Increases with every change of `members`, so that the server can cache their encoding. */
   readonly revision: number;
-  /** A member that changes becomes a new object, so that the encoding of each object can be cached. */
+  /** A changed member must be a new object, because the server caches the encoding of each object. */
   members(): Iterable<Member>;
   /** Resolves to the number of members that were reached. */
   join(addresses: readonly string[], replay: boolean): Promise<number>;
@@ -63,7 +63,7 @@ export interface RpcBackend {
   leave(): Promise<void>;
   shutdown(): void;
   forceLeave(name: string, prune: boolean): Promise<void>;
-  /** Removes tags first, then sets the others. */
+  /** Deletes the tags in `remove` first, and then sets the tags in `set`. */
   updateTags(set: ReadonlyMap<string, string>, remove: readonly string[]): Promise<void>;
   emit(name: string, payload: Uint8Array, coalesce: boolean): Promise<void>;
   /** Rejects if the query could not be sent. The observable completes when the query is over. */
@@ -72,6 +72,6 @@ export interface RpcBackend {
   stats(): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>>;
   coordinate(name: string): Promise<Coordinate | undefined>;
   readonly event$: Observable<AgentEvent>;
-  /** Emits the latest lines of at least this level, then new ones as they are logged. */
+  /** Emits the latest log lines of at least this level, and then new lines as they are logged. */
   monitor(level: LogLevel): Observable<string>;
 }

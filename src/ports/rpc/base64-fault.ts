@@ -21,8 +21,8 @@ export function base64Fault(text: string): number | undefined {
 }
 
 /**
- * The index of the first fault in the padding. The padding begins at `at`, and the last group has `digits` digits
- * before it.
+ * The index of the first fault in the padding, which begins at `at`. `digits` is the number of base64 digits in the
+ * last group.
  */
 function paddingFault(text: string, at: number, digits: number): number | undefined {
   if (digits < 2) return at;

@@ -1,4 +1,4 @@
-/** The public names of `folkmoot/rpc`: a client and a server for Serf's RPC protocol. */
+/** The public exports of `folkmoot/rpc`: a client and a server for Serf's RPC protocol. */
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { nodeExtensions } from './extensions/node-extensions.ts';
@@ -11,9 +11,10 @@ import type { RpcServerLog, RpcServerOptions, RpcServerStats } from './server/rp
 
 /**
  * Makes a node accessible to Serf's RPC clients, such as the `serf` command and `connectRpc`. The `folkmoot` command
- * works too. Its subcommands for services need an open registry (`createRegistry`). The server closes with the node.
+ * works too, but its subcommands for services need an open registry (`createRegistry`). The server closes with the
+ * node.
  *
- * @throws FolkmootError `ERR_OPTION` for an address other than loopback without `authKey`; `ERR_BIND`.
+ * @throws FolkmootError `ERR_OPTION` if the address is not loopback and there is no `authKey`; `ERR_BIND`.
  */
 export async function serveRpc(
   node: FolkmootNode,
@@ -30,7 +31,7 @@ export async function serveRpc(
     log,
   );
   await server.open();
-  // Without its node, the server could not answer anything. Neither promise rejects.
+  // Close the server with its node, because it cannot answer without the node. Neither promise rejects.
   void node.closed.then(() => server.close());
   return server;
 }

@@ -1,71 +1,65 @@
 /** The limits of the RPC port. */
 
 export const rpcLimits = {
-  /** Size of a request header or body. */
+  /** Maximum size of a request header or body. */
   requestBytesMax: 1024 * 1024,
-  /** Size of a request header or body before the client has authenticated. */
+  /** Maximum size of a request header or body before the client has authenticated. */
   strangerBytesMax: 16 * 1024,
-  /** Tags in the member filter of one request, or in the filter of a query. */
+  /** Maximum number of tags in the member filter of one request, or in the filter of a query. */
   filterTagsMax: 64,
-  /** Total length of the regular expressions of one request, and length of a stream's event filter. */
+  /** Maximum total length of one request's regular expressions. It also limits a stream's event filter. */
   filterLengthMax: 16_384,
-  /** Work of compiling all regular expressions of one request, in steps of about 50 ns. */
+  /** Maximum work for compiling all regular expressions of one request, in steps of about 50 ns. */
   filterCompileStepsMax: 1_000_000,
-  /** Instructions in the compiled program of each regular expression in a member filter. */
+  /** Maximum number of compiled instructions for each regular expression in a member filter. */
   filterProgramMax: 500,
   /**
-   * Size of a response or record. The client closes the connection if one is larger. This is enough for 100,000
-   * members.
+   * Maximum size of a response or record, enough for 100,000 members. The client closes the connection if it receives a
+   * larger one.
    */
   responseBytesMax: 64 * 1024 * 1024,
-  /** Items in the lists and maps of one response: members, and the names and values of their tags. */
+  /** Maximum number of list and map items in one response. Members, tag names and tag values all count. */
   responseItemsMax: 2_097_152,
-  /** Clients connected at once. Further connections are closed. */
+  /** Maximum number of connected clients. Further connections are closed. */
   connectionsMax: 4096,
-  /** Streams and queries in progress on one connection. A monitor does not count. */
+  /** Maximum number of streams and queries in progress on one connection. A monitor does not count. */
   streamsPerConnectionMax: 128,
-  /** Bytes buffered on one connection for a client that does not read. Beyond this, records are dropped. */
+  /** Maximum number of bytes buffered for one client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
-  /** States up to this size, such as the instances of a watched service, are sent without a pause. */
+  /** Maximum size of a state record (such as a watched service's instances) that is not rate-limited. */
   promptStateBytesMax: 32 * 1024,
   /**
-   * Rate at which larger states are sent. Without it, a burst of changes would encode the whole service again for each
-   * change.
+   * Maximum rate for sending larger state records. Without this limit, each change in a burst would encode the whole
+   * service again.
    */
   stateBytesPerSecondMax: 8 * 1024 * 1024,
   /**
-   * Bytes buffered on all connections, in both directions. Beyond this, the connection with the largest buffers is
-   * closed.
+   * Maximum number of bytes buffered on all connections, in both directions. Beyond this, the connection with the
+   * largest buffers is closed.
    */
   heldBytesMax: 256 * 1024 * 1024,
-  /**
-   * Queries that were sent to a connection and can still be answered. Beyond this, the oldest can
-   * no longer be answered.
-   */
+  /** Maximum number of received queries that one client can still answer. Beyond this, the oldest is dropped. */
   pendingQueriesMax: 1024,
   /**
    * Delay between the last answer to a query and its `done` record, if all members answer before the deadline. The Go
-   * client drops undelivered answers when it receives `done`, so it needs this time.
+   * client needs this delay, because it drops undelivered answers when it receives `done`.
    */
   queryQuietMs: 1_000,
-  /** How long a command about services waits for a node that is not ready. Then it is refused. */
+  /** How long a command about services waits for the node to become ready. After that, the command is refused. */
   readyWaitMs: 2_000,
   /** Time limit for the handshake, and for authentication if there is an auth key. */
   handshakeTimeoutMs: 10_000,
-  /**
-   * Wrong auth keys on one connection. Each is answered with an error; after the last one, the
-   * connection is closed.
-   */
+  /** Maximum number of wrong auth keys on one connection. Each gets an error, and the last closes the connection. */
   wrongKeysMax: 5,
-  /** How long a client may take to read a response that blocks the next request. */
+  /** Time limit for a client to read a response, when the unread response blocks its next request. */
   writeTimeoutMs: 30_000,
-  /** How long clients may take to read the last data when the server or the connection ends. */
+  /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,
-  /** Idle time after which the kernel checks whether the other end is still there, as in Go. */
+  /** Idle time before the kernel sends TCP keep-alive probes. Go uses the same value. */
   keepAliveMs: 15_000,
-  /** Requests of one client that wait for their responses. */
+  /** Maximum number of one client's requests that are waiting for a response. */
   requestsWaitingMax: 1024,
-  /** Delay before a client tries to restart a stream. It doubles after each failure, up to the maximum. */
+  /** First delay before a client restarts a stream. It doubles after each failure, up to `reconnectDelayMsMax`. */
   reconnectDelayMsMin: 100,
   reconnectDelayMsMax: 5_000,
 } as const;

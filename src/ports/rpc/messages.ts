@@ -6,7 +6,7 @@ import { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 import { responseHeader } from './protocol.ts';
 import type { ValueShape } from './shape.ts';
 
-// One writer for all calls, which is safe because it is empty between them.
+// All calls share one writer. This is safe, because the writer is empty between calls.
 const writer = new MsgpackWriter('rpc');
 
 /** Encodes values one after another. Throws a RangeError for a value that cannot be sent. */
@@ -18,7 +18,7 @@ export function encodeValues(...values: readonly EncodedValue[]): Uint8Array {
 
 type EncodedValue = (writer: MsgpackWriter) => void;
 
-/** Combines a value with its shape, for {@link encodeValues}. */
+/** Pairs a value with its shape (its MessagePack schema), for {@link encodeValues}. */
 export function valueOf<T>(shape: ValueShape<T>, value: T): EncodedValue {
   return (to) => shape.write(to, value);
 }

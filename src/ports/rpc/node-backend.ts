@@ -16,7 +16,7 @@ import type { AgentEvent, BackendAnswer, BackendQuery, RpcBackend } from './back
 import type { LogLevel } from './log-level.ts';
 import { demandBase64, eventWords, inSerfsWords, sizeWords } from './serf-words.ts';
 
-/** What an agent adds to its node. */
+/** The hooks and settings with which a standalone agent extends its node's RPC commands. */
 export interface NodeBackendOptions {
   /** Called with the new tags before they take effect. If it throws, the change is refused. */
   beforeTags?(tags: ReadonlyMap<string, string>): Promise<void> | void;
@@ -24,12 +24,9 @@ export interface NodeBackendOptions {
   monitor?(level: LogLevel): Observable<string>;
   /** Called after a client has made the node leave. Default: shuts the node down. */
   shutdown?(this: void): void;
-  /** For `stats`: the event handlers, by event. */
+  /** Returns the event handlers by event, for the command `stats`. */
   eventHandlers?(): ReadonlyMap<string, string>;
-  /**
-   * Whether the first subscriber receives the members that exist already, as if they had just
-   * joined. Default false.
-   */
+  /** Whether the first subscriber receives a join event for the existing members. Default false. */
   readonly presentFirst?: boolean;
 }
 
@@ -39,7 +36,7 @@ export class NodeBackend implements RpcBackend {
   readonly #node: FolkmootNode;
   readonly #options: NodeBackendOptions;
   readonly event$: Observable<AgentEvent>;
-  /** The change of tags in progress. The next change starts from its result. */
+  /** The tag update in progress. The next update starts from its result. */
   #tagged: Promise<unknown> = Promise.resolve();
 
   constructor(node: FolkmootNode, options: NodeBackendOptions = {}) {
@@ -68,7 +65,7 @@ export class NodeBackend implements RpcBackend {
   shutdown(): void {
     const { shutdown } = this.#options;
     if (shutdown !== undefined) shutdown();
-    // Never rejects.
+    // `shutdown` never rejects, so no `catch` is needed.
     else void this.#node.shutdown();
   }
 
@@ -84,8 +81,7 @@ export class NodeBackend implements RpcBackend {
       await this.#options.beforeTags?.(tags);
       await this.#node.setTags(tags);
     };
-    // Changes run one after another. In parallel, both would start from the same tags, and one
-    // would be lost.
+    // Run tag updates one after another. In parallel, two would start from the same tags, and one would be lost.
     const changeInTurn = (): Promise<void> => this.#tagged.then(change, change);
     const changed = inSerfsWords(changeInTurn, sizeWords);
     this.#tagged = changed.catch(() => undefined);
@@ -173,8 +169,8 @@ export class NodeBackend implements RpcBackend {
 }
 
 /**
- * A join event for the members that are already known. A node knows itself and rejoined members before anyone can
- * subscribe. Serf's agent reports these members too.
+ * A join event for the members that are already known: the node itself, and the members that it has rejoined. Their
+ * real events come before anyone can subscribe. Serf's agent reports these members too.
  */
 function arrival({ members }: FolkmootNode): MemberEvent {
   const alive = [...members.values()].filter(({ status }) => status === 'alive');
@@ -182,7 +178,7 @@ function arrival({ members }: FolkmootNode): MemberEvent {
   return { kind: 'member-join', at: processNow(), members: alive, cause };
 }
 
-/** Coalesces events as Serf's agent does: member events, and user events that allow it. */
+/** Coalesces member events, and the user events that allow coalescing, as Serf's agent does. */
 function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<AgentEvent> {
   const member$ = defer(() =>
     presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,
@@ -210,11 +206,11 @@ function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<Agen
       respond: (payload: Uint8Array) => inSerfsWords(() => query.respond(payload), sizeWords),
     })),
   );
-  // All subscribers share the coalesced events, as Serf's agent has a single event channel.
+  // All subscribers share the coalesced events, because Serf's agent also has a single event channel.
   return merge<AgentEvent[]>(member$, user$, query$).pipe(share());
 }
 
-/** The error of a key operation in Serf's words; empty if all members succeeded. */
+/** The error message of a key operation, worded as in Serf; empty if all members succeeded. */
 function keyError(report: {
   readonly nodes: number;
   readonly responses: number;
@@ -231,7 +227,7 @@ function runtimeStats(): ReadonlyMap<string, string> {
   return new Map([
     ['arch', goArchitectures[arch()] ?? arch()],
     ['cpu_count', cpus],
-    // Programs read this value. The number of active resources is the closest equivalent.
+    // Some programs read `goroutines`, so report the closest equivalent: the number of active resources.
     ['goroutines', String(process.getActiveResourcesInfo().length)],
     ['max_procs', cpus],
     ['os', platform()],

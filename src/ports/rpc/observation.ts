@@ -11,7 +11,7 @@ import type { Member } from '../../model/member.ts';
  */
 export const observeWaitMs = 5_000;
 
-/** An observer's position in a member's changes. It is only valid on the same connection. */
+/** An observer's position in the changes that a member reports. It is valid only on the same connection. */
 export interface ObserverCursor {
   readonly facts: number;
   readonly owners: number;
@@ -23,12 +23,12 @@ export interface Observation {
   readonly hasRegistry: boolean;
   readonly cursor: ObserverCursor;
   /**
-   * All members. It is set in the first response, and when the observer is too far behind. `owners` is then complete
-   * too.
+   * All members. It is set in the first response, and whenever the observer is too far behind. In those responses,
+   * `owners` is complete too.
    */
   readonly checkpoint: readonly Member[] | undefined;
   readonly facts: readonly Fact[];
-  /** The complete state of each owner that has changed; epoch 0 removes an owner. */
+  /** All services of each member (owner) whose services have changed. An entry with epoch 0 removes its owner. */
   readonly owners: readonly OwnerDelta[];
 }
 

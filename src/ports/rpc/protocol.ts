@@ -17,13 +17,10 @@ import type { ValueShape, ValueOf } from './shape.ts';
 
 export const protocolVersion = 1;
 
-/**
- * Precedes each request. A field that is missing has the same value as in the previous header on
- * the connection.
- */
+/** The header before each request. A missing field keeps its value from the previous header on the connection. */
 export const requestHeader = struct({ Command: optional(text), Seq: optional(uint64) });
 
-/** Precedes each response and each record of a stream. `Error` is empty on success. */
+/** The header before each response and each stream record. `Error` is empty on success. */
 export const responseHeader = struct({ Seq: uint64, Error: text });
 
 export const memberShape = struct({
@@ -93,7 +90,7 @@ export const commands = {
       FilterTags: textMap(text),
       RequestAck: bool,
       RelayFactor: int,
-      /** Nanoseconds; 0: the agent's default. */
+      /** The timeout in nanoseconds; 0 selects the agent's default. */
       Timeout: int64,
       Name: text,
       Payload: bytes,
@@ -142,7 +139,7 @@ export const queryEventRecord = struct({
   Payload: bytes,
 });
 
-/** Decodes any record of a stream: fields that the record lacks are zero. */
+/** Decodes any kind of stream record. Fields that the record lacks get their zero value. */
 export const streamRecord = struct({
   Event: text,
   ID: uint64,
@@ -154,8 +151,8 @@ export const streamRecord = struct({
 });
 
 /**
- * The bodies of Folkmoot's own commands, which contain JSON. The `Type` of a record is `more` (one
- * value), `done`, or `error` (its message).
+ * The body of Folkmoot's own commands, which contains JSON. In a stream of such a command, each record has the `Type`
+ * `more` (carries one value), `done`, or `error` (carries the message).
  */
 export const extensionBody = struct({ Json: text });
 export const extensionRecord = struct({ Type: text, Json: text });

@@ -1,9 +1,9 @@
-/** Prefixes a node's error messages with those of a Go agent, because scripts look for Serf's wording. */
+/** Prefixes a node's error messages with the matching Go agent message, because scripts look for Serf's wording. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { base64Fault } from './base64-fault.ts';
 
-/** Runs an action of a node. If the action is refused, the result of `words` is put before the error message. */
+/** Runs an action of a node. If it throws a `FolkmootError`, prefixes the message with the result of `words`. */
 export async function inSerfsWords<T>(
   action: () => Promise<T>,
   words: (refusal: FolkmootError) => string | undefined,
@@ -34,7 +34,7 @@ export function eventWords(plainBytes: number): (refusal: FolkmootError) => stri
 const tooLarge: Partial<Readonly<Record<FolkmootError['code'], string>>> = {
   ERR_TAGS_SIZE: 'Encoded length of tags exceeds limit of',
   ERR_QUERY_SIZE: 'query exceeds limit of',
-  // Serf says `key query` for every query.
+  // Serf's message says `key query` even for other kinds of queries.
   ERR_RESPONSE_SIZE: 'failed to respond to key query: response exceeds limit of',
 };
 

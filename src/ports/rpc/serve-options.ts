@@ -35,13 +35,13 @@ const anywhere = { ip: '127.0.0.1', port: rpcPort };
 const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
- * @throws FolkmootError `ERR_OPTION`. This includes a misspelt option, and an unknown option such as `token` that was
- * probably meant as `authKey`. Ignoring it would leave the port unprotected.
+ * @throws FolkmootError `ERR_OPTION`, also for a misspelt option. An unknown option such as `token` is refused too: it
+ * was probably meant as `authKey`, so ignoring it would leave the port unprotected.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,
 ): RpcServerOptions & NodeBackendOptions {
-  // Version 0.1.0 ignored unknown options, and programs may pass their whole configuration.
+  // Refuse only likely typos. Programs may pass their whole configuration, which version 0.1.0 accepted.
   refuseMistyped(options, names);
   if (!options.authKey) {
     const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));

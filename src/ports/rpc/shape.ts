@@ -10,7 +10,7 @@ import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 
 export interface ValueShape<T> {
-  /** Go's zero value, which is used if nothing was sent. Mutable values are created anew for each call. */
+  /** Returns Go's zero value, which is used if nothing was sent. Each call creates a new value if it is mutable. */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Throws a `WireError` for a value of another shape. */
@@ -93,7 +93,7 @@ export function list<T>(item: ValueShape<T>): ValueShape<readonly T[] | null> {
   };
 }
 
-/** A map with string keys. It is decoded to a `Map`, because the keys are untrusted; nil is `null`. */
+/** A map with string keys; nil is `null`. It is decoded to a `Map`, not an object, because the keys are untrusted. */
 export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | null> {
   return {
     zero: () => null,

@@ -8,7 +8,7 @@ import { wireErrors } from '../../wire/wire-error.ts';
 
 const initialBytes = 1024;
 
-/** A buffer larger than this is released once all of its data was read. */
+/** Maximum size of a buffer that is kept for reuse. A larger buffer is released once all its data was read. */
 const keptBytesMax = 64 * 1024;
 
 export class ValueReader {
@@ -29,9 +29,8 @@ export class ValueReader {
   }
 
   /**
-   * The next complete value, whose bytes are never overwritten; `undefined` if it has not fully
-   * arrived. Throws a `WireError` if the value is invalid, or if its actual or announced size
-   * exceeds `valueBytesMax`.
+   * Returns the next value, or `undefined` if it has not fully arrived. The returned bytes are never overwritten.
+   * Throws a `WireError` if the value is invalid, or if its actual or announced size exceeds `valueBytesMax`.
    */
   next(valueBytesMax: number): Uint8Array | undefined {
     if (this.#start === this.#end) {
@@ -64,8 +63,7 @@ export class ValueReader {
     this.#bytes = bytes;
     this.#start = 0;
     this.#end = size;
-    // The value has moved to another position, so it is scanned again. This is rare, because the
-    // buffer doubles.
+    // The incomplete value has moved, so scan it again. This is rare, because the buffer doubles each time.
     this.#scanner = undefined;
   }
 }

@@ -9,10 +9,10 @@ import type { UiSources } from './ui-sources.ts';
 
 type DataRoute = (query: URLSearchParams) => Promise<unknown>;
 
-/** Maximum number of steps in one answer. */
+/** Maximum number of history steps in one response. */
 const stepsMax = 200;
 
-/** The routes by their paths below `data/`. A route that throws is answered with 400 and its message. */
+/** The routes, by their path below `data/`. If a route throws, the response is 400 with the error's message. */
 export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
   const places = new Places(sources);
   return new Map<string, DataRoute>([
@@ -41,9 +41,7 @@ function reasonsFor(name: string, { node }: UiSources): ShownReasons {
   return { steps: chain.map(({ at, text }) => ({ at, text })), remark: remarks.join(' ') };
 }
 
-/**
- * The latest steps with an index below `before`, oldest first. The parameter `node` selects the steps about one member.
- */
+/** The latest history steps with an index below `before`, oldest first. The parameter `node` selects one member. */
 function stepsBefore(query: URLSearchParams, { node }: UiSources): readonly ShownStep[] {
   const before = Number(query.get('before') ?? Infinity);
   const name = query.get('node');

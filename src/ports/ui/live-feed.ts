@@ -12,7 +12,7 @@ import { beatMs } from './protocol.ts';
 import type { LiveMessage } from './protocol.ts';
 import type { UiSources } from './ui-sources.ts';
 
-/** Changes within this time are sent in one message. */
+/** Changes are collected for this long, and then sent in one message. */
 const gatherMs = 50;
 
 export class LiveFeed {
@@ -23,7 +23,7 @@ export class LiveFeed {
 
   constructor(sources: UiSources) {
     this.#sources = { ...sources, now: Date.now };
-    // Never rejects.
+    // `closed` never rejects, so no `catch` is needed.
     void sources.node.closed.then(() => this.close());
   }
 

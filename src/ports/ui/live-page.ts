@@ -1,4 +1,4 @@
-/** The stream to one open page. It buffers only a limited amount for a slow client. */
+/** The stream of updates to one open web page. It buffers only a limited amount for a slow client. */
 
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
@@ -11,7 +11,7 @@ export class LivePage {
   readonly #sink: Writable;
   readonly #flush: () => void;
   readonly #all: () => string;
-  /** Bytes of changes that were written since the client last caught up. */
+  /** Number of bytes of changes written since the client last caught up. */
   #unreadBytes = 0;
   /** Whether changes were skipped, so that the page needs the full state again. */
   #isBehind = false;
@@ -53,7 +53,7 @@ export class LivePage {
 
   end(): void {
     this.#sink.end();
-    // Otherwise a client that does not read would keep the connection open.
+    // Destroy the response of a client that does not read, because it would keep the connection open.
     if (this.#isBehind) this.#response.destroy();
   }
 

@@ -46,12 +46,10 @@ export class Picture {
     }
   }
 
-  /** Marks a member as changed. */
   touchNode(name: string): void {
     this.#touchedNodes.add(name);
   }
 
-  /** Marks these services as changed. */
   touchServices(names: Iterable<string>): void {
     for (const name of names) this.#touchedServices.add(nameKey(name));
   }
@@ -94,7 +92,7 @@ export class Picture {
     return freeze.isFrozen ? freeze.text : '';
   }
 
-  /** The keys of all services, including the pseudo-service that holds the checks of nodes. */
+  /** The keys of all services, including the pseudo-service that holds node-level checks. */
   get #services(): readonly string[] {
     return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
   }
@@ -124,7 +122,7 @@ export class Picture {
   }
 }
 
-/** Identifies an instance among those of its service. */
+/** A key that identifies an instance within its service. */
 function placeOf({ node, id }: ServiceInstance): string {
   return JSON.stringify([node, id]);
 }

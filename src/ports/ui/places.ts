@@ -1,10 +1,10 @@
-/** Caches the network coordinates of all nodes for all pages, because each read causes work in the engine's thread. */
+/** Caches the network coordinates of all nodes. All open pages share the cache, to save work in the engine's thread. */
 
 import { internalsOf } from '../../node/internals.ts';
 import type { ShownPlace } from './protocol.ts';
 import type { UiSources } from './ui-sources.ts';
 
-/** How long coordinates are cached. They change slowly. */
+/** Maximum age of the cached coordinates. Caching is safe, because coordinates change slowly. */
 const ageMsMax = 5_000;
 
 export class Places {
@@ -27,7 +27,7 @@ export class Places {
   }
 
   async #ask(): Promise<readonly ShownPlace[]> {
-    // This call throws a helpful error if coordinates are turned off.
+    // Called only because it throws a helpful error if coordinates are turned off.
     await this.#node.coordinate();
     const view = await internalsOf(this.#node).runtime.coordinates();
     return [...view].map(([name, coordinate]) => ({ name, ...coordinate }));

@@ -7,7 +7,7 @@ import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { MemberStatus } from '../../model/member.ts';
 import type { CheckStatus, CheckSummary, ServiceMode } from '../../model/service.ts';
 
-/** Keys and values; not an object, because the keys come from the network (`__proto__` is a valid one). */
+/** Key-value pairs. An object would be unsafe, because keys come from the network and may be `__proto__`. */
 export type Pairs = readonly (readonly [key: string, value: string])[];
 
 export interface ShownNode {
@@ -20,7 +20,7 @@ export interface ShownNode {
 }
 
 export interface ShownInstance {
-  /** Empty for the record that holds the checks and the maintenance mode of a node. */
+  /** The service name. It is empty for the record that holds a node's own checks and maintenance mode. */
   readonly service: string;
   readonly id: string;
   readonly node: string;
@@ -32,7 +32,7 @@ export interface ShownInstance {
   readonly mode: ServiceMode;
   readonly maintenanceReason?: string | undefined;
   readonly nodeMaintenanceReason?: string | undefined;
-  /** The worst status among the checks of its node, unless they all pass. */
+  /** The worst status among the checks of the instance's node; `undefined` if they all pass. */
   readonly nodeHealth?: 'warning' | 'critical' | undefined;
   /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
@@ -51,7 +51,7 @@ export interface ShownStep {
   readonly index: number;
   readonly at: number;
   readonly name: string;
-  /** The status of the node afterwards. */
+  /** The status of the node after this step. */
   readonly status: MemberStatus | 'reaped' | 'unknown';
   readonly text: string;
 }
@@ -60,7 +60,7 @@ export interface ShownStep {
 export interface AllMessage {
   readonly kind: 'all';
   readonly now: number;
-  /** The node whose view this is. */
+  /** The name of the node that reports this view of the cluster. */
   readonly observer: string;
   readonly datacenter: string;
   readonly nodes: readonly ShownNode[];
@@ -72,8 +72,8 @@ export interface AllMessage {
 }
 
 /**
- * The changes since the last message. Applying them twice does no harm. One is sent at least every {@link beatMs}, so
- * that the page notices when the agent is gone.
+ * The changes since the last message. Applying them twice does no harm. Such a message is sent at least every {@link
+ * beatMs}, so that the page notices when the agent is gone.
  */
 export interface ChangesMessage {
   readonly kind: 'changes';
@@ -103,5 +103,5 @@ export interface ShownPlace extends Coordinate {
   readonly name: string;
 }
 
-/** The longest time between two messages. */
+/** Maximum time between two messages. */
 export const beatMs = 10_000;

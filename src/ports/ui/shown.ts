@@ -1,4 +1,4 @@
-/** Members and instances as the page shows them. */
+/** Converts members and instances to the form that the web page shows. */
 
 import { capabilityKey } from '../../catalogue/capability.ts';
 import { formatAddress } from '../../model/address.ts';
@@ -15,7 +15,7 @@ export function shownNode(member: Member): ShownNode {
     address: formatAddress({ ip, port }),
     status,
     since: goneSince ?? nodeStateSince,
-    // The registry's internal tag is of no interest to people.
+    // Hide the registry's internal tag, because it means nothing to users.
     tags: [...tags].filter(([key]) => key !== capabilityKey),
   };
 }

@@ -55,10 +55,10 @@ export class UiHandler {
       return sendText(response, 405, `method ${request.method} not allowed`);
     }
     if (path === '/') return redirect(response, '/ui/');
-    // Relative, because the handler may be mounted below another path.
+    // The redirect is relative, because the handler may be mounted below another path.
     if (path === '/ui') return redirect(response, 'ui/');
     if (path.startsWith('/ui/data/') && !this.#registry.isReady) {
-      // An open page keeps its data, shows this message above it, and retries.
+      // On this 503 response, an open page keeps its data, shows the message, and retries.
       response.setHeader('Retry-After', '1');
       return sendText(response, 503, 'The agent is starting, and does not know its cluster yet.');
     }
@@ -121,7 +121,7 @@ export class UiHandler {
   }
 }
 
-/** Shorter answers are not worth compressing. */
+/** Minimum length of a response that is worth compressing. */
 const gzipCharactersMin = 1_000;
 
 function pathOf(url: string): string {

@@ -4,8 +4,8 @@ export const uiLimits = {
   /** Maximum number of pages that are open at one time. */
   pagesMax: 200,
   /**
-   * Maximum bytes of changes that a page has not read. Beyond this, changes are skipped, and the page gets the full
-   * state when it reads again.
+   * Maximum number of bytes of changes that a page has not read yet. Beyond this, changes are skipped. The page then
+   * gets the full state when it reads again.
    */
   unreadBytesMax: 262_144,
 } as const;

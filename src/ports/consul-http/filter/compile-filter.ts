@@ -1,4 +1,4 @@
-/** Compiles a filter expression to a function that tests the objects of an answer. */
+/** Compiles a filter expression to a predicate for the objects in a response. */
 
 import { compileMatch } from '../../../checks/body-match.ts';
 import { errorMessage } from '../../../model/error-message.ts';
@@ -11,7 +11,7 @@ import type { Expression, Match, MatchOperator } from './parse-filter.ts';
 
 export type Test = (value: unknown) => boolean;
 
-/** @throws ConsulError 500 with Consul's text for an expression that is not valid; 400 for one that is too long. */
+/** @throws ConsulError 500 with Consul's message if the expression is invalid; 400 if it is too long. */
 export function compileFilter(text: string, fields: FilterFields): Test {
   if (text.length > consulHttpLimits.filterLengthMax) {
     throw new ConsulError(
@@ -29,8 +29,8 @@ export function compileFilter(text: string, fields: FilterFields): Test {
 }
 
 /**
- * Counts the steps of all regular expressions of one request. RE2 runs in linear time, so limiting the steps limits how
- * long a request can block the process.
+ * Counts the work (steps) of all regular expressions in one request. RE2 runs in linear time, so a limit on the steps
+ * also limits how long a request can block the process.
  */
 class Steps {
   #taken = 0;
@@ -80,7 +80,7 @@ const operators: Readonly<Record<FieldType['kind'], readonly MatchOperator[]>> =
   list: ['Is Empty', 'Is Not Empty'],
 };
 
-/** The operators that are true if a map does not have the key. */
+/** The operators that evaluate to true if the selected key is missing from a map. */
 const negations: ReadonlySet<MatchOperator> = new Set([
   'Not Equal',
   'Not In',
@@ -102,7 +102,7 @@ function compiledMatch(match: Match, fields: FilterFields, steps: Steps): Test {
   if (!operators[last.kind].includes(operator)) {
     throw new Error(`Invalid match operator "${operator}" for selector "${selector.join('.')}"`);
   }
-  // Built from the innermost field outwards.
+  // Build the predicate from the innermost field outwards.
   return selector.reduceRight<Test>(
     (test, name, index) => reached(types[index] as FieldType, name, { test, operator }),
     leafTest(last, match, steps),
@@ -140,7 +140,7 @@ function leafTest(type: FieldType, match: Match, steps: Steps): Test {
     : test;
 }
 
-/** The test of the operator without its negation. */
+/** Returns the predicate for the positive form of the operator, such as `Equal` for `Not Equal`. */
 function positiveTest({ kind }: FieldType, match: Match, steps: Steps): Test {
   const { operator, value: wanted } = match;
   if (operator === 'Is Empty' || operator === 'Is Not Empty') {

@@ -62,7 +62,7 @@ export const filterFields = {
   node,
   service,
   check,
-  /** `catalog/service` */
+  /** The items of `catalog/service`. */
   catalogService: {
     ID: text,
     Node: text,
@@ -81,13 +81,13 @@ export const filterFields = {
     ServiceWeights: weights,
     ServiceEnableTagOverride: boolean,
   },
-  /** `health/service` */
+  /** The items of `health/service`. */
   entry: {
     Node: { kind: 'struct', fields: node },
     Service: { kind: 'struct', fields: service },
     Checks: { kind: 'list', fields: check },
   },
-  /** `internal/ui/nodes` */
+  /** The items of `internal/ui/nodes`. */
   nodeInfo: {
     ID: text,
     Node: text,

@@ -1,6 +1,6 @@
 /** Parses Consul's filter expressions, such as `Service.Meta.version == "1" and v1 in Service.Tags`. */
 
-/** The operators under Consul's names, which appear in error messages. */
+/** The operators, named as in Consul because the names appear in error messages. */
 export type MatchOperator =
   'Equal' | 'Not Equal' | 'In' | 'Not In' | 'Matches' | 'Not Matches' | 'Is Empty' | 'Is Not Empty';
 
@@ -20,7 +20,7 @@ export type Expression =
 /** Maximum nesting depth of parentheses and negations. It protects the call stack. */
 const nestingMax = 64;
 
-/** Operators between a selector and a value. `contains` is `in` with its sides exchanged. */
+/** The operators that stand between a selector and a value. `a contains b` means `b in a`. */
 const comparisons: readonly (readonly [RegExp, MatchOperator])[] = [
   [/\s*==\s*/y, 'Equal'],
   [/\s*!=\s*/y, 'Not Equal'],
@@ -75,7 +75,7 @@ class Parser {
     );
   }
 
-  /** One or more operands with the same operator between them. */
+  /** Parses one or more operands that are joined by the same operator. */
   #joined(
     kind: 'and' | 'or',
     operator: RegExp,
@@ -104,7 +104,7 @@ class Parser {
     if (this.#take(/not\s+/y) !== undefined) {
       const operand = this.#not(depth + 1);
       if (operand !== undefined) return { kind: 'not', operand };
-      // `not` may also be a plain value, as in `not in Tags`.
+      // Backtrack, because `not` may also be a plain value, as in `not in Tags`.
       this.#at = before;
     }
     return this.#grouped(depth) ?? this.#match();
@@ -153,7 +153,7 @@ class Parser {
     return operators.find(([pattern]) => this.#take(pattern) !== undefined)?.[1];
   }
 
-  /** Names, separated by dots, and keys in brackets. */
+  /** Parses a selector, which consists of dot-separated names and of keys in brackets. */
   #selector(): readonly string[] | undefined {
     const first = this.#take(identifier);
     if (first === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** Opens a socket to an agent's RPC port. An error explains what is wrong. */
+/** Opens a socket to an agent's RPC port. If that fails, the error explains why. */
 
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -13,7 +13,7 @@ export interface RpcAddress {
   readonly port: number;
 }
 
-/** Connects. The socket already has an `error` listener, so the caller needs none. */
+/** Connects to an agent. The returned socket already has an `error` listener, so the caller need not add one. */
 export function dial(address: RpcAddress, signal: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({
@@ -50,8 +50,8 @@ export function connectionError(
 }
 
 /**
- * The error message with the system's description, such as `connection refused`, which scripts written for Serf look
- * for. If a host has several addresses, only the first error is used.
+ * The error message, including the system's description (such as `connection refused`), because scripts written for
+ * Serf look for that text. If a host has several addresses, only the first error is used.
  */
 function reasonOf(error: Error & { readonly errno?: number }): string {
   if (error instanceof AggregateError && error.errors[0] instanceof Error) {

@@ -12,7 +12,7 @@ export interface FollowOptions<T> {
   /** Creates the call that starts the stream. */
   call(this: void): Call<unknown>;
   readonly shape: ValueShape<T>;
-  /** Called once, when the agent has accepted the first call and before any record. */
+  /** Called once, after the agent has accepted the first call and before any record is delivered. */
   readonly agreed?: (() => void) | undefined;
   record(this: void, value: T): void;
   /** Called when the stream has failed and will not be restarted. */
@@ -62,8 +62,8 @@ export class Following<T> {
       const connection = await this.#link.connected();
       if (this.#hasEnded) return;
       const lost = (error: FolkmootError): void => this.#lost(error);
-      // Records may arrive in the same segment as the agent's response. They are then processed
-      // before the code after `await` runs.
+      // Records may arrive in the same TCP segment as the agent's response. The listener then runs before the code
+      // after `await`.
       const listener = { shape, record: (value: T) => this.#record(value), lost };
       const seq = await connection.open(call(), listener);
       this.#agree();
@@ -97,7 +97,7 @@ export class Following<T> {
       return;
     }
     this.#failures += 1;
-    // `#begin` never rejects.
+    // `#begin` never rejects, so no `catch` is needed.
     this.#retry = setTimeout(() => void this.#begin(), backOffMs(this.#failures, reconnectBackOff));
   }
 
@@ -113,7 +113,7 @@ export class Following<T> {
   }
 }
 
-/** Whether another attempt may succeed. It cannot if the agent has refused the call. */
+/** Whether a retry may succeed after this error. A retry is useless if the agent has refused the call. */
 function isPassing(error: unknown): boolean {
   if (!FolkmootError.is(error)) return false;
   return error.code === 'ERR_RPC_CONNECTION' || error.code === 'ERR_TIMEOUT';

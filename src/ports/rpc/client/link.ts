@@ -1,4 +1,4 @@
-/** Holds the current connection of a client, and replaces it after it was lost. */
+/** Holds the current connection of a client, and replaces that connection when it is lost. */
 
 import { FolkmootError } from '../../../model/error.ts';
 import { RpcConnection } from './rpc-connection.ts';
@@ -40,7 +40,7 @@ export class Link {
     closing.throwIfAborted();
     if (present?.loss === undefined && present !== undefined) return present;
     if (present?.loss !== undefined && !this.#options.reconnect) throw present.loss;
-    // Several callers may have waited for the connection that failed: they share the next one.
+    // Several callers may have waited for the failed connection, so only the first of them opens a new one.
     if (this.#connection === last || this.#connection === undefined) {
       this.#connection = this.#dial(signal);
     }

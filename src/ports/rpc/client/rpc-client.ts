@@ -83,13 +83,13 @@ export class RpcClient implements AsyncDisposable {
     this.#link = new Link(options);
   }
 
-  /** Connects, unless there is a connection. With `reconnect`, every request does this itself. */
+  /** Connects if there is no connection. With `reconnect`, every request connects automatically. */
   async connect(signal?: AbortSignal): Promise<void> {
     admitSignal(signal);
     await this.#link.connected(signal ?? undefined);
   }
 
-  /** Sends a command of Serf's protocol. Request and response have the protocol's own fields. */
+  /** Sends a command of Serf's protocol. The request and the response use the protocol's field names. */
   async request<C extends CommandName>(command: C, body: RequestOf<C>): Promise<ResponseOf<C>> {
     const call = callOf(command, body);
     const connection = await this.#link.connected();
@@ -149,7 +149,7 @@ export class RpcClient implements AsyncDisposable {
     return Num;
   }
 
-  /** Makes the agent leave its cluster, and stop. */
+  /** Makes the agent leave its cluster and then stop. */
   async leave(): Promise<void> {
     await this.request('leave', undefined);
   }
@@ -170,13 +170,13 @@ export class RpcClient implements AsyncDisposable {
     await this.request('tags', { Tags: new Map(Object.entries(set)), DeleteTags: remove });
   }
 
-  /** Sends the query at each subscription. Completes when the query is over. */
+  /** Returns an observable that sends the query for each subscriber, and completes when the query is over. */
   query(name: string, payload?: Uint8Array, options: RpcQueryOptions = {}): Observable<RpcAnswer> {
     const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
     const { dispatched } = options;
     const body = {
-      // Go agents distinguish absent values from empty ones: they refuse `_serf_ping` with a
-      // payload, even an empty one.
+      // Send `null` for absent values, because Go agents tell them from empty ones. For example, they refuse
+      // `_serf_ping` with an empty payload.
       FilterNodes: nodes ?? null,
       FilterTags: tags === undefined ? null : new Map(Object.entries(tags)),
       RequestAck: requestAck,
@@ -191,7 +191,7 @@ export class RpcClient implements AsyncDisposable {
       agreed: dispatched,
       record: ({ Type, From, Payload }) => {
         if (Type === 'done') return subscriber.complete();
-        // At the deadline, Go agents may send hundreds of acks and responses without a sender.
+        // Ignore answers without a sender. Go agents may send hundreds of them at the deadline.
         if (From === '') return undefined;
         if (Type === 'ack') return subscriber.next({ kind: 'ack', from: From });
         return subscriber.next(
@@ -262,7 +262,7 @@ export class RpcClient implements AsyncDisposable {
     return new Map(Array.from(sections, ([name, values]) => [name, values ?? new Map()]));
   }
 
-  /** `undefined`: the agent does not know the coordinate of that node. */
+  /** The network coordinate of a node; `undefined` if the agent does not know it. */
   async coordinate(node: string): Promise<Coordinate | undefined> {
     return coordinateOf(await this.request('get-coordinate', { Node: node }));
   }

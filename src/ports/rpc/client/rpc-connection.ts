@@ -1,4 +1,4 @@
-/** One connection to an agent's RPC port: requests and their responses, streams and their records. */
+/** One connection to an agent's RPC port. It matches responses to requests, and records to streams. */
 
 import type { Socket } from 'node:net';
 
@@ -34,7 +34,7 @@ export interface Call<Body> {
   readonly command: string;
   /** The encoded body; empty if the command has none. */
   readonly request: Uint8Array;
-  /** Decodes the body of the response; `undefined`: it has none. */
+  /** Decodes the body of the response; `undefined` if the response has no body. */
   readonly response: ValueShape<Body> | undefined;
 }
 
@@ -57,7 +57,7 @@ interface Waiting {
   reject(this: void, error: FolkmootError): void;
 }
 
-/** Errors whose responses lack the body that the command normally has. */
+/** The error messages whose response has no body, even if the command normally has one. */
 const bareErrors: ReadonlySet<string> = new Set([
   rpcErrors.authRequired,
   rpcErrors.handshakeRequired,
@@ -159,7 +159,7 @@ export class RpcConnection {
    */
   async open<T>(call: Call<unknown>, listener: StreamListener<T>): Promise<number> {
     const seq = ++this.#lastSeq;
-    // Registered before the response arrives, because records may come in the same segment.
+    // Register the listener first, because records may arrive in the same TCP segment as the response.
     this.#running.set(seq, listener);
     try {
       await this.#send(seq, call);
@@ -233,8 +233,7 @@ export class RpcConnection {
     const seq = Number(Seq);
     const waiting = this.#waiting.get(seq);
     if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
-    // Without an error this is a record. It may belong to a stream that was stopped in the
-    // meantime.
+    // A header without an error announces a stream record. The stream may have been stopped in the meantime.
     if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
     return undefined;
   }
@@ -278,7 +277,7 @@ export class RpcConnection {
   }
 
   #end(error: FolkmootError): void {
-    // A stream that the agent has not accepted yet learns of the loss when its request rejects.
+    // Skip streams that the agent has not accepted yet, because their pending request rejects instead.
     const begun = [...this.#running].filter(([seq]) => !this.#waiting.has(seq));
     this.#running.clear();
     for (const { timer, reject } of this.#waiting.values()) {

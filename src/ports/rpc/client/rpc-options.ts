@@ -10,7 +10,9 @@ import { optionError } from '../../../node/option-values.ts';
 import type { RpcAddress } from './dial.ts';
 
 export interface RpcClientOptions {
-  /** `host:port` or `[v6]:port`; without a port, 7373. Default `127.0.0.1:7373`, as in Serf. */
+  /**
+   * The agent's address as `host:port` or `[v6]:port`. The port defaults to 7373. Default `127.0.0.1:7373`, as in Serf.
+   */
   readonly address?: string;
   readonly authKey?: string;
   /** Time limit for connecting, handshake and authentication together. Default 10,000. */
@@ -21,8 +23,8 @@ export interface RpcClientOptions {
    */
   readonly responseTimeoutMs?: number;
   /**
-   * Whether to connect again at the next request, and to continue streams, after a connection was
-   * lost. Default false.
+   * Whether to reconnect after a lost connection. The next request then connects again, and streams continue. Default
+   * false.
    */
   readonly reconnect?: boolean;
   /** Aborts the first attempt to connect. */
@@ -39,7 +41,7 @@ export interface ResolvedRpcOptions {
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
-  // Version 0.1.0 ignored unknown options, and programs may pass their whole configuration.
+  // Refuse only likely typos. Programs may pass their whole configuration, which version 0.1.0 accepted.
   refuseMistyped(options, optionNames);
   const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
   const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;

@@ -22,13 +22,13 @@ export type StreamEvent =
       readonly name: string;
       readonly payload: Uint8Array;
       readonly time: number | bigint;
-      /** Responds to the query, which is possible once and before its deadline. */
+      /** Responds to the query. You can respond only once, and only before the deadline. */
       respond(payload: Uint8Array): Promise<void>;
     };
 
 const noBytes = new Uint8Array(0);
 
-/** Converts a record into an event; `undefined` for an unknown kind, which no agent sends today. */
+/** Converts a record into an event. Returns `undefined` for an unknown kind, although no known agent sends one. */
 export function streamEvent(
   record: StreamRecord,
   respond: (id: number, payload: Uint8Array) => Promise<void>,

@@ -16,13 +16,12 @@ import type { Register } from './registry-commands.ts';
 import { topCommand } from './top-command.ts';
 import { whyCommand } from './why-command.ts';
 
-/** The dependencies of these commands. */
 export interface ExtensionContext extends RefusalCounters {
   /** The error message of registry commands if the node has no registry. It tells the user how to open one. */
   readonly withoutRegistry: string;
   /** Whether the process runs nothing but the node, so that all of its memory and CPU time are the node's. */
   readonly isAgent?: boolean;
-  /** Registers the service of a client, in place of the registry's own method. */
+  /** If set, this function registers a client's service instead of the registry's own method. */
   readonly register?: Register | undefined;
   /** Rewords a message that may contain the names of node options. */
   readonly reword?: (text: string) => string;
@@ -31,9 +30,9 @@ export interface ExtensionContext extends RefusalCounters {
 export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   const { node, withoutRegistry } = context;
   const internals = internalsOf(node);
-  // Read at each call, because a program may open or close its registry at any time.
+  // Look up the registry at each call, because a program may open or close its registry at any time.
   const registry = () => internals.openRegistry as ServiceRegistry | undefined; // The registry sets it.
-  // All RPC ports of a node share one doctor, because the doctor also answers the queries of other members' doctors.
+  // All RPC ports of a node share one doctor, because only one should answer the queries of other members' doctors.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry, context.register),

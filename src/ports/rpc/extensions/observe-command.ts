@@ -1,6 +1,6 @@
 /**
- * `folkmoot-observe`: a long poll for the changes of members and services after a cursor. The member keeps no state for
- * an observer, so a slow observer costs no memory.
+ * `folkmoot-observe`: a long poll that returns the changes of members and services since a cursor. The member keeps no
+ * state for an observer, so a slow observer costs no memory.
  */
 
 import { auditTime, firstValueFrom, merge, race, share, timer } from 'rxjs';
@@ -23,7 +23,7 @@ import { bodyError, fieldsOf } from './request-body.ts';
 /** Maximum number of service changes that are remembered. An observer that is further behind gets the full state. */
 const changesMax = 20_000;
 
-/** Changes within this time are sent together. */
+/** Changes are collected for this long, and then sent together. */
 const gatherMs = 10;
 
 export function observeCommand(
@@ -34,7 +34,7 @@ export function observeCommand(
   return {
     ask: async (body) => {
       const cursor = cursorOf(body);
-      // An observer of any version handles this refusal: it keeps its data and tries the next member.
+      // Refuse while not ready. Observers of every version then keep their data and try the next member.
       await demandReady(registry() ?? node);
       return (feed ??= new ObserverFeed(node)).next(cursor);
     },
@@ -44,7 +44,7 @@ export function observeCommand(
 class ObserverFeed {
   readonly #node: FolkmootNode;
   readonly #change$: Observable<unknown>;
-  /** The owners of the latest changes, oldest first. */
+  /** The names of the members whose services changed most recently, oldest change first. */
   readonly #changed: string[] = [];
   #forgotten = 0;
   /** The last response, which all observers with the same cursor share. */

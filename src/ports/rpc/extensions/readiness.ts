@@ -1,6 +1,6 @@
 /**
- * `folkmoot-ready`, and helpers that delay other commands until the node knows its cluster. Before that, the node would
- * wrongly answer that healthy services have no instances.
+ * The command `folkmoot-ready`, and helpers that delay other commands until the node knows its cluster. Without the
+ * delay, a starting node would wrongly answer that healthy services have no instances.
  */
 
 import { Observable, switchMap } from 'rxjs';
@@ -48,10 +48,7 @@ export async function demandReady<T extends Readiness>(subject: T): Promise<T> {
   throw new FolkmootError('ERR_STATE', notReadyError, { state: 'starting' });
 }
 
-/**
- * Subscribes to a stream once the node or registry is ready. Until then the client receives nothing, and keeps its old
- * data.
- */
+/** Subscribes to a stream once the node or registry is ready. Until then, the client keeps its old data. */
 export function onceReady<T>(subject: Readiness, value$: Observable<T>): Observable<T> {
   if (subject.isReady) return value$;
   const ready$ = new Observable<void>((subscriber) => {

@@ -1,21 +1,17 @@
-/** `folkmoot-refusals`: counts what this agent has received and refused since its start, by reason. */
+/** `folkmoot-refusals`: counts the input that this agent has refused since its start, by reason. */
 
 import type { FolkmootNode } from '../../../node/api.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 import type { RpcServerStats } from '../server/rpc-server.ts';
 
-/**
- * The counters in groups. The groups `unreadable` and `disbelieved` omit counters that are 0; the other groups include
- * them.
- */
+/** The counters, by group. Counters that are 0 are omitted only in the groups `unreadable` and `disbelieved`. */
 export type RefusalsAnswer = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-/** The sources of the counters. */
 export interface RefusalCounters {
   readonly node: FolkmootNode;
   /** The statistics of the RPC server, available once it is open. */
   readonly rpcStats: () => RpcServerStats;
-  /** Counts mDNS messages that had no effect; `undefined`: this node does not use mDNS. */
+  /** Counts mDNS messages that had no effect; `undefined` if this node does not use mDNS. */
   readonly discovery?:
     { readonly stats: { readonly unreadable: number; readonly unanswered: number } } | undefined;
 }

@@ -34,13 +34,13 @@ export interface WatchRecord {
 /** All instances of several services, in any state. `compare` and `mirror` use it. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
-  /** Why the instances may be outdated. Empty unless the registry is frozen. */
+  /** Why the instances may be outdated. It is set only while the registry is frozen after a mass failure. */
   readonly outdated: string;
   /** When the agent started, in milliseconds since the Unix epoch. A new agent may not know all instances yet. */
   readonly startedAt: number;
 }
 
-/** Changes within this time are announced together by `folkmoot-changes`. */
+/** `folkmoot-changes` collects changes for this long, and then announces them together. */
 const gatherMs = 100;
 
 /** The service that a command has registered, deregistered or reported on. */
@@ -51,7 +51,7 @@ export interface RegisteredAnswer {
 
 /**
  * The kinds of checks that a client may register. Scripts are excluded, because every user of the machine can reach the
- * RPC port and could then run commands as the agent's user.
+ * RPC port. With scripts, any of them could run commands as the agent's user.
  */
 const allowedKeys: readonly string[] = Object.values(checkKinds)
   .filter(({ source }) => source === 'network' || source === 'report')
@@ -107,11 +107,11 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const names = services ?? [...registry.services.keys()];
   if (!Array.isArray(names)) throw bodyError('services: give a list of names.', services);
   const { freeze } = registry;
-  // A name that is repeated must not multiply the response.
+  // Remove duplicate names, so that repeating a name cannot multiply the size of the response.
   const keys = new Set(names.map((name) => nameKey(String(name))));
   const listed = [...keys].flatMap((key) => registry.listed(key));
   return {
-    // Mirrors before 0.3.0 ignore `nodeHealth`, so it is also sent as a check.
+    // `folkmoot mirror` before version 0.3.0 ignores `nodeHealth`, so that value is also sent as a check.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),

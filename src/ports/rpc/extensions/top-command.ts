@@ -28,7 +28,7 @@ import type { RpcExtension } from '../server/extensions.ts';
 
 /** Each record is complete, so a client can skip records. All times are milliseconds since the Unix epoch. */
 export interface TopRecord extends TopMembers, TopServices {
-  /** The node whose view this is. */
+  /** The name of the node that reports this view of the cluster. */
   readonly observer: string;
   readonly now: number;
 }
@@ -42,7 +42,7 @@ interface TopMembers {
     readonly status: MemberStatus;
     readonly since: number;
   }[];
-  /** What happened, the latest first. */
+  /** The recent changes in the cluster, the latest first. */
   readonly steps: readonly TimelineStep[];
 }
 
@@ -51,15 +51,15 @@ interface TopServices {
   readonly services?: Readonly<Record<ServiceLevel, number>>;
   /** The services, the worst first. */
   readonly worst: readonly ServiceCondition[];
-  /** Why the registry keeps the services of failed members; empty if it does not. */
+  /** Why the registry is frozen (keeps the services of failed members); empty if it is not frozen. */
   readonly freeze: string;
 }
 
-/** Maximum length of each list. It is more than a terminal can show. */
+/** Maximum number of items in each list. This is more than a terminal can show. */
 const shownMax = 100;
-/** Changes within this time are sent together. */
+/** Changes are collected for this long, and then sent together. */
 const gatherMs = 200;
-/** The longest time between two records. The clock in `folkmoot top` therefore stops only if the agent hangs. */
+/** Maximum time between two records, so that the clock in `folkmoot top` stops only if the agent hangs. */
 const beatMs = 1_000;
 
 export function topCommand(

@@ -1,4 +1,4 @@
-/** `folkmoot-why`: explains the status that a member has for this agent. */
+/** `folkmoot-why`: explains the status of a member, as this agent sees it. */
 
 import type { FolkmootNode } from '../../../node/api.ts';
 import type { RpcExtension } from '../server/extensions.ts';
@@ -6,10 +6,10 @@ import { fieldsOf, textOf } from './request-body.ts';
 
 export interface WhyAnswer {
   readonly name: string;
-  /** The node whose view this is. */
+  /** The name of the node that gives this explanation. */
   readonly observer: string;
   readonly status: string;
-  /** Like all times here, in milliseconds since the Unix epoch. */
+  /** When the member got its status. All times here are in milliseconds since the Unix epoch. */
   readonly since?: number;
   readonly refutedBefore: number;
   readonly gaps: readonly string[];
@@ -22,7 +22,7 @@ export interface WhyAnswer {
 export interface WhyStep {
   readonly at: number;
   readonly text: string;
-  /** The facts of this step, each with its cause. */
+  /** The facts (recorded changes) of this step, each with its cause. */
   readonly facts: readonly { readonly kind: string; readonly cause: string }[];
 }
 

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 /** Responses and stream records are written separately, because some clients expect only one kind in each read. */
 export type OutputKind = 'answers' | 'records';
 
-/** Up to this mean size, copying the parts into one buffer costs less than writing each of them. */
+/** Maximum average part size for joining parts into one buffer. Up to this size, copying beats separate writes. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -15,13 +15,13 @@ export class ClientOutput {
   #parts: Uint8Array[] = [];
   #partBytes = 0;
 
-  /** `onSent` is called whenever the kernel has taken some of the output. */
+  /** `onSent` is called whenever the kernel has accepted some of the output. */
   constructor(socket: Socket, onSent: () => void) {
     this.#socket = socket;
     this.#onSent = onSent;
   }
 
-  /** The bytes that the kernel has not taken yet. */
+  /** The number of bytes that the kernel has not accepted yet. */
   get unsentBytes(): number {
     return this.#partBytes + this.#socket.writableLength;
   }
@@ -49,7 +49,7 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Output that has to wait is not copied, because other connections may share its parts.
+    // Join the parts only if no output is waiting. A waiting copy wastes memory, as connections may share parts.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

@@ -1,6 +1,6 @@
 /**
- * The socket of one client. It splits the input into values, processes them one after another, and
- * limits the output that is buffered.
+ * The socket of one client. It splits the input into MessagePack values and processes them in order. It also limits how
+ * much output is buffered.
  */
 
 import type { Socket } from 'node:net';
@@ -25,7 +25,7 @@ export interface ConnectionOptions extends Omit<
   readonly held: HeldBytes;
   /** Called when a record was dropped, because the client does not read. */
   dropped(): void;
-  /** Called when the client was disconnected, because its data is invalid, too late or too large. */
+  /** Called when the server has disconnected the client, because its data was invalid, too late or too large. */
   refused(reason: string): void;
 }
 
@@ -37,7 +37,7 @@ export class ClientConnection implements Holder {
   readonly #options: ConnectionOptions;
   readonly #session: Session;
   readonly #output: ClientOutput;
-  /** Emits at once, and whenever the kernel has taken some of the output. */
+  /** Emits on subscription, and whenever the kernel has accepted some of the output. */
   readonly #sent = new BehaviorSubject<void>(undefined);
   readonly #values = new ValueReader();
   readonly #handshake: NodeJS.Timeout;
@@ -46,7 +46,7 @@ export class ClientConnection implements Holder {
   #isWorking = false;
   /** Whether the client has ended its side of the connection. */
   #isFinished = false;
-  /** Whether this side has ended the connection. After that, nothing is read or written. */
+  /** Whether the server has ended the connection. After that, nothing is read or written. */
   #isOver = false;
 
   constructor(options: ConnectionOptions) {
@@ -93,7 +93,7 @@ export class ClientConnection implements Holder {
       this.#session.close();
       this.#output.flush();
       this.#socket.end();
-      // Further input is discarded. If it remained unread, the client would not notice the end.
+      // Read and discard further input. With unread input, the client would not notice that the connection has ended.
       this.#socket.resume();
     }
     clearTimeout(this.#grace);
@@ -110,14 +110,17 @@ export class ClientConnection implements Holder {
     else void this.#work(); // Never rejects.
   }
 
-  /** Clears `#isWorking` right after the loop. An `await` in between could leave a new chunk unprocessed. */
+  /**
+   * Processes the buffered requests. Do not `await` between the loop and clearing `#isWorking`, or a new chunk could
+   * stay unprocessed.
+   */
   async #work(): Promise<void> {
     this.#isWorking = true;
     let sliceEndsAt = performance.now() + sliceMs;
     try {
       for (let value = this.#next(); value !== undefined; value = this.#next()) {
         const taken = this.#session.take(value);
-        // Only a promise is awaited, because an `await` costs more than a cached response.
+        // Skip `await` for a synchronous result, because an `await` costs more than sending a cached response.
         const verdict = typeof taken === 'string' ? taken : await taken;
         if (this.#isOver) break;
         if (verdict === 'close') this.end();
@@ -150,7 +153,7 @@ export class ClientConnection implements Holder {
   #drained(): Promise<void> {
     const socket = this.#socket;
     this.#output.flush();
-    // If the kernel has taken everything at once, there will be no `drain`.
+    // If the kernel has accepted all output at once, no `drain` event will follow.
     if (!socket.writableNeedDrain) return Promise.resolve();
     return new Promise((resolve) => {
       const done = (): void => {
@@ -179,12 +182,9 @@ export class ClientConnection implements Holder {
     this.#account();
   }
 
-  /**
-   * Updates the number of bytes held: incomplete requests, and output that the kernel has not taken
-   * yet.
-   */
+  /** Updates the count of buffered bytes, which covers incomplete requests and unsent output. */
   #account(): void {
-    // When the socket was closed, all bytes were released at once.
+    // A closed socket has already released all of its bytes.
     if (this.#socket.destroyed) return;
     const heldBytes = this.#values.capacity + this.#output.unsentBytes;
     const more = heldBytes - this.#heldBytes;

@@ -1,9 +1,9 @@
-/** The message of anything that a backend throws. */
+/** Turns any value that a backend throws into an error message. */
 
 import { errorMessage } from '../../../model/error-message.ts';
 
 export function errorText(error: unknown): string {
   const text = errorMessage(error);
-  // An empty string would mean success.
+  // Never return an empty string, because in the RPC protocol an empty error means success.
   return text === '' ? 'failed for an unknown reason' : text;
 }

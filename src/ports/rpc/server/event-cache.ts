@@ -1,4 +1,4 @@
-/** Encodes the records of events once for all streams that send them. */
+/** Encodes each event once, and shares the encoded record among all streams. */
 
 import type { AgentEvent } from '../backend.ts';
 import { encodeValues, valueOf } from '../messages.ts';
@@ -21,7 +21,7 @@ export class EventCache {
   }
 }
 
-/** Go agents send an empty payload as nil, and their clients print the two differently. */
+/** Turns an empty payload into nil, as Go agents do, because their clients print nil and empty differently. */
 export function payloadOf({ payload }: { readonly payload: Uint8Array }): Uint8Array | null {
   return payload.length === 0 ? null : payload;
 }

@@ -1,4 +1,4 @@
-/** A request while its handler runs. */
+/** The context that a handler gets for one request. */
 
 import type { Uint64 } from '../../../model/message.ts';
 import type { RpcBackend } from '../backend.ts';
@@ -18,6 +18,6 @@ export interface Exchange<Body = unknown> {
   readonly cache: MembersCache;
   readonly statsCache: StatsCache;
   readonly streams: ClientStreams;
-  /** Sends the response. An empty `error` means success. The body is a value, or the encoding of one. */
+  /** Sends the response. An empty `error` means success. `body` may already be encoded. */
   answer(this: void, error: string, body?: Body | Uint8Array): AfterRequest;
 }

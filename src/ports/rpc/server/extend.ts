@@ -11,7 +11,7 @@ type ExtensionExchange = Exchange<ExtensionBody>;
 
 const nothing: ExtensionBody = { Json: 'null' };
 
-/** The answer is sent only after `before`, the answer to the previous request. */
+/** Runs an extension command. Its response waits for `before`, which is the response to the previous request. */
 export async function runExtension(
   exchange: ExtensionExchange,
   extension: RpcExtension,

@@ -4,18 +4,18 @@ import type { Observable } from 'rxjs';
 
 /** The implementation of an extension command. If it throws, the client receives the error's message. */
 export type RpcExtension =
-  /** Responds once. */
+  /** A command that responds once. */
   | {
       ask(body: unknown): Promise<unknown>;
       /** Whether consecutive requests may run concurrently. `ask` must then apply them in the order of its calls. */
       readonly mayOverlap?: boolean;
     }
-  /** Sends values until it completes, the client stops it, or the connection ends. */
+  /** A command that streams values until its observable completes, the client stops it, or the connection ends. */
   | {
       follow(body: unknown): Observable<unknown>;
       /**
-       * Whether each value replaces the one before. A slow client then skips values, but always gets the latest.
-       * By default it misses the values that come while it is behind.
+       * Whether each value replaces the previous value. If so, a slow client skips values but always gets the latest.
+       * If not (the default), a slow client loses the values that arrive while it is behind.
        */
       readonly isState?: boolean;
     };
@@ -24,7 +24,7 @@ export type ExtensionName = `folkmoot-${string}`;
 
 export type RpcExtensions = ReadonlyMap<ExtensionName, RpcExtension>;
 
-/** Whether a command has the prefix of extensions. No command of Serf has it. */
+/** Whether a command name has the prefix of Folkmoot's extensions. No Serf command has this prefix. */
 export function isExtensionName(command: string): command is ExtensionName {
   return command.startsWith('folkmoot-');
 }

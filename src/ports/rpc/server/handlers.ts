@@ -77,7 +77,7 @@ export const handlers: Handlers = {
 
   async leave(exchange) {
     const verdict = await run(exchange, () => exchange.backend.leave());
-    // The agent ends even if leaving failed, as Go agents do, because the client wants it gone.
+    // Shut down even if leaving failed, as Go agents do, because the client wants the agent to stop.
     exchange.backend.shutdown();
     return verdict;
   },
@@ -105,7 +105,7 @@ export const handlers: Handlers = {
       answer$.subscribe({
         next: ({ kind: Type, from: From, payload: Payload }) =>
           running.send({ Type, From, Payload }),
-        // A query that was aborted, or whose node has ended, is over as well.
+        // An error also ends the query. It means that the query was aborted, or that the node has ended.
         error: running.end,
         complete: running.end,
       });

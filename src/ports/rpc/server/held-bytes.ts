@@ -1,13 +1,10 @@
-/**
- * Counts the memory that all connections of a server hold together, and closes connections beyond
- * the limit.
- */
+/** Counts the buffer memory of all connections of a server, and closes connections if it exceeds the limit. */
 
 /** Something that can be closed to release its memory. */
 export interface Holder {
   /** The number of bytes that it holds now. */
   readonly heldBytes: number;
-  /** Closes it. */
+  /** Closes the holder, which releases its memory. */
   giveWay(): void;
 }
 
@@ -25,10 +22,7 @@ export class HeldBytes {
     return this.#bytes;
   }
 
-  /**
-   * Adds to the bytes held, or subtracts if `bytes` is negative. Beyond the limit, the holder with
-   * the most bytes is closed.
-   */
+  /** Changes the total by `bytes`, which may be negative. Over the limit, the holder with the most bytes is closed. */
   add(bytes: number): void {
     this.#bytes += bytes;
     if (bytes < 0) return;
@@ -37,7 +31,7 @@ export class HeldBytes {
       if (most === undefined) return;
       const before = this.#bytes;
       most.giveWay();
-      // Closing the holder has released nothing. Exceeding the limit is better than an endless loop.
+      // Stop if closing the holder has released nothing. Exceeding the limit is better than an endless loop.
       if (this.#bytes >= before) return;
     }
   }

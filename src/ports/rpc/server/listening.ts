@@ -14,8 +14,8 @@ export function listenOn(server: Server, { ip, port }: Address): Promise<void> {
 }
 
 /**
- * Checks that an RPC server can listen at an address. An agent does this before it joins the cluster. Otherwise the
- * other members would see each failed start as a join followed by a failure.
+ * Checks that an RPC server can listen at an address. An agent checks this before it joins the cluster, so that other
+ * members do not see each failed start as a join followed by a failure.
  *
  * @throws FolkmootError `ERR_BIND`
  */

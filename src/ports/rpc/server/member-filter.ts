@@ -47,27 +47,24 @@ export function isFilterTooLarge(
   );
 }
 
-/** Expressions without special characters. */
+/** Matches expressions that have no special characters. */
 const literal = /^[\w-]+$/;
 
 /**
- * Compiles an expression. An empty one matches everything, as in Serf. The anchors do not enclose
- * the expression in a group, so that `a|b` matches what begins with `a` or ends with `b`. This is
- * Serf's behaviour, and operators' scripts must find the same members.
+ * Compiles an expression between `^` and `$`. An empty expression matches everything. No group is added around the
+ * expression, so `a|b` matches anything that begins with `a` or ends with `b`. Serf behaves the same way, and
+ * operators' scripts must find the same members.
  */
 function anchored(expression: string): Matches {
   if (expression === '') return () => true;
   if (literal.test(expression)) return (text) => text === expression;
-  // The size is limited, because compiling and each single match block the process.
+  // Limit the size, because both compiling and matching block the process.
   if (expressionSize(expression) > rpcLimits.filterProgramMax) throw new RangeError('too large');
   const pattern = compileRe2(`^${expression}$`);
   return (text) => pattern.matcher(text).find();
 }
 
-/**
- * Caches the results. Members share most of their values, and a look-up is a hundred times cheaper
- * than a match.
- */
+/** Caches match results, because members share most values and a look-up is 100 times cheaper than a match. */
 function remembered(matches: Matches): Matches {
   const verdicts = new Map<string, boolean>();
   return (text) => {

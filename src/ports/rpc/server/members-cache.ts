@@ -10,10 +10,7 @@ import type { RpcMember } from '../protocol.ts';
 
 export class MembersCache {
   readonly #backend: RpcBackend;
-  /**
-   * A member that changes becomes a new object, so an encoding is valid for as long as its member
-   * exists.
-   */
+  /** A changed member is a new object, so the encoding of each object stays valid. */
   readonly #encoded = new WeakMap<Member, Uint8Array>();
   readonly #queue = new SlicedQueue();
   #revision: number | undefined;

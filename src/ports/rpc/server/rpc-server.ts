@@ -20,46 +20,46 @@ import { StatsCache } from './stats-cache.ts';
 export interface RpcServerOptions {
   /** The address to listen on. Port 0: any free port. Serf's default is 127.0.0.1:7373. */
   readonly listen: Address;
-  /** The key that clients have to present; empty: none. */
+  /** The key that clients have to present. If it is empty, no key is needed. */
   readonly authKey?: string;
   /**
    * Whether to listen without `authKey` on an address that other machines can reach. Default false, because any client
    * can make the node leave, and can list and change its keys.
    */
   readonly allowUnauthenticated?: boolean;
-  /** Default `rpcLimits.connectionsMax`. */
+  /** Maximum number of connected clients. Default `rpcLimits.connectionsMax`. */
   readonly connectionsMax?: number;
-  /** Bytes that all connections together may hold, unread and unsent. Default `rpcLimits.heldBytesMax`. */
+  /** Maximum total size of the input and output buffers of all connections. Default `rpcLimits.heldBytesMax`. */
   readonly heldBytesMax?: number;
   /** Commands that Serf does not have, by name. */
   readonly extensions?: RpcExtensions;
   /**
-   * Rewords the error of a command before it is sent. The agent uses this to name its configuration keys instead of
-   * options.
+   * Rewords a command's error message before it is sent. The agent uses this to replace option names with its
+   * configuration keys.
    */
   readonly reword?: (error: string) => string;
 }
 
-/** Counters. They never decrease, except `connections` and `heldBytes`. */
+/** The statistics of an RPC server. Only `connections` and `heldBytes` can decrease. */
 export interface RpcServerStats {
   readonly connections: number;
   readonly accepted: number;
-  /** Connections that were closed at once, at `connectionsMax` or for lack of file descriptors. */
+  /** Number of connections closed at once, because of `connectionsMax` or for lack of file descriptors. */
   readonly overflowed: number;
   /**
-   * Clients that were disconnected because they sent invalid data, were too slow to authenticate or to read, or had the
-   * largest buffers at `heldBytesMax`.
+   * Number of clients that the server disconnected. They sent invalid data, were too slow to authenticate or to read,
+   * or had the largest buffers when `heldBytesMax` was reached.
    */
   readonly refused: number;
-  /** Wrong auth keys that were received. */
+  /** Number of wrong auth keys received. */
   readonly wrongKeys: number;
-  /** Commands that do not exist, or that came before the handshake or the auth key. */
+  /** Number of commands that were unknown, or that came before the handshake or authentication. */
   readonly commandsRefused: number;
-  /** Records of streams that were dropped for slow clients. */
+  /** Number of stream records that were dropped because a client was too slow. */
   readonly recordsDropped: number;
-  /** Bytes that all connections together hold now, unread and unsent. */
+  /** Current total size of the input and output buffers of all connections. */
   readonly heldBytes: number;
-  /** Connections that the system could not accept, mostly for lack of file descriptors. */
+  /** Number of connections that the system could not accept, mostly for lack of file descriptors. */
   readonly acceptsFailed: number;
 }
 
@@ -69,9 +69,9 @@ export interface RpcServerLog {
   refused?(from: string, reason: string): void;
   /** Called for the handshake and every request after it, including those that are then refused. */
   requested?(from: string, command: string): void;
-  /** Called for a wrong auth key. */
+  /** Called for each wrong auth key. */
   wrongKey?(from: string): void;
-  /** Called when the first record for a client was dropped. */
+  /** Called the first time that a record for a client is dropped. */
   dropped?(from: string): void;
   /** Called when a connection could not be accepted. */
   failed?(error: Error): void;
@@ -129,7 +129,7 @@ export class RpcServer implements AsyncDisposable {
     };
   }
 
-  /** @throws FolkmootError `ERR_OPTION` for an address other than loopback without `authKey`; `ERR_BIND`. */
+  /** @throws FolkmootError `ERR_OPTION` if the address is not loopback and there is no `authKey`; `ERR_BIND`. */
   async open(): Promise<void> {
     const { listen, authKey = '', allowUnauthenticated = false } = this.#options;
     if (isIP(listen.ip) === 0) {

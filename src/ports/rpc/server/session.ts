@@ -34,7 +34,7 @@ import { ClientStreams } from './streams.ts';
 
 export interface SessionOptions {
   readonly backend: RpcBackend;
-  /** The key that clients have to present; empty: none. */
+  /** The key that clients have to present. If it is empty, no key is needed. */
   readonly authKey: string;
   readonly cache: MembersCache;
   readonly statsCache: StatsCache;
@@ -52,12 +52,9 @@ export interface SessionOptions {
   commandRefused?(this: void): void;
   /** Sends one message to the client, in several parts. */
   send(this: void, parts: readonly Uint8Array[]): void;
-  /**
-   * Sends a record to the client. If the client is too slow, the record is dropped and counted,
-   * unless it is required.
-   */
+  /** Sends a record to the client. If the client is too slow, an optional record is dropped and counted. */
   sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void;
-  /** Emits once, as soon as the client has read enough for further records. */
+  /** Emits once, as soon as the client has read enough output that more records can be sent. */
   readonly caughtUp$: Observable<unknown>;
 }
 
@@ -65,11 +62,11 @@ export interface SessionOptions {
 interface Pending {
   readonly command: CommandName | RpcExtension;
   readonly seq: Uint64;
-  /** Why the command is refused. The error is sent once its body was skipped. */
+  /** Why the command is refused. The error is sent after the command's body has been skipped. */
   readonly refusal: string | undefined;
 }
 
-/** Requests of one connection that run at the same time. */
+/** Maximum number of concurrent requests on one connection. */
 const overlappingMax = 64;
 
 export class Session {
@@ -99,17 +96,17 @@ export class Session {
     });
   }
 
-  /** Whether the client has completed the handshake, and has authenticated if it has to. */
+  /** Whether the client has completed the handshake and, if required, authentication. */
   get isAdmitted(): boolean {
     return this.#hasShakenHands && this.#isAuthenticated;
   }
 
-  /** Whether `take` has returned for requests that may be unanswered yet. */
+  /** Whether any concurrent request may still be unanswered, although `take` has returned for it. */
   get isOverlapping(): boolean {
     return this.#overlapping.length > 0;
   }
 
-  /** Waits until all overlapping requests are answered. */
+  /** Waits until all concurrent requests are answered. */
   async settle(): Promise<AfterRequest> {
     await Promise.all(this.#overlapping.splice(0));
     return 'go-on';
@@ -130,7 +127,7 @@ export class Session {
       this.#overlapping.push(answered);
       return 'go-on';
     }
-    // The compiler cannot tell which shape this is; the handler expects the right one.
+    // The compiler cannot infer the shape of this command's body. The command's handler expects the right type.
     const shape = commands[command].request as ValueShape<unknown> | undefined;
     return this.#run(command, seq, shape === undefined ? undefined : decodeValue(shape, value));
   }
@@ -225,7 +222,7 @@ export class Session {
       this.#wrongKeys += 1;
       this.#options.wrongKey?.();
       this.#reply(seq, rpcErrors.invalidAuthToken);
-      // A real client has one key and gives up if it is wrong. A client that keeps trying is guessing.
+      // Close after too many wrong keys. A real client gives up after one, so a client that keeps trying is guessing.
       return this.#wrongKeys < rpcLimits.wrongKeysMax ? 'go-on' : 'close';
     }
     this.#isAuthenticated = true;

@@ -1,7 +1,4 @@
-/**
- * The event streams, monitor and queries of one client, by the sequence number of the request that
- * started them.
- */
+/** Tracks the event streams, monitor and queries of one client. Each is keyed by the sequence number of its request. */
 
 import { concatMap, Subscription, throttle, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -25,11 +22,11 @@ export interface StreamsOptions {
   readonly events: EventCache;
   /** The clock on which `deadlineAt` is measured. */
   now(this: void): number;
-  /** Delay between the last answer to a query and the record that the query is over. */
+  /** Delay between the last answer to a query and the `done` record that ends the query. */
   readonly queryQuietMs: number;
-  /** Emits once, as soon as the client has read enough for further records. */
+  /** Emits once, as soon as the client has read enough output that more records can be sent. */
   readonly caughtUp$: Observable<unknown>;
-  /** Sends a record. A required one is sent even to a client that is behind. */
+  /** Sends a record. If `isRequired` is set, the record is sent even to a slow client. */
   send(this: void, seq: Uint64, record: Uint8Array, isRequired: boolean): void;
 }
 
@@ -81,7 +78,7 @@ export class ClientStreams {
       next: (event) => {
         if (matchesEvent(filters, event)) this.#send(seq, this.#eventRecord(event));
       },
-      // The node has ended, and the connection ends with it.
+      // An error means that the node has ended. The connection ends with the node, so there is nothing to do.
       error: () => undefined,
     });
     this.#streams.set(keyOf(seq), subscription);
@@ -95,7 +92,7 @@ export class ClientStreams {
     this.#monitor = { key: keyOf(seq), subscription };
   }
 
-  /** Sends the values of a command that Serf's protocol does not have, as JSON. */
+  /** Streams the values of an extension command (one that Serf does not have) as JSON. */
   startValues(seq: Uint64, value$: Observable<unknown>, isState: boolean): void {
     const key = keyOf(seq);
     let lastBytes = 0;
@@ -130,7 +127,7 @@ export class ClientStreams {
     this.#monitor = undefined;
   }
 
-  /** Registers a query. It counts towards the limit until it is over, or the connection ends. */
+  /** Registers a query. It counts towards the connection's stream limit until it is over or the connection ends. */
   startQuery(seq: Uint64): StreamedQuery {
     const { now, queryQuietMs } = this.#options;
     const controller = new AbortController();
@@ -156,7 +153,7 @@ export class ClientStreams {
     return { signal, send, end, cancel };
   }
 
-  /** The query that was sent to this client under an id. It is available until its deadline. */
+  /** Looks up a query by the id with which it was sent to this client. A query is available until its deadline. */
   pendingQuery(id: Uint64): QueryEvent | undefined {
     this.#forgetExpired();
     return this.#pending.get(Number(id));
@@ -176,7 +173,7 @@ export class ClientStreams {
     this.#options.send(seq, record, isRequired);
   }
 
-  /** Emits when a stream of states may send again after a record of this size. */
+  /** Emits when the next state record may be sent, after a record of this size. Large records are rate-limited. */
   #readyAfter(bytes: number): Observable<unknown> {
     const { caughtUp$ } = this.#options;
     if (bytes <= rpcLimits.promptStateBytesMax) return caughtUp$;
@@ -193,8 +190,7 @@ export class ClientStreams {
   }
 
   /**
-   * Gives a query an id for this client. At the limit the oldest query is removed, because it has
-   * probably expired.
+   * Gives a query an id for this client. If too many are pending, the oldest is removed, as it has probably expired.
    */
   #remember(query: QueryEvent): number {
     this.#forgetExpired();
