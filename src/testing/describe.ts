@@ -1,4 +1,4 @@
-/** Formats facts, packets and commands for the trace. */
+/** Formats facts (recorded changes), packets and commands for the simulator's trace. */
 
 import type { Command } from '../core/input.ts';
 import type { Cause, Fact } from '../model/fact.ts';
@@ -70,7 +70,7 @@ function describeCause(cause: Cause): string {
   }
 }
 
-/** The messages in a packet, in order and with repetitions counted: `ping alive*3 (412 B)`. */
+/** Lists the messages in a packet in order, with a count for repeated kinds: `ping alive*3 (412 B)`. */
 export function describePacket(messages: readonly PacketMessage[], bytes: number): string {
   let text = '';
   let index = 0;
@@ -123,7 +123,7 @@ export function describeTags(tags: Tags): string {
   return tags.size === 0 ? 'none' : [...tags].map(([key, value]) => `${key}=${value}`).join(' ');
 }
 
-/** Describes what a node emits to its user besides member events. */
+/** Describes an output that a node emits to the application, other than a member event. */
 export function describeUserOutput(output: UserOutput): string {
   switch (output.kind) {
     case 'user-event':

@@ -1,11 +1,11 @@
-/** Estimates the work of compiling a regular expression, which the size of its program does not show. */
+/** Estimates the work of compiling a regular expression. The size of the compiled program does not show that work. */
 
 const ignoresCase = /\(\?[A-Za-z-]*i/;
 /** Matches the upper end of anything that looks like a character range, such as the `z` in `a-z`. */
 const rangeEnd = /-(?=\\x\{(?<digits>[\da-f]+)\}|(?<character>[^]))/giu;
 const unicodeClass = /\\p/gi;
 
-/** The cost of a class such as `\pL`, whose tables RE2 copies and sorts. */
+/** The cost of a Unicode class such as `\pL`, in steps. It is high because RE2 copies and sorts the class's tables. */
 const unicodeClassSteps = 5_000;
 /** The highest code point that has an upper-case or lower-case counterpart. */
 const foldedMax = 0x1_e9_43;

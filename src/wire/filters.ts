@@ -26,7 +26,7 @@ const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr'
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
-/** The work of compiling one instruction of a program, in steps of matching. */
+/** The cost of compiling one instruction, measured in matching steps. */
 const stepsPerInstruction = 50;
 
 /** The node that filters are matched against. */
@@ -76,14 +76,13 @@ export function readFilter(bytes: Uint8Array): QueryFilter {
 export class FilterMatcher {
   readonly #compiled = new Map<string, RE2JS | null>();
 
-  /** The number of cached expressions. */
   get size(): number {
     return this.#compiled.size;
   }
 
   /**
-   * Whether the subject matches all filters. A filter matches nothing if it is unreadable, of unknown type, has an
-   * invalid expression, or is reached after `budget` is spent.
+   * Whether the subject matches all filters. A filter does not match if it is unreadable, has an unknown type or has an
+   * invalid expression. Once `budget` is spent, further expressions do not match either.
    */
   matches(
     filters: readonly Uint8Array[] | null,
@@ -113,7 +112,7 @@ export class FilterMatcher {
     if (budget === undefined) return find();
     const key = JSON.stringify([expression, subject]);
     if (!budget.results.has(key) && budget.steps > 0) {
-      // Compiling is counted even if the expression is cached, so that a replay has the same result.
+      // Charge for compiling even if the expression is cached, so that a replay has the same result.
       const size = Math.min(expressionSize(expression), limits.filterProgramMax);
       budget.steps -= compilingSteps(expression) + size * (stepsPerInstruction + subject.length);
       budget.results.set(key, find());
@@ -143,10 +142,10 @@ function tryCompile(expression: string): RE2JS | null {
   if (expressionSize(expression) > limits.filterProgramMax) return null;
   try {
     const compiled = compileRe2(expression);
-    // The estimate may be too low, and matching is the expensive part.
+    // Check the real size too, because the estimate may be too low and matching a large program is expensive.
     return compiled.programSize() > 2 * limits.filterProgramMax ? null : compiled;
   } catch {
-    // Whatever the error is: an invalid expression matches nothing.
+    // An invalid expression matches nothing, whatever the error is.
     return null;
   }
 }

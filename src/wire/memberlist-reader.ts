@@ -26,7 +26,7 @@ const uint8Max = 0xff;
 const uint32Max = 0xffffffff;
 const none: Bytes = new Uint8Array(0);
 
-// The fields of each struct in order of declaration, because Go may send a struct as an array.
+// The fields of each struct, in Go's order of declaration. The order matters if a struct arrives as an array.
 const pingFields = new StructFields(
   'SeqNo',
   'Node',
@@ -55,8 +55,8 @@ const readNack = goStruct({ sequence: ['SeqNo', readSequence, 0] });
 const readErrorFields = goStruct({ text: ['Error', readText, ''] });
 
 /**
- * Reads `bytes[start, end)` as one message of a packet, type byte first. Like Go, ignores bytes after the
- * message. Throws a `WireError` if it is invalid.
+ * Reads one message of a packet from `bytes[start, end)`, beginning with its type byte. As in Go, bytes after the
+ * message are ignored. Throws a `WireError` if the message is invalid.
  */
 export function readPacketMessage(bytes: Uint8Array, start: number, end: number): PacketMessage {
   if (start >= end) throw wireErrors.empty;

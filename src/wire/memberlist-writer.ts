@@ -1,4 +1,4 @@
-/** Writes memberlist's messages as Go does: type byte, then a map with sorted keys. */
+/** Writes memberlist's messages as Go does: a type byte, followed by a map with sorted keys. */
 
 import type { Message, NodeEntry, PushPull, ReplyTo } from '../model/message.ts';
 import { encodeHead, encodeKey } from './fields.ts';
@@ -50,8 +50,8 @@ const indirectPingFieldsMin = 5;
 const scratch = { old: new MsgpackWriter('old'), new: new MsgpackWriter('new') };
 
 /**
- * Encodes a message for a stream. It differs from a packet only in user messages, which include their length.
- * Throws a `RangeError` for values that their field cannot hold.
+ * Encodes a message for a stream. Only user messages differ from the packet encoding: they include their length. Throws
+ * a `RangeError` if a value does not fit its field.
  */
 export function encodeStreamMessage(message: Message, dialect: Dialect = 'old'): Uint8Array {
   if (message.kind !== 'user') return encodeMessage(message, dialect);
@@ -64,7 +64,7 @@ export function encodeStreamMessage(message: Message, dialect: Dialect = 'old'):
   return writer.finishMessage();
 }
 
-/** Encodes a message for a packet. Throws a `RangeError` for values that their field cannot hold. */
+/** Encodes a message for a packet. Throws a `RangeError` if a value does not fit its field. */
 export function encodeMessage(message: Message, dialect: Dialect = 'old'): Uint8Array {
   const writer = start(dialect);
   writeMessage(writer, message);

@@ -1,6 +1,6 @@
 /**
- * Loads RE2 only when the first expression is compiled. Most nodes never need it, and it costs about 6 MB and 30 ms in
- * each thread.
+ * Loads RE2 only when the first expression is compiled. Most nodes never need RE2, and loading it costs about 6 MB and
+ * 30 ms in each thread.
  */
 
 import { createRequire } from 'node:module';
@@ -13,7 +13,7 @@ export interface Re2Library {
 /** Node.js caches the loaded module. */
 let load = (): Re2Library => createRequire(import.meta.url)('re2js') as Re2Library;
 
-/** Sets another way to load RE2, for bundled programs, in which it is not an installed package. */
+/** Replaces the function that loads RE2. Bundled programs need this, because RE2 is not an installed package there. */
 export function loadRe2By(other: () => Re2Library): void {
   load = other;
 }
