@@ -47,7 +47,7 @@ export type DropReason =
   | 'bad-time'
   /** An alive, suspect or dead message with an empty or too long name; or a ping addressed to another node. */
   | 'bad-name'
-  /** A message from or about an address outside `allowedCidrs`; or a report from an unknown node. */
+  /** A message from or about an address outside `allowedCidrs`; or a death report from a node that has no tether to this one. */
   | 'not-allowed'
   /** A response to a query that has ended. */
   | 'late'
