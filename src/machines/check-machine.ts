@@ -1,6 +1,6 @@
 /**
- * A health check: when it runs, which status follows from its results, and when it has been
- * critical for too long.
+ * The state machine of a health check. It decides when the check runs, which status follows from the results, and when
+ * the check has been critical for too long.
  */
 
 import { assign, emit, fromPromise, raise, setup } from 'xstate';
@@ -11,7 +11,7 @@ import { seededRandom } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 
-/** The longest delay of a check's timers, unless its input sets `delayMsMax`. */
+/** Maximum delay of a check's timers, unless the machine's input sets `delayMsMax`. */
 export const checkDelayMsMax = timerMsMax;
 
 /** The delay between the runs of a check that is still starting. */
@@ -26,44 +26,41 @@ export interface CheckOutcome {
 
 /** The options of a check. Times are in milliseconds. */
 export interface CheckMachineInput {
-  /**
-   * Time from the start of one run to the start of the next; a run that takes longer delays the
-   * next.
-   */
+  /** Time from the start of one run to the start of the next. A slow run delays the next run. */
   readonly intervalMs: number;
-  /** A run that takes longer is aborted, and counts as critical. */
+  /** Maximum duration of a run. A longer run is aborted and counts as critical. */
   readonly timeoutMs: number;
-  /** Random variation of the interval, as a share of it, 0 … 1. */
+  /** Random variation of the interval, as a fraction of the interval from 0 to 1. */
   readonly jitter: number;
-  /** Consecutive good results (passing or warning) after which a critical check recovers. */
+  /** Number of consecutive good results (passing or warning) after which a critical check recovers. */
   readonly rise: number;
-  /** Consecutive critical results after which a check becomes critical. */
+  /** Number of consecutive critical results after which a check becomes critical. */
   readonly fall: number;
-  /** Consecutive critical results after which a passing check warns, until `fall` is reached. Default: never. */
+  /** Number of consecutive critical results after which a passing check changes to `warning`. Default: never. */
   readonly fallToWarning?: number | undefined;
   /**
-   * While the check has never been passing or warning, up to this many results are followed by a quick retry after
-   * {@link checkRetryMs}. Default 0.
+   * Maximum number of quick retries, {@link checkRetryMs} apart, while the check has never been passing or warning.
+   * Default 0.
    */
   readonly startRuns?: number | undefined;
   /** The status before the first result. The first result replaces it at once, regardless of `rise` and `fall`. */
   readonly initialStatus: CheckStatus;
-  /** After this long in `critical`, the machine ends in its state `expired`; `undefined`: never. */
+  /** After this long in `critical`, the machine ends in the state `expired`. `undefined` means never. */
   readonly deregisterCriticalAfterMs: number | undefined;
   /**
-   * For a check that receives reports (`report`) instead of running: a critical result is recorded after this long
-   * without a report. `undefined` for a check that runs.
+   * Maximum time between two `report` events of a TTL check. After this time, a critical result is recorded.
+   * `undefined` for a check that runs by itself.
    */
   readonly ttlMs: number | undefined;
   /** How long to wait for the first report, if a part of the TTL has passed already. Default `ttlMs`. */
   readonly ttlLeftMs?: number | undefined;
   /** The longest delay that the clock of the actor system supports. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
-  /** The status to start with, as if there had been results before. */
+  /** The status of a resumed check. The check starts as if earlier results had led to this status. */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */
   readonly seed: number;
-  /** Passed to `turn` and `run`, so that one machine serves many checks. */
+  /** Any value. It is passed to the actors `turn` and `run`, so that one machine can serve many checks. */
   readonly subject?: unknown;
 }
 
@@ -78,24 +75,24 @@ export interface CheckMachineContext extends CheckMachineInput {
   /** The number of good results in a row; 0 if the last result was critical. */
   readonly goodInRow: number;
   readonly badInRow: number;
-  /** Whether its verdict has ever been passing or warning. */
+  /** Whether the check's status has ever been passing or warning. */
   readonly hasPassed: boolean;
-  /** The last result, even if it has not changed the verdict. */
+  /** The last result, even if that result has not changed the check's status. */
   readonly last: CheckOutcome | undefined;
 }
 
 export type CheckMachineEvent =
   /** For a check with a TTL: a report from the program that is checked. */
   | { readonly type: 'report'; readonly status: CheckStatus; readonly output: string }
-  /** A new result; raised by the machine itself. */
+  /** A new result. The machine raises this event itself. */
   | { readonly type: 'judged'; readonly status: CheckStatus; readonly output: string };
 
-/** Emitted when the verdict changes, with the result that changed it. */
+/** Emitted when the check's status changes. Carries the result that caused the change. */
 export interface CheckVerdictEvent extends CheckOutcome {
   readonly type: 'verdict';
 }
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as {
   context: CheckMachineContext;
   events: CheckMachineEvent;
@@ -106,9 +103,9 @@ const types = {} as {
 const configured = setup({
   types,
   actors: {
-    /** Resolves when a run may start. Allows a limit on how many checks run at once. */
+    /** Resolves when a run may start. Provide this actor to limit how many checks run at once. */
     turn: fromPromise<void, CheckRunInput>(() => Promise.resolve()),
-    /** Executes one run. Its signal is aborted at the timeout. A rejection counts as critical. */
+    /** Executes one run. The actor's signal is aborted at the timeout. A rejection counts as critical. */
     run: fromPromise<CheckOutcome, CheckRunInput>(() =>
       Promise.reject(new Error('the check has no run')),
     ),
@@ -128,10 +125,10 @@ const configured = setup({
     wasCritical: ({ context }) => context.resumed === 'critical',
     isCritical: ({ event }) => event.type === 'judged' && event.status === 'critical',
     isWarning: ({ event }) => event.type === 'judged' && event.status === 'warning',
-    /** The result is critical, but there were too few in a row to change the verdict. */
+    /** The result is critical, but there are too few consecutive critical results to change the status. */
     isBorne: ({ context, event }) =>
       event.type === 'judged' && event.status === 'critical' && context.badInRow + 1 < context.fall,
-    /** There were too few critical results in a row to become critical, but enough to warn. */
+    /** There are enough consecutive critical results for `warning`, but too few for `critical`. */
     isShaky: ({ context, event }) =>
       event.type === 'judged' &&
       event.status === 'critical' &&
@@ -154,7 +151,7 @@ const configured = setup({
   },
 });
 
-/** Alternates between waiting and running; a check with a TTL listens for reports instead. */
+/** This region alternates between waiting and running. A check with a TTL listens for reports instead. */
 const activity = configured.createStateConfig({
   initial: 'choosing',
   states: {
@@ -301,9 +298,9 @@ const verdict = configured.createStateConfig({
 });
 
 /**
- * One check of any kind. It has two regions: `activity` (waiting, running, judged) and `verdict`
- * (initial, passing, warning, critical). The actor `run`, set with `provide`, does the actual
- * checking. Timers use the clock of the actor system. See docs/CHECKS.md.
+ * The machine of one health check, of any kind. It has two parallel regions: `activity` (waiting, running, judged) and
+ * `verdict` (initial, passing, warning, critical). The actor `run`, set with `provide`, does the actual checking.
+ * Timers use the clock of the actor system. See docs/CHECKS.md.
  */
 export const checkMachine = configured.createMachine({
   id: 'check',
@@ -322,10 +319,7 @@ export const checkMachine = configured.createMachine({
   },
 });
 
-/**
- * The status of a check: its verdict; before the first one, its initial status; once expired,
- * critical.
- */
+/** The current status of a check. Before the first result it is `initialStatus`. An expired check is critical. */
 export function statusOfCheck(snapshot: SnapshotFrom<typeof checkMachine>): CheckStatus {
   const { value, context } = snapshot;
   if (value === 'expired') return 'critical';

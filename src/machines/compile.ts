@@ -1,6 +1,6 @@
 /**
- * Compiles a machine into a table that steps without allocating. The machine must use only a small subset of XState
- * (docs/internals/adr/0001).
+ * Compiles a state machine into a lookup table whose transitions allocate no memory. The machine must use only a small
+ * subset of XState (docs/internals/adr/0001).
  */
 
 import { and, not, or } from 'xstate';
@@ -9,9 +9,9 @@ import type { AnyStateMachine, ContextFrom, EventFrom, StateMachine, StateValueF
 /** A transition. Created once and shared by all steps that take it. */
 export interface Step<S extends string, F extends string> {
   readonly target: S;
-  /** The facts that it emits, in order. */
+  /** The kinds of facts (recorded changes) that the transition emits, in order. */
   readonly facts: readonly F[];
-  /** Whether the step changes the context, because `remember` is one of its actions. */
+  /** Whether the step changes the context. That is the case if `remember` is one of its actions. */
   readonly remembers: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface StepTable<S extends string, E extends { type: string }, C, F ex
   remember(context: C, event: E): C;
 }
 
-/** The one action name that is not a fact: an `assign` that advances the context. */
+/** The name of the `assign` action that updates the context. All other actions name facts (recorded changes). */
 export const rememberAction = 'remember';
 
 /** The names of a machine's actions, without `remember`. */
@@ -89,7 +89,7 @@ interface Candidate {
   readonly step: Step<string, string>;
 }
 
-/** The candidates of one state, by event type. */
+/** The possible transitions of one state, by event type. */
 type Row = ReadonlyMap<string, readonly Candidate[]>;
 
 class Table implements StepTable<string, { readonly type: string }, unknown, string> {
@@ -126,7 +126,7 @@ class Table implements StepTable<string, { readonly type: string }, unknown, str
   }
 }
 
-/** The parts of a machine that are compiled, already checked. */
+/** The validated parts of a machine, ready to be compiled. */
 interface Source {
   readonly id: string;
   readonly initial: string;
@@ -136,7 +136,7 @@ interface Source {
   readonly assignment: Assignment;
 }
 
-/** A part of the configuration that is not checked yet. */
+/** A part of the machine's configuration that has not been validated yet. */
 type Config = Readonly<Record<string, unknown>>;
 
 // These lists name the allowed keys, so features that later versions of XState add are rejected too.
@@ -203,7 +203,7 @@ function readAction(source: Source, state: string, action: unknown): string {
   if (action === rememberAction && implementation === undefined) {
     refuse(source.id, state, 'a remember that is not implemented');
   }
-  // XState's own actions (assign, raise, sendTo, …) are recognised by their `resolve`.
+  // XState's built-in actions (assign, raise, sendTo, …) are recognised by their `resolve` property.
   const isPlain = typeof implementation !== 'function' || !('resolve' in implementation);
   if (action !== rememberAction && !isPlain) {
     refuse(source.id, state, `the action '${action}' (${describe(implementation)})`);
@@ -255,8 +255,8 @@ function noneOf(parts: readonly Predicate[]): Predicate {
 }
 
 /**
- * XState's combined guards are functions with two properties: `check`, which evaluates them, and
- * `guards`, their parts.
+ * XState's `and`, `or` and `not` return functions with two properties. `check` evaluates the combination, and `guards`
+ * lists the combined guards.
  */
 function partsOf(guard: unknown): { check?: unknown; guards?: readonly unknown[] } {
   return typeof guard === 'function' ? (guard as { check?: unknown }) : {};

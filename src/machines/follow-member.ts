@@ -6,7 +6,7 @@ import type { Member } from '../model/member.ts';
 import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 
-/** The parts of a node that are needed here; the result of `createNode` has them. */
+/** The parts of a node that `followMember` needs. The result of `createNode` has all of them. */
 export interface FollowedNode {
   readonly members: ReadonlyMap<string, Member>;
   readonly status$: Subscribable<StatusChange>;
@@ -16,16 +16,11 @@ export interface FollowedNode {
 export interface FollowedMemberContext {
   /** The current record of the member; `undefined` in the state `none`. */
   readonly member: Member | undefined;
-  /**
-   * The change that led to the current state, with its cause; `undefined` if there was none since
-   * the start.
-   */
+  /** The change that led to the current state, with its cause. `undefined` until the first change. */
   readonly change: StatusChange | undefined;
 }
 
-/**
- * The node's reports about the member. The actor receives them by itself; users send it nothing.
- */
+/** The events that the node sends about the member. The actor subscribes to them, so users send nothing. */
 export type FollowedMemberEvent =
   | { readonly type: 'changed'; readonly change: StatusChange }
   | { readonly type: 'updated'; readonly member: Member | undefined }
@@ -33,30 +28,25 @@ export type FollowedMemberEvent =
   | { readonly type: 'found'; readonly member: Member | undefined }
   | { readonly type: 'closed' };
 
-/** Emitted for each change of state; its type is the new state. */
+/** Emitted for each change of state. The event's `type` is the new state. */
 export interface FollowedMemberEmitted extends StatusChange {
   readonly type: LifecycleState;
 }
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as {
   context: FollowedMemberContext;
   events: FollowedMemberEvent;
   emitted: FollowedMemberEmitted;
 };
 
-/**
- * Runs when the state of that name is entered. Does nothing here: users `provide` their own
- * effects.
- */
+/** The default entry action of each state. It does nothing, but users can replace it with `provide`. */
 const entered = (): void => {};
 
 const configured = setup({
   types,
   actors: {
-    /**
-     * Forwards the node's reports about the member. Its input is the member as it was known before.
-     */
+    /** Forwards the node's events about the member. The input is the member's last known record. */
     news: fromCallback<FollowedMemberEvent, Member | undefined>(() => {}),
   },
   guards: {
@@ -75,10 +65,7 @@ const configured = setup({
     tell: enqueueActions(({ event, enqueue }) => {
       if (event.type === 'changed') enqueue.emit({ type: event.change.to, ...event.change });
     }),
-    /**
-     * The machine starts in `none`, but leaves it at once if the member exists; `onNone` must not
-     * run then.
-     */
+    /** Skips `onNone` if the member exists, because the machine then only passes through `none`. */
     enterNone: enqueueActions(({ context, enqueue }) => {
       if (context.member === undefined) enqueue('onNone');
     }),
@@ -86,9 +73,9 @@ const configured = setup({
 });
 
 /**
- * Returns an XState machine that follows a member of a running node. Its state is the member's current status, or
- * `none` if there is no such member. Its context has the member and its last change, with the cause. Each change is
- * also emitted as an event that is named after the new state.
+ * Returns an XState machine that follows a member of a running node. The machine's state is the member's current
+ * status, or `none` if there is no such member. The context holds the member and the last change, with its cause. Each
+ * change is also emitted as an event that is named after the new state.
  *
  * Add your own actions with `provide`. For example, `onSuspect` runs when the state `suspect` is entered. The machine
  * ends in the state `closed` when the node is shut down.

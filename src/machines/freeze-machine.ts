@@ -6,12 +6,12 @@
  * laptop that slept. Dropping all those instances would send all traffic to the few that remain, and overload them. A
  * client loses little time on a dead instance, but it can do nothing with an empty list.
  *
- * Once one member has failed, suspected members count too. A node that is cut off gets few confirmations, so its
- * suspicions time out slowly. If a cluster of 20 loses 18, the first fails after half a minute and the last after two
- * minutes.
+ * Once one member has failed, suspected members also count as failed. This is because a node that is cut off gets few
+ * confirmations, so its suspicions time out slowly. If a cluster of 20 loses 18 members, the first is declared failed
+ * after half a minute and the last after two minutes.
  *
- * A freeze has a maximum duration. Eureka keeps everything until renewals recover, so it never sees a real loss of half
- * the servers.
+ * A freeze has a maximum duration, so that a real loss of many servers becomes visible. Netflix Eureka has no such
+ * limit: it keeps all instances until their heartbeats recover.
  */
 
 import { assign, setup } from 'xstate';
@@ -22,16 +22,13 @@ export type FreezeState = 'steady' | 'frozen';
 export type FreezeReason =
   /** More than `freezeShare` of the members failed within `freezeWindowMs`, or are about to. */
   | 'mass-failure'
-  /** This process was paused, so the failures that it sees may be false. */
+  /** This process was paused, so members may wrongly appear to have failed. */
   | 'paused';
 
 export interface FreezeOptions {
-  /** The registry freezes if more than this share of the members fails; 1 turns freezing off. */
+  /** The registry freezes if more than this fraction of the members fails. The value 1 turns freezing off. */
   readonly freezeShare: number;
-  /**
-   * Failures within this time count together. A freeze ends after this long without a failure or a
-   * suspicion.
-   */
+  /** The time window in which failures are added up. A freeze ends after this long without a failure or a suspicion. */
   readonly freezeWindowMs: number;
   /** Maximum duration of a freeze. */
   readonly freezeMsMax: number;
@@ -53,9 +50,8 @@ export interface FreezeContext extends FreezeOptions {
 /** Times are milliseconds of one clock. */
 export type FreezeEvent =
   /**
-   * A member failed. `failed`: all failures within the window, plus the members that are suspected
-   * now, because they will probably fail next. `members`: the number of members at the start of the
-   * window.
+   * A member has failed. The field `failed` counts all failures within the window. It includes the currently suspected
+   * members, because they will probably fail next. `members` is the member count at the start of the window.
    */
   | {
       readonly type: 'failed';
@@ -64,24 +60,21 @@ export type FreezeEvent =
       readonly members: number;
     }
   /**
-   * A failed or suspected member is back, or was forgotten. `failed`: how many members still count
-   * as failed or suspected.
+   * A failed or suspected member has returned or was forgotten. The field `failed` counts the members that are still
+   * failed or suspected.
    */
   | { readonly type: 'returned'; readonly failed: number }
   /** Some members are still suspected, so the failures have not stopped. */
   | { readonly type: 'suspected'; readonly at: number }
   /** This process was paused for so long that it should distrust its own view. */
   | { readonly type: 'paused'; readonly at: number }
-  /**
-   * The time given by {@link thawsAt} has come. Sent by the driver, because the machine has no
-   * timer.
-   */
+  /** The time {@link thawsAt} has come. The caller must send this event, because the machine has no timer. */
   | { readonly type: 'time-passed'; readonly at: number };
 
-/** Fewer failures than this are never a mass failure, even in the smallest cluster. */
+/** Minimum number of failures that count as a mass failure, even in the smallest cluster. */
 export const freezeMembersMin = 3;
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as {
   context: FreezeContext;
   events: FreezeEvent;

@@ -1,4 +1,4 @@
-/** The public machines (`folkmoot/machines`): XState v5, ready for an actor system of your own. */
+/** The public state machines (`folkmoot/machines`). They use XState v5, and run in your own actor system. */
 
 export { checkDelayMsMax, checkMachine, statusOfCheck } from './check-machine.ts';
 export type {

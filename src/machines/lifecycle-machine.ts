@@ -1,7 +1,4 @@
-/**
- * The lifecycle of one member as users see it. One machine combines SWIM's view of the node with Serf's view of the
- * member.
- */
+/** The lifecycle of one member as users see it. It combines the member's SWIM state and its Serf state. */
 
 import { and, assign, setup } from 'xstate';
 import {
@@ -16,13 +13,10 @@ import type { LifecycleContext, LifecycleEvent } from './lifecycle-memory.ts';
 import { isLatestIntent, isNewerIntent } from './order.ts';
 import { memberTable } from './tables.ts';
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: LifecycleContext; events: LifecycleEvent };
 
-/**
- * Runs when the state of that name is entered. Does nothing here: users `provide` their own
- * effects.
- */
+/** The default entry action of each state. It does nothing, but users can replace it with `provide`. */
 const entered = (): void => {};
 
 const effects = {
@@ -35,15 +29,15 @@ const effects = {
 };
 
 /**
- * The status of one member: alive, suspect, leaving, left, failed, or `none` for a node that is not a member. Send it
- * the messages about that member. It decides as the engine does, by the rules of `nodeMachine` and `memberMachine`.
- * Incarnations order the alive, suspect and dead messages, and Lamport times order the intents. The machine has no
- * timers, so timeouts are events too.
+ * Tracks the status of one member: alive, suspect, leaving, left or failed, or `none` for a node that is not a member.
+ * Send the machine the messages about that member. It follows the rules of `nodeMachine` and `memberMachine`, as the
+ * engine does. Alive, suspect and dead messages are ordered by incarnation. Join and leave intents are ordered by
+ * Lamport time. The machine has no timers, so you must send timeouts as events.
  */
 export const lifecycleMachine = setup({
   types,
   guards: {
-    /** SWIM's machine accepts the message. */
+    /** Whether `nodeMachine` accepts the message. */
     isBelieved: ({ context, event }) => heardBySwim(context, event)?.remembers === true,
     isNewer: ({ context, event }) => isIntent(event) && isNewerIntent(event.time, context),
     isLatest: ({ context, event }) => isIntent(event) && isLatestIntent(event, context.intent),
@@ -56,9 +50,9 @@ export const lifecycleMachine = setup({
   },
   actions: {
     ...effects,
-    /** Stores the same data from a message as SWIM's machine does. */
+    /** Stores the same data from a message as `nodeMachine` does. */
     believe: assign(({ context, event }) => believed(context, event)),
-    /** If an intent arrived before the join, accepts it now as the member's first intent. */
+    /** Accepts an intent that arrived before the member joined, as the member's first intent. */
     join: assign(({ context }) => memberTable.remember(context, joinedWith(context))),
     advance: assign(({ context, event }) => (isIntent(event) ? advanced(context, event) : {})),
     keep: assign(({ event }) => (isIntent(event) ? { intent: keptOf(event) } : {})),

@@ -1,7 +1,4 @@
-/**
- * The events and the context of the lifecycle machine, and the rules by which events change the
- * context.
- */
+/** The events and the context of the lifecycle machine, and the functions that update the context. */
 
 import type { NodeFactKind } from '../model/fact.ts';
 import type { LamportTime } from '../model/lamport.ts';
@@ -12,25 +9,19 @@ import type { NodeMachineEvent } from './node-machine.ts';
 import { mayTakeAddress } from './order.ts';
 import { memberTable, nodeTable } from './tables.ts';
 
-/** The context of the lifecycle machine. */
+/** The data that `lifecycleMachine` stores about a member. */
 export interface LifecycleContext {
-  /** SWIM's state of the node. The status does not always show it: a leaving member may also be suspected. */
+  /** The node's SWIM state. The member's status can hide it: a leaving member may also be suspected. */
   readonly node: NodeState;
-  /**
-   * Incarnation of the last accepted message; 0 if there was none, or if SWIM has forgotten the
-   * node.
-   */
+  /** Incarnation of the last accepted message. 0 if there was none, or if SWIM has forgotten the node. */
   readonly incarnation: number;
   /** The address of the node, if an alive message had one. */
   readonly address: string | undefined;
   /** Lamport time of the last accepted intent; 0 if there was none. */
   readonly statusTime: LamportTime;
-  /**
-   * The latest intent received while the node was not a member; it counts as soon as the node
-   * joins.
-   */
+  /** The latest intent received before the node became a member. It takes effect when the node joins. */
   readonly intent: { readonly kind: 'join' | 'leave'; readonly time: LamportTime } | undefined;
-  /** Whether the member is forgotten as soon as it is gone, instead of being kept as left. */
+  /** Whether the member is removed as soon as it is gone, instead of staying listed as `left`. */
   readonly isPruned: boolean;
 }
 
@@ -38,7 +29,7 @@ export interface LifecycleContext {
 export type LifecycleEvent =
   /**
    * An alive message. `address` is any string that identifies the node's address, and defaults to the known address.
-   * `isReclaimable` says that the node failed so long ago that another address may take its name.
+   * `isReclaimable` means that the node failed so long ago that a node at another address may take its name.
    */
   | {
       readonly type: 'alive';
@@ -48,7 +39,7 @@ export type LifecycleEvent =
     }
   /** A suspect message: another node could not reach the member. */
   | { readonly type: 'suspect'; readonly incarnation: number }
-  /** A dead message. `isOwn`: sent by the member itself, which is how SWIM signals a leave. */
+  /** A dead message. `isOwn` means that the member sent it itself, which is how SWIM signals a leave. */
   | {
       readonly type: 'dead';
       readonly incarnation: number;
@@ -56,11 +47,11 @@ export type LifecycleEvent =
     }
   /** Nobody refuted the suspicion of this incarnation in time. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
-  /** The member joins, or announces that it stays. */
+  /** The member joins, or announces that it is not leaving. */
   | { readonly type: 'join-intent'; readonly time: LamportTime }
   /**
-   * The member leaves, or a force-leave declares that it will not come back. `prune`: it need not
-   * be remembered.
+   * The member leaves, or a force-leave declares that it will not return. With `prune`, the member is removed instead
+   * of staying listed as `left`.
    */
   | {
       readonly type: 'leave-intent';
@@ -71,7 +62,7 @@ export type LifecycleEvent =
   | { readonly type: 'forget' }
   /** The member has been gone for longer than the retention time. */
   | { readonly type: 'reap' }
-  /** The intent received while the node was not a member is too old to count. */
+  /** An intent that arrived before the node became a member has expired. */
   | { readonly type: 'intent-expired' };
 
 /** An event that is ordered by Lamport time. */
@@ -94,12 +85,12 @@ export function advanced(context: LifecycleContext, event: Intent): Partial<Life
   return { statusTime, isPruned };
 }
 
-/** The event by which Serf's machine learns that the node is up. */
+/** The event that tells `memberMachine` that the node is up. */
 export function joinedWith({ intent }: LifecycleContext): MemberMachineEvent {
   return { type: 'node-joined', intent: intent?.kind, intentTime: intent?.time ?? 0 };
 }
 
-/** The transition that SWIM's machine takes for an event, if any. */
+/** The transition that `nodeMachine` takes for an event, if any. */
 export function heardBySwim(
   context: LifecycleContext,
   event: LifecycleEvent,

@@ -1,10 +1,10 @@
-/** The lifecycle of the local node as its user sees it: one actor on the main thread (`state$`). */
+/** The lifecycle of the local node. One actor on the main thread runs this machine and feeds `state$`. */
 
 import { assign, setup } from 'xstate';
 
 /**
- * The lifecycle state of the local node. `restarting`: its thread died and is being replaced, which
- * other nodes may not notice. `shutdown` is the end, graceful or not.
+ * The lifecycle state of the local node. In `restarting`, the worker thread has died and is being replaced; other nodes
+ * may not notice this. `shutdown` is the final state, with or without a graceful leave.
  */
 export type LocalNodeState = 'starting' | 'alive' | 'leaving' | 'left' | 'restarting' | 'shutdown';
 
@@ -15,7 +15,8 @@ export interface LocalNodeEnd {
 }
 
 /**
- * `isLeaving`: a leave was requested, and continues after a restart. `end` is set in `shutdown`.
+ * `isLeaving` records that a leave was requested, so that the leave continues after a restart of the worker thread.
+ * `end` is set in the state `shutdown`.
  */
 export interface LocalNodeContext {
   readonly isLeaving: boolean;
@@ -31,25 +32,25 @@ export type LocalNodeEvent =
   | { readonly type: 'leave' }
   /** The leave was announced to the other nodes. */
   | { readonly type: 'leave-finished' }
-  /** The thread died and is being replaced. */
+  /** The worker thread died and is being replaced. */
   | { readonly type: 'worker-lost' }
-  /** A new thread has taken over, under the same name. */
+  /** A new worker thread has taken over, with the same node name. */
   | { readonly type: 'worker-restored' }
-  /** The thread died too often. */
+  /** The worker thread died too often, so it is not restarted. */
   | { readonly type: 'worker-given-up'; readonly detail: string }
-  /** Another node of the same name won the vote. */
+  /** Another node with the same name won the vote on the name conflict. */
   | { readonly type: 'name-lost'; readonly detail: string }
   /** The user shuts the node down at once, without a leave. */
   | { readonly type: 'shutdown' };
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as {
   context: LocalNodeContext;
   events: LocalNodeEvent;
   output: LocalNodeEnd | undefined;
 };
 
-/** The events that end the node in any state. A `started` that comes after them is ignored. */
+/** The events that shut the node down in any state. A later `started` event is ignored. */
 const ends = {
   shutdown: { target: '.shutdown', actions: 'end' },
   'name-lost': { target: '.shutdown', actions: 'end' },
@@ -57,9 +58,9 @@ const ends = {
 } as const;
 
 /**
- * The states are starting → alive → leaving → left → shutdown. The node is `restarting` between the crash of a thread
- * and the start of the next. A node that has left is not restarted, because it would have to join again to answer other
- * nodes. The output is the {@link LocalNodeEnd}.
+ * The states are starting → alive → leaving → left → shutdown. The node is `restarting` between the crash of a worker
+ * thread and the start of the next thread. A node that has left is not restarted, because it would have to join again
+ * to answer other nodes. The machine's output is a {@link LocalNodeEnd}.
  */
 export const localNodeMachine = setup({
   types,

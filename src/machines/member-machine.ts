@@ -1,24 +1,20 @@
-/**
- * The Serf machine of one member: whether it is present, leaving or gone, ordered by Lamport time.
- */
+/** Serf's state machine for one member. It tracks whether the member is present, leaving or gone. */
 
 import { assign, setup } from 'xstate';
 import type { MemberFactKind } from '../model/fact.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import { isNewerIntent } from './order.ts';
 
-/**
- * The context of the machine: the Lamport time of the last accepted intent; 0 if there was none.
- */
+/** `statusTime` is the Lamport time of the last accepted intent, or 0 if there was none. */
 export interface MemberMachineContext {
   readonly statusTime: LamportTime;
 }
 
-/** The events of a member: reports from SWIM, intents, and the end of its record. */
+/** The events of a member: reports from SWIM, join and leave intents, and the removal of its record. */
 export type MemberMachineEvent =
   /**
-   * SWIM reports that the node is up. `intent`: the latest intent received before the member was
-   * known, with its time (0 if there was none).
+   * SWIM reports that the node is up. `intent` is the latest intent that arrived before the member was known.
+   * `intentTime` is the Lamport time of that intent, or 0 if there was none.
    */
   | {
       readonly type: 'node-joined';
@@ -27,10 +23,7 @@ export type MemberMachineEvent =
     }
   /** SWIM reports new tags. */
   | { readonly type: 'node-updated' }
-  /**
-   * SWIM reports that the node has failed or left; Serf decides by the intents which of the two it
-   * is.
-   */
+  /** SWIM reports that the node is gone. It counts as left after a leave intent, and otherwise as failed. */
   | { readonly type: 'node-gone' }
   | { readonly type: 'leave-intent'; readonly time: LamportTime }
   | { readonly type: 'join-intent'; readonly time: LamportTime }
@@ -39,12 +32,12 @@ export type MemberMachineEvent =
   /** A leave intent asked to remove the record at once. */
   | { readonly type: 'prune' };
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: MemberMachineContext; events: MemberMachineEvent };
 
 /**
- * The action of each fact does nothing here: the engine emits the fact, and users can `provide`
- * their own action.
+ * Each action names a fact (a recorded change) that the engine emits. The actions do nothing here, but users can
+ * replace them with `provide`.
  */
 const emitted = (): void => {};
 
@@ -60,9 +53,9 @@ const facts = {
 } satisfies Record<MemberFactKind, () => void>;
 
 /**
- * Alive, leaving, left or failed, by Serf's rules: an intent only counts if it is later than the
- * last accepted one, and a node that disappears without a leave intent has failed. Each action is
- * the kind of a fact; `remember` stores the time.
+ * Tracks by Serf's rules whether a member is alive, leaving, left or failed. An intent is accepted only if it is later
+ * than the last accepted intent. A node that disappears without a leave intent has failed. The action `remember` stores
+ * the Lamport time. Every other action names a fact (a recorded change).
  */
 export const memberMachine = setup({
   types,
@@ -108,8 +101,7 @@ export const memberMachine = setup({
         'node-joined': { target: 'alive', actions: 'member-joined' },
         'node-updated': { actions: 'member-updated' },
         'node-gone': { target: 'left', actions: 'member-left' },
-        // The time advances although the state does not change; otherwise the intent would be
-        // gossiped forever.
+        // The Lamport time must advance even without a change of state. Otherwise the intent would be gossiped forever.
         'leave-intent': { guard: 'isNewer', actions: ['member-time-advanced', 'remember'] },
         'join-intent': {
           guard: 'isNewer',

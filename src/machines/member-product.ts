@@ -1,26 +1,23 @@
-/**
- * Combines the two views of a server, SWIM's node and Serf's member, into the status that users
- * see.
- */
+/** Combines a node's SWIM state and its Serf state into the status that users see. */
 
 import type { NodeFactKind } from '../model/fact.ts';
 import { memberStatus } from '../model/member.ts';
 import type { MemberState, MemberStatus, NodeState } from '../model/member.ts';
 import type { MemberMachineEvent } from './member-machine.ts';
 
-/** The states of both machines at one time. */
+/** A state of `nodeMachine` and the simultaneous state of `memberMachine`. */
 export interface MemberPair {
   readonly node: NodeState;
   readonly member: MemberState;
 }
 
 /**
- * The pairs of states that can occur, out of 25. A node that is gone for SWIM is also gone for Serf. A node that is up
- * is a member, unless its record was pruned (`none`) while SWIM still knows the node.
+ * The pairs of states that can occur, out of all 25 combinations. A node that is gone for SWIM is also gone for Serf. A
+ * node that is up is normally a member. The exception is a pruned member (`none`) that SWIM still knows.
  */
 export const reachablePairs: readonly MemberPair[] = [
   { node: 'unknown', member: 'none' },
-  // SWIM forgets gone nodes within a minute, Serf keeps them for a day.
+  // SWIM forgets a failed or left node within a minute, but Serf keeps it for a day.
   { node: 'unknown', member: 'left' },
   { node: 'unknown', member: 'failed' },
   { node: 'alive', member: 'none' },
@@ -34,8 +31,7 @@ export const reachablePairs: readonly MemberPair[] = [
   { node: 'failed', member: 'failed' },
   { node: 'left', member: 'none' },
   { node: 'left', member: 'left' },
-  // The node left by SWIM's rules, but its leave intent was not received, so Serf counts it as
-  // failed.
+  // SWIM saw the node leave. Serf counts it as failed, because the leave intent never arrived.
   { node: 'left', member: 'failed' },
 ];
 
@@ -45,16 +41,16 @@ export function isReachable(pair: MemberPair): boolean {
 }
 
 /**
- * The status that users see for a pair. `undefined` if Serf does not know the member; users then do not see the member
- * at all.
+ * The status that users see for a pair of states. `undefined` if Serf does not know the member, which is then hidden
+ * from users.
  */
 export function statusOf(pair: MemberPair): MemberStatus | undefined {
   return pair.member === 'none' ? undefined : memberStatus(pair.node, pair.member);
 }
 
 /**
- * The event for the member machine that follows from a fact of the node machine, if any. The engine adds the intent to
- * `node-joined`. It also sends `node-updated` when an alive message changes the tags.
+ * Maps a fact (a recorded change) of `nodeMachine` to an event type of `memberMachine`, if there is one. The engine
+ * adds the intent to `node-joined`. The engine also sends `node-updated` when an alive message changes the tags.
  */
 export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {

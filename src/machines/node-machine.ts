@@ -1,25 +1,20 @@
-/** The SWIM machine of one node: what memberlist knows of it, ordered by incarnation. */
+/** SWIM's state machine for one node, as in memberlist. Messages are ordered by incarnation. */
 
 import { and, assign, setup } from 'xstate';
 import type { NodeFactKind } from '../model/fact.ts';
 import { isNewerIncarnation } from './order.ts';
 
-/**
- * The context of the machine: the incarnation of the last accepted message; 0 if there was none.
- */
+/** `incarnation` is the incarnation of the last accepted message, or 0 if there was none. */
 export interface NodeMachineContext {
   readonly incarnation: number;
 }
 
-/**
- * The messages about a node, and its timeouts. Plain data; the machine decides whether a message is
- * accepted.
- */
+/** The messages and timeouts that concern a node. The machine decides whether to accept a message. */
 export type NodeMachineEvent =
   /**
-   * An alive message. `addressChanged`: its address differs from the known one. `mayMove`: the new address is
-   * acceptable. That is the case if the node had left. It is also the case if the node had failed, either long ago or
-   * without answering at its old address.
+   * An alive message. `addressChanged` means that its address differs from the known address. `mayMove` means that the
+   * new address is acceptable. It is acceptable if the node had left, had failed long ago, or had failed and does not
+   * answer at its old address.
    */
   | {
       readonly type: 'alive';
@@ -27,21 +22,21 @@ export type NodeMachineEvent =
       readonly addressChanged: boolean;
       readonly mayMove: boolean;
     }
-  /** A suspect message. `isNewAccuser`: its sender does not count towards this suspicion yet. */
+  /** A suspect message. `isNewAccuser` means that its sender has not been counted for this suspicion yet. */
   | { readonly type: 'suspect'; readonly incarnation: number; readonly isNewAccuser: boolean }
-  /** A dead message. `isOwn`: the node has sent it about itself, which means that it leaves. */
+  /** A dead message. `isOwn` means that the node sent it about itself, to announce that it is leaving. */
   | { readonly type: 'dead'; readonly incarnation: number; readonly isOwn: boolean }
   /** Nobody refuted the suspicion of this incarnation in time. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
   /** The node has been gone for so long that it need not be remembered. */
   | { readonly type: 'forget' };
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: NodeMachineContext; events: NodeMachineEvent };
 
 /**
- * The action of each fact does nothing here: the engine emits the fact, and users can `provide`
- * their own action.
+ * Each action names a fact (a recorded change) that the engine emits. The actions do nothing here, but users can
+ * replace them with `provide`.
  */
 const emitted = (): void => {};
 
@@ -58,17 +53,16 @@ const facts = {
 } satisfies Record<NodeFactKind, () => void>;
 
 /**
- * Alive, suspect, failed or left, by memberlist's rules for alive, suspect and dead messages: an
- * alive message must have a newer incarnation than the known one, an accusation at least the same.
- * Each action is the kind of a fact; `remember` stores the incarnation.
+ * Tracks by memberlist's rules whether a node is alive, suspect, failed or left. An alive message needs a higher
+ * incarnation than the known one. A suspect or dead message needs at least the known incarnation. The action `remember`
+ * stores the incarnation. Every other action names a fact (a recorded change).
  */
 export const nodeMachine = setup({
   types,
   guards: {
-    // The message has a new address that is not acceptable: the name is taken.
+    // The message has a new address, but the name still belongs to the node at the old address.
     isConflict: ({ event }) => event.type === 'alive' && event.addressChanged && !event.mayMove,
-    // A permitted move is accepted with any incarnation, because the node may have lost its old
-    // one.
+    // A permitted change of address is accepted with any incarnation, because the node may have lost its counter.
     hasMoved: ({ event }) => event.type === 'alive' && event.addressChanged && event.mayMove,
     isNewer: ({ context, event }) => event.type !== 'forget' && isNewerIncarnation(event, context),
     isCurrent: ({ context, event }) =>
@@ -119,8 +113,7 @@ export const nodeMachine = setup({
           { guard: 'isConflict', actions: 'name-conflicted' },
           { guard: 'isNewer', target: 'alive', actions: ['node-refuted', 'remember'] },
         ],
-        // As in memberlist, a confirmation counts for the running suspicion, even with a newer
-        // incarnation.
+        // As in memberlist, a suspect message confirms the running suspicion even if its incarnation is newer.
         suspect: { guard: and(['isCurrent', 'isNewAccuser']), actions: 'suspicion-confirmed' },
         dead: [
           {

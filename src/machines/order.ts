@@ -1,12 +1,9 @@
-/** The rules for which message is newer, shared by the machines and the engine. */
+/** The rules that decide which message is newer. The state machines and the engine share them. */
 
 import type { LamportTime } from '../model/lamport.ts';
 import type { NodeState } from '../model/member.ts';
 
-/**
- * An alive message must have a higher incarnation than the known one: only the node itself raises
- * it.
- */
+/** An alive message needs a higher incarnation than the known one. Only a node itself raises its incarnation. */
 export function isNewerIncarnation(
   received: { readonly incarnation: number },
   known: { readonly incarnation: number },
@@ -14,7 +11,7 @@ export function isNewerIncarnation(
   return received.incarnation > known.incarnation;
 }
 
-/** An intent counts if it is later than the last accepted one. */
+/** A join or leave intent is accepted only if it is later than the last accepted intent. */
 export function isNewerIntent(
   time: LamportTime,
   known: { readonly statusTime: LamportTime },
@@ -22,7 +19,7 @@ export function isNewerIntent(
   return time > known.statusTime;
 }
 
-/** Of the intents about a node that is not a member yet, only the latest is kept. */
+/** While a node is not a member yet, only the latest intent about it is kept. */
 export function isLatestIntent(
   intent: { readonly time: LamportTime },
   kept: { readonly time: LamportTime } | undefined,
@@ -31,8 +28,8 @@ export function isLatestIntent(
 }
 
 /**
- * Whether a gone node may come back at another address. `isReclaimable`: it failed so long ago that
- * its name is free.
+ * Whether a failed or left node may return at another address. `isReclaimable` means that the node failed so long ago
+ * that its name is free.
  */
 export function mayTakeAddress(state: NodeState, isReclaimable: boolean): boolean {
   return state === 'left' || (state === 'failed' && isReclaimable);

@@ -7,10 +7,10 @@ export type SupervisionState = 'starting' | 'running' | 'backing-off' | 'given-u
 
 /** The options of the supervisor. */
 export interface SupervisionOptions {
-  /** The most restarts within any `windowMs`. After one more crash, the supervisor gives up. */
+  /** Maximum number of restarts within any `windowMs`. After one more crash, the supervisor gives up. */
   readonly restartsMax: number;
   readonly windowMs: number;
-  /** Delay before the first restart; doubles with each further loss in the window. */
+  /** Delay before the first restart. The delay doubles with each further crash within `windowMs`. */
   readonly backoffMsMin: number;
   /** Maximum delay before a restart. */
   readonly backoffMsMax: number;
@@ -19,31 +19,25 @@ export interface SupervisionOptions {
 export interface SupervisionContext extends SupervisionOptions {
   /** Total number of restarts so far. */
   readonly restarts: number;
-  /** The times of the losses within the window; at most `restartsMax + 1`, oldest first. */
+  /** The times of the crashes within `windowMs`, oldest first. Has at most `restartsMax + 1` entries. */
   readonly lostAt: readonly number[];
   /** Delay to wait in the state `backing-off`. */
   readonly backoffMs: number;
-  /** Reason of the last loss; empty before the first one. */
+  /** The reason for the last crash. Empty before the first crash. */
   readonly reason: string;
 }
 
 export type SupervisionEvent =
-  /** The worker has started and listens. */
+  /** The worker thread has started and is listening. */
   | { readonly type: 'started' }
-  /**
-   * The worker died or failed to start at the time `at` (milliseconds of any clock that never goes
-   * back).
-   */
+  /** The worker died or failed to start. `at` is the time in milliseconds, from any monotonic clock. */
   | { readonly type: 'lost'; readonly at: number; readonly reason: string }
-  /**
-   * `backoffMs` have passed since `backing-off` was entered. Sent by the driver, because the
-   * machine has no timer.
-   */
+  /** The delay `backoffMs` is over. The caller must send this event, because the machine has no timer. */
   | { readonly type: 'backoff-elapsed' }
-  /** The node ends, so there are no more restarts. */
+  /** The node shuts down, so there are no more restarts. */
   | { readonly type: 'stop' };
 
-// Never read at run time: XState infers its types from it.
+// This value is never read at run time. XState infers the machine's types from it.
 const types = {} as {
   context: SupervisionContext;
   events: SupervisionEvent;
@@ -51,9 +45,9 @@ const types = {} as {
 };
 
 /**
- * Goes from `starting` to `running`. When the worker crashes, it goes through `backing-off` to `starting` again. A
- * failed first start is not retried, because the caller must learn the reason, such as a port that is in use. The
- * machine has no timer: its driver waits for `context.backoffMs` and then sends `backoff-elapsed`.
+ * The machine goes from `starting` to `running`. After a crash of the worker, it goes through `backing-off` to
+ * `starting` again. A failed first start is not retried, because the user must see the error, such as a port in use.
+ * The machine has no timer, so the caller must wait for `context.backoffMs` and then send `backoff-elapsed`.
  */
 export const supervisionMachine = setup({
   types,
