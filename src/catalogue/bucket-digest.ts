@@ -1,7 +1,7 @@
 /**
  * A digest of the known versions of all owners, in 16 buckets. Each owner's epoch and version are hashed. The hashes in
- * a bucket are combined by XOR, so a change only has to remove one hash and add another. The digest detects accidents,
- * not attacks.
+ * a bucket are combined by XOR, so an update only has to remove one hash and add another. The digest detects accidental
+ * differences, but is not secure against an attacker.
  */
 
 import type { CatalogueVersion } from './order.ts';
@@ -11,7 +11,7 @@ export const bucketCount = 16;
 const laneBytes = 4;
 const lanes = 2;
 
-/** Bytes of all hashes together. */
+/** Total size of the hashes of all buckets. */
 export const digestBytes = bucketCount * lanes * laneBytes;
 
 /** The hash of an owner's name, computed once. */
@@ -25,10 +25,7 @@ const lowSeed = 0x811c9dc5;
 const highSeed = 0x9747b28c;
 const wordRange = 2 ** 32;
 
-/**
- * Mixes the UTF-16 code units of the name into both lanes, one after the other; the low lane
- * selects the bucket.
- */
+/** Hashes the name's UTF-16 code units into two 32-bit words (lanes). The low lane selects the bucket. */
 export function ownerKey(owner: string): OwnerKey {
   let low = lowSeed;
   let high = highSeed;
@@ -57,7 +54,7 @@ export class BucketDigest {
     this.#words[at + 1] = (this.#words[at + 1] as number) ^ versionHash(high, known);
   }
 
-  /** The hashes as the wire carries them: big-endian, the low lane first. They must not be modified. */
+  /** The hashes in wire format: big-endian, with the low lane first. Callers must not modify the result. */
   toBytes(): Uint8Array {
     if (this.#bytes !== undefined) return this.#bytes;
     const bytes = new Uint8Array(digestBytes);
@@ -86,7 +83,7 @@ function versionHash(seed: number, { epoch, version }: CatalogueVersion): number
   return avalanche(hash);
 }
 
-/** Mixes one word into a lane (a round of MurmurHash3). */
+/** Mixes one word into a 32-bit hash (a round of MurmurHash3). */
 function mix(lane: number, word: number): number {
   let part = Math.imul(word, 0xcc9e2d51);
   part = Math.imul((part << 15) | (part >>> 17), 0x1b873593);
@@ -94,7 +91,7 @@ function mix(lane: number, word: number): number {
   return (Math.imul((joined << 13) | (joined >>> 19), 5) + 0xe6546b64) | 0;
 }
 
-/** Mixes every bit of a lane into all others (the final step of MurmurHash3). */
+/** Mixes every bit of a 32-bit hash into all other bits (the final step of MurmurHash3). */
 function avalanche(lane: number): number {
   let hash = lane ^ (lane >>> 16);
   hash = Math.imul(hash, 0x85ebca6b);

@@ -1,9 +1,9 @@
-/** The tag that shows that a member takes part in the catalogue, and with which epoch. */
+/** The member tag that announces that a member takes part in the catalogue. It also carries the member's epoch. */
 
 import type { Tags } from '../model/member.ts';
 import { epochMax } from './order.ts';
 
-/** The tag's key. Its value: the protocol versions (`1`, or `1-2`), a colon, the epoch in base 36. */
+/** The tag's key. The value is `<protocol versions>:<epoch in base 36>`, with versions such as `1` or `1-2`. */
 export const capabilityKey = 'rg';
 
 /** The version of the catalogue's protocol that this code speaks. */
@@ -16,10 +16,10 @@ export function capabilityOf(epoch: number): string {
   return `${catalogueVersion}:${epoch.toString(36)}`;
 }
 
-/** A cache, because every fact about a member needs its epoch. A `Tags` object never changes. */
+/** Caches the epoch, which is needed at every change of a member. This is safe because `Tags` are immutable. */
 const epochs = new WeakMap<Tags, number>();
 
-/** The epoch of a member that speaks this version of the protocol; `undefined` if the member does not take part. */
+/** The epoch in a member's tags. `undefined` if the member does not speak this version of the protocol. */
 export function capableEpoch(tags: Tags): number | undefined {
   const known = epochs.get(tags);
   if (known !== undefined) return known;

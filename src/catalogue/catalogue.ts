@@ -1,4 +1,4 @@
-/** The known services of all owners, within the limits. */
+/** Stores the services of all owners (the members that offer them), within the configured limits. */
 
 import { catalogueBounds } from '../model/catalogue-message.ts';
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
@@ -9,25 +9,25 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** How long a refused version is not requested again. */
+/** After a version was refused, this node waits this long before it requests that version again. */
 const refusedRetryMs = 60_000;
 
 /**
- * Other nodes may report an epoch at most a hundred years ahead of the one that the owner announced. Otherwise one
- * hostile packet could use up all epochs.
+ * Maximum distance (a hundred years) by which an epoch that other nodes report may exceed the epoch that the owner
+ * announced. Without this limit, one hostile packet could use up all epochs.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
-/** The most records of one owner that this node may leave out: all its services, and its node record. */
+/** Maximum number of one owner's records that this node may omit: all services, plus the node record. */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
  * The outcome of applying a delta.
- * - `old`: it has nothing new.
+ * - `old`: the delta has nothing new.
  * - `gap`: an earlier change is missing.
- * - `refused`: too many services would have to be left out.
- * - `stranger`: the owner is not known to take part.
- * - `narrowed`: it lacks the wide entries.
+ * - `refused`: too many services would exceed this node's limits.
+ * - `stranger`: the owner is not known to take part in the catalogue.
+ * - `narrowed`: the delta lacks the wide entries, which versions before 0.3.0 skip.
  */
 export type DeltaOutcome = 'taken' | 'old' | 'gap' | 'refused' | 'stranger' | 'narrowed';
 
@@ -46,7 +46,7 @@ export class Catalogue {
   readonly limits: CatalogueLimits;
   readonly own: OwnerLog;
   readonly #narrow: NarrowLimits | undefined;
-  /** Logs of the members that take part: at most one per member. */
+  /** The change log of each member that takes part in the catalogue. */
   readonly #logs = new Map<string, OwnerLog>();
   /** The last known versions of owners that have left. If an owner returns, no older version is accepted. */
   readonly #gone = new Map<string, CatalogueVersion>();
@@ -66,7 +66,7 @@ export class Catalogue {
     return this.#bytes;
   }
 
-  /** Number of records left out and deltas refused because of a limit. */
+  /** How many records were omitted, and how many deltas were refused, because of a limit. */
   get refused(): number {
     return this.#refused;
   }
@@ -92,8 +92,8 @@ export class Catalogue {
   }
 
   /**
-   * Like {@link since}, for deltas that are sent to other nodes. Also returns `undefined` if this node has left out
-   * some of the services, because receivers would assume that the delta is complete.
+   * Like {@link since}, for deltas that are sent to other nodes. Also returns `undefined` if this node has omitted some
+   * services because of a limit. Receivers would wrongly assume that such a delta is complete.
    */
   sendableSince(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     if (this.#logs.get(owner)?.lacksSince(known) === true) return undefined;
@@ -104,7 +104,7 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** The heads of all owners in those buckets where `hashes` differs from this node's digest. */
+  /** The heads (latest versions) of all owners in the buckets where `hashes` differs from the local digest. */
   headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
     const buckets = this.#digest.differing(hashes);
     if (buckets.size === 0) return [];
@@ -131,9 +131,9 @@ export class Catalogue {
   }
 
   /**
-   * Removes the services of an owner that has left or no longer takes part. Membership alone
-   * decides this; it needs no message of the catalogue.
-   * @returns whether anything was known
+   * Removes the services of an owner that has left or no longer takes part in the catalogue. This follows from the
+   * membership alone, without any catalogue message.
+   * @returns whether any version of the owner was known
    */
   drop(owner: string): boolean {
     const log = this.#logs.get(owner);
@@ -153,7 +153,7 @@ export class Catalogue {
     return wasKnown;
   }
 
-  /** Whether another node's head of an owner is newer than the local one, and should be pulled. */
+  /** Whether an owner's version on another node is newer than the local version, and should be pulled. */
   isWanted(head: OwnerHead, now: number): boolean {
     const log = this.#logs.get(head.owner);
     if (log === undefined || log === this.own || !isPlausible(head, log)) return false;
@@ -161,7 +161,7 @@ export class Catalogue {
   }
 
   /**
-   * If the owner has come back with an older version than it left with, returns the version that it left with. Such an
+   * Returns the version that the owner had when it left, if the owner has come back with an older version. Such an
    * owner is ignored until it starts a later epoch.
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
@@ -170,7 +170,7 @@ export class Catalogue {
     return { owner, epoch: gone.epoch, version: gone.version };
   }
 
-  /** Applies a delta completely or not at all. Only services beyond a limit are left out. */
+  /** Applies a delta atomically. Only services that exceed a local limit are omitted. */
   take(delta: OwnerDelta, now: number): DeltaOutcome {
     const { owner, epoch, to } = delta;
     const log = this.#logs.get(owner);
@@ -200,7 +200,7 @@ export class Catalogue {
     return 'taken';
   }
 
-  /** The limit that these changes of this node's services would exceed, or `undefined`. */
+  /** Returns the limit that this node's services would exceed after `changes`, or `undefined`. */
   exceededLimit(changes: Iterable<OwnChange>): ExceededLimit | undefined {
     const { recordBytesMax, servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     let { services, bytes } = this.own.size;
@@ -242,7 +242,7 @@ export class Catalogue {
     if (log !== this.own) log.markIncomplete();
   }
 
-  /** The owners whose left-out services may fit now. */
+  /** The owners that have services which were omitted because of a limit, but which may fit now. */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     const isFull = this.#bytes >= catalogueBytesMax;
@@ -254,7 +254,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Skips this many of the node's own versions, because the crashed engine may have used them already. */
+  /** Advances this node's version by `versions`, because the crashed engine may have used those numbers already. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }
@@ -282,7 +282,7 @@ export class Catalogue {
     );
   }
 
-  /** Whether a delta repeats the known version, and there is now room for more of the services that were left out. */
+  /** Whether a delta repeats the known version, and some previously omitted services fit into the limits now. */
   #isRefill(log: OwnerLog, delta: OwnerDelta): boolean {
     const { epoch, version } = log.head;
     if (log.leftOut === 0 || delta.from !== 0) return false;

@@ -1,7 +1,7 @@
 /**
- * Keeps the _narrow_ part of an owner's services within the limits of versions before 0.3.0. Version 0.1.0 rejects a
- * whole delta that exceeds its limits, and keeps showing outdated services. So the owner marks the entries beyond those
- * limits as _wide_. Wide entries travel in a field that old versions skip.
+ * Keeps a part of an owner's services, the _narrow_ part, within the limits of Folkmoot before 0.3.0. Folkmoot 0.1.0
+ * rejects a whole delta that exceeds its limits, and keeps showing outdated services. So the owner marks the entries
+ * beyond those limits as _wide_. Wide entries are sent in a field that the old releases skip.
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
@@ -20,7 +20,7 @@ export class NarrowPart {
   #services = 0;
   #bytes = 0;
 
-  /** Adds an entry to the count (1) or removes it (-1), if the entry is a narrow service. */
+  /** Counts an entry (`by` = 1) or stops counting it (`by` = -1). Ignores entries that are not narrow services. */
   count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
     if (!isNarrow(entry)) return;
     this.#services += by;
@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether the narrow part is within the limits at this version of the owner, including one more record of
-   * `addedBytes`. The notice of wide entries counts as one service and one byte.
+   * Whether the narrow part would stay within the limits at this `version`, with one more record of `addedBytes`. The
+   * marker entry that announces wide entries counts as one service and one byte.
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);
@@ -43,7 +43,7 @@ export class NarrowPart {
   }
 }
 
-/** Whether an entry is a service that every release gets. */
+/** Whether an entry is a service that all Folkmoot releases receive, including those before 0.3.0. */
 export function isNarrow(
   entry: CatalogueEntry | undefined,
 ): entry is CatalogueEntry & { readonly body: Uint8Array } {

@@ -9,20 +9,17 @@ export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;
 export const noVersion: CatalogueVersion = { epoch: 0, version: 0 };
 
 /**
- * The highest epoch that is accepted. Epochs are milliseconds since 1970, so this is some 140,000
- * years ahead, and leaves room to count on from there.
+ * Maximum accepted epoch. Epochs are milliseconds since 1970, so this value lies about 140,000 years in the future. It
+ * is low enough that an epoch can still be incremented safely.
  */
 export const epochMax = 2 ** 52;
 
-/**
- * The highest version that is accepted; reaching it takes over a century of one change per
- * microsecond.
- */
+/** Maximum accepted version. At one change per microsecond, it takes over a century to reach. */
 export const versionMax = 2 ** 52;
 
 /**
- * How many versions an owner skips after its engine crashed. The engine may have sent changes that the main thread
- * never saw, but not this many.
+ * Number of versions that an owner skips after its engine has crashed. The engine may have sent changes that the main
+ * thread never saw, but always fewer than this number.
  */
 export const resumeVersionSkip = 2 ** 20;
 

@@ -1,7 +1,7 @@
 /**
- * The services of one owner at one version, and the recent changes that led there. The changes are used to update nodes
- * that have an earlier version. Services beyond a local limit are left out, and this node sends no delta that would
- * lack them.
+ * Stores the services of one owner, and the recent changes to them. The changes are used to update nodes that have an
+ * earlier version. Services that exceed a local limit are omitted (_left out_). This node never sends a delta from
+ * which such services would be missing.
  */
 
 import { sameBytes } from '../model/bytes.ts';
@@ -16,7 +16,7 @@ import type { CatalogueVersion } from './order.ts';
 import type { NarrowLimits } from './settings.ts';
 
 interface KeptEntry extends CatalogueEntry {
-  /** When the entry arrived: tombstones are forgotten after a while. */
+  /** The arrival time of the entry. It is used to expire tombstones. */
   readonly receivedAt: number;
   /** Whether the record is left out because of a local limit. Readers do not see such a record. */
   readonly isLeftOut?: boolean;
@@ -29,7 +29,7 @@ export interface LogSize {
   readonly bytes: number;
 }
 
-/** How a delta relates to a log: applicable, after a gap, or nothing new. */
+/** Whether a delta can be applied (`new`), needs missing earlier changes (`gap`), or has nothing new (`old`). */
 export type DeltaRelation = 'new' | 'gap' | 'old';
 
 /** A change that the owner makes itself. */
@@ -38,17 +38,17 @@ export interface OwnChange {
   readonly body: Uint8Array | null;
 }
 
-/** The time of an owner's changes, and the limits of the narrow part of its services. */
+/** The time of an owner's changes, and the size limits of releases before 0.3.0 (`narrow`). */
 export interface ChangeContext {
   readonly time: number;
   readonly now: number;
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** The most entries in a delta. One slot is reserved for the notice of wide entries. */
+/** Maximum number of entries in a delta. One slot is reserved for the marker that announces wide entries. */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
-/** Shared by all logs without an entry, because most members offer nothing. Never written to. */
+/** All empty logs share this map, because most members offer no services. It is never modified. */
 const noEntries = new Map<string, KeptEntry>();
 
 export class OwnerLog {
@@ -57,16 +57,16 @@ export class OwnerLog {
   /** The epoch that the owner itself last announced. */
   announced: number;
   #head: OwnerHead;
-  /** Tombstones up to this version may be missing: they were forgotten or never received. */
+  /** Tombstones up to this version may be missing, because they have expired or were never received. */
   #floor = 0;
-  /** In order of version: a changed entry moves to the end. */
+  /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
   #narrow = new NarrowPart();
   #records = 0;
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** Changes up to this version may lack services that were left out before an engine crashed. */
+  /** Up to this version the log may be incomplete, because a crashed engine may have omitted services. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -97,7 +97,7 @@ export class OwnerLog {
     return this.#leftOut;
   }
 
-  /** The latest entry of an id, deletions included. */
+  /** The latest entry for an id. It may be a tombstone. */
   entry(id: string): CatalogueEntry | undefined {
     return this.#entries.get(id);
   }
@@ -107,7 +107,7 @@ export class OwnerLog {
     return this.#entries.values();
   }
 
-  /** Whether {@link since} would lack something that the owner has. */
+  /** Whether the result of {@link since} would miss any of the owner's services. */
   lacksSince(known: CatalogueVersion | undefined): boolean {
     const { epoch, version } = this.#head;
     const from = known?.epoch === epoch && known.version <= version ? known.version : 0;
@@ -120,8 +120,8 @@ export class OwnerLog {
   }
 
   /**
-   * The changes since `known`, as an exact delta or as the complete state; `undefined` if there are none. If `known` is
-   * later than this log, the result is the complete state: the owner was forgotten and has come back since.
+   * Returns the changes since `known`, as a delta or as the complete state. Returns `undefined` if there are none.
+   * `known` can be later than this log if the owner was forgotten and came back. The result is then the complete state.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -162,7 +162,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** The number of left-out services that the delta does not replace. */
+  /** The number of services that were omitted because of a limit, and that the delta does not replace. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -171,37 +171,30 @@ export class OwnerLog {
     return this.#leftOut - replaced.length;
   }
 
-  /** Whether this entry is left out here already. */
+  /** Whether this node has already omitted this entry because of a limit. */
   isLeftOut({ id, version }: CatalogueEntry): boolean {
     const entry = this.#entries.get(id);
     return entry?.isLeftOut === true && entry.version === version;
   }
 
-  /**
-   * Marks the known state as possibly incomplete, because it is unknown whether services were left
-   * out.
-   */
+  /** Marks the log as possibly incomplete. Used when it is unknown whether services were omitted. */
   markIncomplete(): void {
     this.#incompleteUpTo = this.#head.version;
   }
 
-  /**
-   * Applies a delta that is new. Afterwards the log equals the owner's state at the end of the
-   * delta, except for the services to leave out.
-   */
+  /** Applies a new delta. The log then matches the owner's state, except for the services in `leftOut`. */
   apply(delta: OwnerDelta, now: number, leftOut: ReadonlySet<string> = nothing): void {
     const { owner } = this;
     const { epoch, from, to, entries } = delta;
     if (from === 0) {
       this.#clear();
-      // A complete state has no tombstones, so nodes with an earlier version need the complete
-      // state too.
+      // A complete state has no tombstones. So this node can update older copies only by sending the complete state.
       this.#floor = to;
       this.#incompleteUpTo = 0;
     }
     const have = from === 0 ? 0 : this.#head.version;
     for (const entry of entries) {
-      // A delta may repeat known changes, among them deletions that are forgotten by now.
+      // A delta may repeat known changes, including deletions whose tombstones have expired here.
       if (entry.version <= have) continue;
       const kept = { ...entry, receivedAt: now };
       this.#put(leftOut.has(entry.id) ? { ...kept, body: null, isLeftOut: true } : kept);
@@ -209,7 +202,7 @@ export class OwnerLog {
     this.#head = { owner, epoch, version: to };
   }
 
-  /** Starts a new epoch of the owner, of which nothing is known yet. */
+  /** Empties the log for a new epoch of the owner. */
   reset(epoch: number): void {
     this.#clear();
     this.#floor = 0;
@@ -254,20 +247,14 @@ export class OwnerLog {
     this.#head = { owner: this.owner, epoch, version };
   }
 
-  /**
-   * Continues at a higher version, which no other node can know yet; all nodes then get the
-   * complete state.
-   */
+  /** Jumps to a higher version that no other node knows yet. All nodes then get the complete state. */
   skipTo(version: number): void {
     const { owner, epoch } = this.#head;
     this.#head = { owner, epoch, version };
     this.#floor = version;
   }
 
-  /**
-   * Forgets the earliest tombstones: those beyond `tombstonesMax`, and those that arrived before
-   * `oldest`.
-   */
+  /** Removes tombstones that arrived before `oldest`. Beyond `tombstonesMax`, also removes the earliest. */
   collect(bounds: { readonly tombstonesMax: number; readonly oldest: number }): void {
     let surplus = this.tombstones - bounds.tombstonesMax;
     for (const { id, version, body, receivedAt, isLeftOut } of this.#entries.values()) {
@@ -280,7 +267,7 @@ export class OwnerLog {
     }
   }
 
-  /** Writes a change of the owner itself, at its next version. */
+  /** Appends a change that the owner has made itself, with the next version number. */
   #append(entry: Omit<KeptEntry, 'version'>): void {
     const { owner, epoch, version: last } = this.#head;
     const version = Math.max(last, entry.isWide === true ? wideVersion : 0) + 1;
@@ -288,7 +275,7 @@ export class OwnerLog {
     this.#head = { owner, epoch, version };
   }
 
-  /** Makes room in the narrow part for the notice of wide entries. Moves wide services into any room that is left. */
+  /** Makes room in the narrow part (what old releases see) for the marker entry, then refills it with wide services. */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);
     for (const entry of this.#entries.values()) {
@@ -326,9 +313,7 @@ export class OwnerLog {
   }
 }
 
-/**
- * 1 for a service, 0 for a deletion. The node record also counts as 0, so that the limit on services never excludes it.
- */
+/** Returns 1 for a service and 0 for a deletion. The node record counts as 0, so the service limit never drops it. */
 export function countOf(id: string, body: Uint8Array | null): number {
   return Number(body !== null && id !== nodeRecordId);
 }

@@ -3,7 +3,7 @@
  * records are read from the owner's log when a push is sent.
  */
 
-/** Transmissions are counted separately for this many changes of one owner. Further changes share one counter. */
+/** Maximum number of one owner's changes that have their own transmission counter. Further changes share a counter. */
 const boundariesMax = 32;
 
 interface Boundary {
@@ -22,11 +22,11 @@ export interface EncodedPush {
 
 export interface PendingPush {
   readonly owner: string;
-  /** The version after which changes are pushed. */
+  /** The push carries the changes after this version. */
   readonly from: number;
-  /** How often its latest change was sent. */
+  /** How many times the owner's latest change has been sent. */
   readonly transmits: number;
-  /** Whether this push carries an owner that is new to this node, rather than a change of a known one. */
+  /** Whether this push carries the first state of a newly seen owner, rather than a change of a known owner. */
   readonly isFirstState: boolean;
   encoded: EncodedPush | undefined;
 }
@@ -53,7 +53,7 @@ class OwnerPush implements PendingPush {
 }
 
 export class PendingPushes {
-  /** At most one per owner. */
+  /** At most one push per owner. */
   readonly #pushes = new Map<string, OwnerPush>();
   #added = 0;
 
@@ -65,10 +65,7 @@ export class PendingPushes {
     return this.#pushes.get(owner);
   }
 
-  /**
-   * Adds the changes of an owner after version `from`. If it is 0, the complete state replaces all
-   * earlier changes.
-   */
+  /** Queues an owner's changes after version `from`. If `from` is 0, the complete state replaces all queued changes. */
   add(owner: string, from: number): void {
     const before = this.#pushes.get(owner);
     this.#added += 1;
@@ -88,14 +85,14 @@ export class PendingPushes {
     this.#pushes.clear();
   }
 
-  /** The pending pushes: the least-sent first, and among those the newest. */
+  /** The pending pushes, sorted by fewest transmissions first. Among equals, the newest push comes first. */
   inOrder(isWanted: (push: PendingPush) => boolean = () => true): PendingPush[] {
     return [...this.#pushes.values()]
       .filter(isWanted)
       .sort((one, other) => one.transmits - other.transmits || other.order - one.order);
   }
 
-  /** Counts one transmission of an owner's changes; those sent `transmitsMax` times are removed. */
+  /** Counts one transmission of an owner's changes. A change is removed after `transmitsMax` transmissions. */
   sent(owner: string, transmitsMax: number): void {
     const push = this.#pushes.get(owner);
     if (push === undefined) return;

@@ -6,7 +6,7 @@ export class TokenBucket {
   #tokens: number;
   #filledAt: number;
 
-  /** Starts full. */
+  /** A new bucket is full. */
   constructor(budget: { readonly perSecond: number; readonly burst: number }, now: number) {
     this.#perMs = budget.perSecond / 1000;
     this.#burst = budget.burst;
@@ -22,14 +22,14 @@ export class TokenBucket {
     return this.#tokens;
   }
 
-  /** Spends tokens, even more than there are; the debt is never larger than the burst. */
+  /** Spends tokens, even if too few are available. The resulting debt is limited to the burst size. */
   spend(amount: number, now: number): void {
     this.#tokens = Math.max(-this.#burst, this.available(now) - amount);
   }
 
   /**
-   * Milliseconds until `amount` can be spent, or 0 if it can be spent now. An amount above the burst waits only for a
-   * full bucket.
+   * Returns the milliseconds until `amount` tokens are available, or 0 if they are available now. If `amount` exceeds
+   * the burst size, returns the time until the bucket is full.
    */
   waitMs(amount: number, now: number): number {
     const missing = Math.min(amount, this.#burst) - this.available(now);

@@ -3,13 +3,13 @@
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 
 export interface CatalogueStats {
-  /** Owners with a known state, this node included. */
+  /** Number of owners whose services are known, including this node. */
   readonly owners: number;
   readonly services: number;
   /** Bytes of all encoded records. */
   readonly bytes: number;
   readonly tombstones: number;
-  /** Members that take part, this node not included. */
+  /** Number of other members that take part in the catalogue. */
   readonly peers: number;
   readonly packetsSent: number;
   readonly packetBytesSent: number;
@@ -17,11 +17,9 @@ export interface CatalogueStats {
   readonly digests: number;
   /** How often this node had to raise its epoch, because the cluster knew a later one. */
   readonly epochRaises: number;
-  /**
-   * Deltas that could not be applied because earlier changes were missing; each leads to a pull.
-   */
+  /** Number of deltas that could not be applied because earlier changes were missing. Each causes a pull. */
   readonly gaps: number;
-  /** Records or owners that were refused because of a limit. */
+  /** Number of records or owners that were refused because of a limit. */
   readonly refused: number;
 }
 
@@ -32,9 +30,9 @@ export interface CatalogueView {
   heads(): Iterable<OwnerHead>;
   head(owner: string): OwnerHead | undefined;
   /**
-   * The changes of an owner since `known`: an exact delta, or the complete state if the epoch
-   * differs or too many changes were forgotten; `undefined` if there are none. For an owner that is
-   * no longer known, the result is an empty complete state at epoch 0.
+   * Returns an owner's changes since `known`, or `undefined` if there are none. The result is the complete state
+   * instead of a delta if the epoch differs, or if too many changes were forgotten. For an owner that is no longer
+   * known, the result is an empty complete state at epoch 0.
    */
   since(
     owner: string,
