@@ -17,24 +17,24 @@ import { LatencyFilter } from './latency-filter.ts';
 export type CoordinateVerdict =
   'taken' | 'wrong-dimensions' | 'not-a-coordinate' | 'round-trip-out-of-range';
 
-/** A longer round trip is caused by a jump of the clock, not by a network. */
+/** Maximum valid round-trip time. A longer time comes from a jump of the clock, not from the network. */
 export const rttSecondsMax = 10;
 
-/** Lower limit for round trips and sums of errors that are used as divisors. */
+/** Minimum value of a divisor (a round-trip time or a sum of errors). It prevents division by zero. */
 const zeroThreshold = 1e-6;
 
 export interface CoordinateClientOptions {
   readonly config: CoordinateConfig;
   readonly random: Random;
-  /** Nodes whose round trips are remembered at once. */
+  /** Maximum number of nodes whose round-trip times are stored. */
   readonly nodesMax: number;
 }
 
 /**
- * Vivaldi for one node. Apart from randomness, the same updates give the same coordinate as in Serf, to the last bit.
- * It is stricter than Serf in two ways:
- * - It rejects a coordinate with a negative error or height. No correct node has one, and it would move this node far
- *   away from the cluster.
+ * The Vivaldi algorithm for one node. Apart from randomness, the same updates give exactly the same coordinate as in
+ * Serf. This class is stricter than Serf in two ways:
+ * - It rejects a coordinate with a negative error or height. No correct node has such a coordinate, and accepting it
+ *   would move this node far away from the cluster.
  * - A reset also clears the adjustment samples. Otherwise the infinite sample that caused the reset would cause another
  *   reset at each of the next 20 updates.
  */
@@ -48,7 +48,7 @@ export class CoordinateClient {
   #coordinate: Coordinate;
   #resets = 0;
 
-  /** Throws a `RangeError` on a config without dimensions. */
+  /** Throws a `RangeError` if `config.dimensions` is less than 1. */
   constructor({ config, random, nodesMax }: CoordinateClientOptions) {
     if (config.dimensions < 1) throw new RangeError('a coordinate needs at least one dimension');
     this.#config = config;
@@ -80,8 +80,7 @@ export class CoordinateClient {
   update(node: string, other: Coordinate, rttSeconds: number): CoordinateVerdict {
     const verdict = this.#judge(other);
     if (verdict !== 'taken') return verdict;
-    // Zero is valid: the round trip was shorter than the clock's resolution. NaN fails both
-    // comparisons.
+    // Zero is valid, because a round trip can be shorter than the clock's resolution. NaN fails both comparisons.
     if (!(rttSeconds >= 0 && rttSeconds <= rttSecondsMax)) return 'round-trip-out-of-range';
     const medianSeconds = this.#latencies.sample(node, rttSeconds);
     this.#approach(other, medianSeconds);
@@ -91,7 +90,7 @@ export class CoordinateClient {
     return verdict;
   }
 
-  /** The estimated round trip to `other` in seconds. Throws a `RangeError` on other dimensions. */
+  /** The estimated round-trip time to `other` in seconds. Throws a `RangeError` if the dimensions differ. */
   distanceTo(other: Coordinate): number {
     return distance(this.#coordinate, other);
   }
@@ -107,10 +106,7 @@ export class CoordinateClient {
     return isOne ? 'taken' : 'not-a-coordinate';
   }
 
-  /**
-   * Vivaldi's spring force: the larger this node's error is compared with the other's, the further
-   * the coordinate moves.
-   */
+  /** Applies Vivaldi's spring force. The coordinate moves further if its error is large relative to that of `other`. */
   #approach(other: Coordinate, rttSeconds: number): void {
     const { errorGain, errorMax, forceGain } = this.#config;
     const { error } = this.#coordinate;
@@ -128,8 +124,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Sets the adjustment to half of the mean difference between recent round trips and raw distances. The peer's
-   * adjustment supplies the other half.
+   * Updates the adjustment term. It is half of the mean difference between recent round-trip times and unadjusted
+   * distances. The peer's adjustment supplies the other half.
    */
   #adjust(other: Coordinate, rttSeconds: number): void {
     const size = this.#adjustments.length;
@@ -141,7 +137,7 @@ export class CoordinateClient {
   }
 
   /**
-   * Pulls the coordinate towards the origin. Otherwise the whole cluster could drift away, because a common drift
+   * Pulls the coordinate towards the origin. Otherwise all coordinates could drift away together, because such a drift
    * changes no distance.
    */
   #gravitate(): void {

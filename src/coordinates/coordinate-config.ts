@@ -1,16 +1,13 @@
 /** The constants of Vivaldi. All nodes of a cluster must agree on them, so only Serf's values are used. */
 
 export interface CoordinateConfig {
-  /** Number of Euclidean dimensions beside the height. */
+  /** Number of Euclidean dimensions. The height is not counted. */
   readonly dimensions: number;
   /** The error of a new node, which is also the maximum error. */
   readonly errorMax: number;
   /** Maximum weight of one sample in the error (c_e in the Vivaldi paper). */
   readonly errorGain: number;
-  /**
-   * Maximum share of the deviation by which one sample moves the coordinate (c_c in the Vivaldi
-   * paper).
-   */
+  /** Maximum fraction of the prediction error by which one sample moves the coordinate (c_c in the Vivaldi paper). */
   readonly forceGain: number;
   /** Number of samples that the adjustment is averaged over; 0 turns it off. */
   readonly adjustmentWindow: number;
@@ -19,7 +16,7 @@ export interface CoordinateConfig {
   /** How many recent round trips per node are used for the median. */
   readonly latencyFilterSize: number;
   /**
-   * Larger values weaken the pull towards the origin, which keeps the cluster from drifting away.
+   * Controls the pull towards the origin, which stops the coordinates from drifting. A larger value weakens the pull.
    */
   readonly gravityRho: number;
 }

@@ -1,27 +1,27 @@
 /**
- * A network coordinate: a point in a space in which distances are round-trip times. The model is
- * that of Serf: Vivaldi with heights (Dabek et al., 2004), an adjustment term (Lee et al., 2010),
- * and the latency filter and gravity of Ledlie et al. (2007).
+ * A network coordinate is a point in a space whose distances are round-trip times. The model is the same as Serf's. It
+ * combines Vivaldi with heights (Dabek et al., 2004), an adjustment term (Lee et al., 2010), and a latency filter and
+ * gravity (Ledlie et al., 2007).
  */
 
 import type { Random } from '../model/random.ts';
 import type { CoordinateConfig } from './coordinate-config.ts';
 
-/** An immutable value. All its parts are in seconds, except for `error`. */
+/** An immutable network coordinate. All fields except `error` are in seconds. */
 export interface Coordinate {
   readonly vec: readonly number[];
-  /** The estimated error as a share of the round trip, from 0 (exact) to 1.5. */
+  /** The estimated error as a fraction of the round-trip time, from 0 (exact) to 1.5. */
   readonly error: number;
-  /** Added to distances to make up for what a Euclidean space cannot express; may be negative. */
+  /** A correction that is added to distances, for latency that a Euclidean space cannot model. May be negative. */
   readonly adjustment: number;
-  /** The latency between the node and the network, which is part of every path to it. */
+  /** The latency between the node and the network. Every path to the node includes this latency. */
   readonly height: number;
 }
 
 /** Two points closer to each other than this count as the same. */
 const zeroThreshold = 1e-6;
 const nanosecondsPerSecond = 1e9;
-/** The longest duration in Go, in nanoseconds. Longer durations overflow in Go; here they are clamped. */
+/** Maximum duration in Go, in nanoseconds. Go overflows beyond this value, but Folkmoot clamps to it. */
 const nanosecondsMax = 2 ** 63;
 
 /** The first coordinate of every node: the origin, with the maximum error. */
@@ -66,8 +66,8 @@ export function rawDistance(a: Coordinate, b: Coordinate): number {
 }
 
 /**
- * Moves `from` away from `other` by `forceSeconds`, or towards it if that is negative. If both are
- * at the same point, the direction is random. Throws a `RangeError` when the dimensions differ.
+ * Moves `from` away from `other` by `forceSeconds`. A negative force moves it towards `other`. If both are at the same
+ * point, the direction is random. Throws a `RangeError` when the dimensions differ.
  */
 export function applyForce(
   from: Coordinate,
@@ -110,8 +110,8 @@ export function unitVectorAt(
 }
 
 /**
- * The Euclidean length. Adds in order and squares by multiplication, so that the result equals Go's
- * to the last bit.
+ * The Euclidean length of a vector. It uses the same operations in the same order as Go, so that the result is
+ * bit-for-bit the same.
  */
 export function magnitude(vec: readonly number[]): number {
   let squares = 0;
@@ -139,8 +139,8 @@ function assertSameDimensions(a: readonly number[], b: readonly number[]): void 
 }
 
 /**
- * Truncates to whole nanoseconds. Divides whole seconds and the rest separately, as Go does,
- * because a single division rounds differently.
+ * Truncates to whole nanoseconds. As in Go, the whole seconds and the remainder are converted separately, because a
+ * single division would round differently.
  */
 function cutToNanoseconds(seconds: number): number {
   const nanoseconds = Math.max(

@@ -10,14 +10,11 @@ export class Coordinates {
   readonly #ownName: string;
   readonly #client: CoordinateClient;
   readonly #peersMax: number;
-  /**
-   * The other members in order of their last report, the oldest first; this node's own coordinate
-   * is always included.
-   */
+  /** The coordinates by member name, least recently updated first. Always includes this node's own coordinate. */
   readonly #byName = new Map<string, Coordinate>();
   #rejected = 0;
 
-  /** `peersMax`: beyond this number, the coordinate with the oldest report is forgotten. */
+  /** `peersMax` is the maximum number of stored peers. Beyond it, the least recently updated peer is removed. */
   constructor(options: {
     readonly ownName: string;
     readonly peersMax: number;
@@ -34,12 +31,12 @@ export class Coordinates {
     this.#byName.set(ownName, this.own);
   }
 
-  /** This node's coordinate, which its acks carry. */
+  /** This node's coordinate. It is sent in every ack. */
   get own(): Coordinate {
     return this.#client.coordinate;
   }
 
-  /** The last coordinate of each member that advertised one, this node's included. */
+  /** The latest coordinate of this node, and of each member that has reported a coordinate. */
   get byName(): ReadonlyMap<string, Coordinate> {
     return this.#byName;
   }

@@ -1,14 +1,12 @@
-/**
- * Smooths the round trips to each node by their median, so that a single slow answer has no effect.
- */
+/** Smooths the round-trip times to each node by taking their median, so that one slow answer has no effect. */
 
 export class LatencyFilter {
   readonly #size: number;
   readonly #nodesMax: number;
-  /** The latest samples by node, the node with the oldest update first. */
+  /** The latest samples by node name. The least recently updated node comes first. */
   readonly #samples = new Map<string, readonly number[]>();
 
-  /** @param nodesMax beyond this number, the node with the oldest update is forgotten */
+  /** @param nodesMax maximum number of nodes; beyond it, the least recently updated node is removed */
   constructor(size: number, nodesMax: number) {
     this.#size = size;
     this.#nodesMax = nodesMax;

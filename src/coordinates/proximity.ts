@@ -1,7 +1,4 @@
-/**
- * Distances between members, from their coordinates. Pure functions, for the worker and the main
- * thread.
- */
+/** Pure functions that estimate distances between members. Both the worker and the main thread use them. */
 
 import type { Coordinate } from './coordinate.ts';
 import { areCompatible, distance } from './coordinate.ts';
@@ -20,8 +17,8 @@ export function rttMs(view: CoordinateView, a: string, b: string): number | unde
 }
 
 /**
- * Sorts items by the distance of their members from the member `from`. The items of `from` come first, and items with
- * an unknown coordinate come last. Items at the same distance keep their order.
+ * Sorts items by how far each item's member is from the member named `from`. That member's own items come first. Items
+ * with an unknown coordinate come last. Items at the same distance keep their order.
  */
 export function nearestFirst<T>(
   view: CoordinateView,
