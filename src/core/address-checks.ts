@@ -1,6 +1,6 @@
 /**
  * Checks once, by UDP and TCP, whether a node with a given name still answers at an address. This distinguishes a live
- * member from the record of a dead process. The check starts no suspicion.
+ * member from the stale record of a dead process. A failed check does not make the node suspect.
  */
 
 import type { Address } from '../model/address.ts';
@@ -9,12 +9,10 @@ import { sendParts } from './gossip.ts';
 import type { ExchangeFailure } from './input.ts';
 import { pingFor } from './prober.ts';
 
-/**
- * `refused`: no process listens there any more. `silent`: no node of that name answered in time.
- */
+/** `refused` means that no process listens at the address. `silent` means that the node did not answer in time. */
 export type AddressCheckOutcome = 'answers' | 'refused' | 'silent';
 
-/** Checks running at once; further ones are refused. */
+/** Maximum number of concurrent checks. Further checks are refused. */
 export const addressChecksMax = 64;
 
 /** Minimum time to wait for an ack after the connection was refused. */
@@ -30,8 +28,8 @@ export class AddressChecks {
   readonly #running = new Map<number, AddressCheck>();
 
   /**
-   * Starts a check.
-   * @returns whether there was room; if so, `done` is called once with the outcome
+   * Starts a check. If the check starts, `done` is called once with the outcome.
+   * @returns false if too many checks are running
    */
   start(
     ctx: Context,
@@ -43,8 +41,8 @@ export class AddressChecks {
     this.#running.set(sequence, { startedAt: ctx.now, done, isRefused: false });
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
-    // If the target has this node's own name, only TCP is used. A UDP ack carries gossip, which would pull this node
-    // into the cluster.
+    // If the target has this node's own name, only TCP is used. A UDP ack would carry gossip, which would make this
+    // node join the cluster.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
     const timeoutMs = ctx.options.probeTimeoutMs;
     ctx.outputs.push({
@@ -59,12 +57,12 @@ export class AddressChecks {
     return true;
   }
 
-  /** Takes an ack, by packet or stream. */
+  /** Handles an ack that arrived by UDP or TCP. */
   acknowledged(sequence: number): void {
     this.#end(sequence, 'answers');
   }
 
-  /** Called when the stream failed. Only a refusal shows that no process listens there. */
+  /** Called when the TCP ping has failed. Only a refused connection proves that no process listens at the address. */
   failed(ctx: Context, sequence: number, { reason }: ExchangeFailure): void {
     const check = this.#running.get(sequence);
     if (check === undefined || reason !== 'refused') return;
@@ -73,7 +71,7 @@ export class AddressChecks {
     ctx.arm(graceMs, { kind: 'address-check', sequence });
   }
 
-  /** Ends a check whose time is over. */
+  /** Ends a check that has timed out. */
   due(sequence: number): void {
     const check = this.#running.get(sequence);
     if (check !== undefined) this.#end(sequence, check.isRefused ? 'refused' : 'silent');

@@ -1,6 +1,4 @@
-/**
- * Commands that complete once their broadcast has been sent often enough: force-leave and set-tags.
- */
+/** The commands force-leave and set-tags. Each completes when its broadcast has been sent often enough. */
 
 import { capabilityKey } from '../catalogue/capability.ts';
 import type { ErrorRecord } from '../model/error.ts';
@@ -16,7 +14,7 @@ export class Announcements {
   /** Pending commands, with their results. */
   readonly #waiting = new Map<number, CommandValue>();
 
-  /** Makes a failed member count as left, or with `prune` forgets it. */
+  /** Marks a failed member as left. With `prune`, removes the member instead. */
   forceLeave(
     ctx: Context,
     command: number,
@@ -44,17 +42,14 @@ export class Announcements {
     if (error !== undefined) finish(ctx, command, { ok: false, error });
   }
 
-  /**
-   * Called after each step: completes all pending commands if there are no peers left to broadcast
-   * to.
-   */
+  /** Called after each engine step. Completes all pending commands if there are no peers left to broadcast to. */
   consider(ctx: Context): void {
     if (this.#waiting.size === 0 || ctx.hasPeers) return;
     for (const [command, value] of this.#waiting) finish(ctx, command, { ok: true, value });
     this.#waiting.clear();
   }
 
-  /** Fails a command whose broadcast timed out. Its effect stays, and the broadcast goes on. */
+  /** Fails a command whose broadcast has timed out. The change stays in effect, and the broadcast continues. */
   deadline(ctx: Context, command: number): void {
     const value = this.#waiting.get(command);
     if (value === undefined) return;
@@ -69,7 +64,7 @@ export class Announcements {
   }
 
   /**
-   * Completes the command at once if there are no peers. Otherwise returns the callback for the end of its broadcast.
+   * Completes the command at once if there are no peers. Otherwise returns a callback to run when the broadcast ends.
    */
   #wait(ctx: Context, command: number, value: CommandValue): (() => void) | undefined {
     if (!ctx.hasPeers) {
@@ -85,8 +80,8 @@ export class Announcements {
 }
 
 /**
- * Replaces this node's tags and announces them. `onFinished` is called only if the tags are accepted, and must return
- * the callback for the end of the broadcast.
+ * Replaces this node's tags and announces them. If the tags are accepted, `onFinished` is called at once. It must
+ * return the callback to run when the broadcast ends.
  * @returns an error if the tags are too large
  */
 export function replaceTags(
@@ -105,7 +100,7 @@ export function replaceTags(
   return undefined;
 }
 
-/** The user's tags plus the engine's capability tag. */
+/** The user's tags, plus the tag that announces that this node takes part in the catalogue. */
 function withCapability(ctx: Context, tags: Tags): Tags {
   if (ctx.capability === undefined) return tags;
   return new Map([...tags, [capabilityKey, ctx.capability]]);

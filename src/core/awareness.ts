@@ -1,4 +1,4 @@
-/** Lifeguard's local health: how far this node should distrust itself before it suspects others. */
+/** Lifeguard's local health score. It estimates how likely it is that missing acks are this node's own fault. */
 
 /** A score from 0 (healthy) to `max − 1`. */
 export class Awareness {
@@ -13,15 +13,12 @@ export class Awareness {
     return this.#score;
   }
 
-  /** Improves the score (negative `delta`) or worsens it (positive), within its bounds. */
+  /** Adds `delta` to the score and clamps the result. A lower score is healthier. */
   apply(delta: number): void {
     this.#score = Math.min(Math.max(this.#score + delta, 0), this.#max - 1);
   }
 
-  /**
-   * An interval extended by the score: a node that misses acks waits longer before it suspects
-   * others.
-   */
+  /** Lengthens an interval according to the score, so that an unhealthy node waits longer before it suspects others. */
   scale(intervalMs: number): number {
     return intervalMs * (this.#score + 1);
   }

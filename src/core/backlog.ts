@@ -1,7 +1,7 @@
 /**
  * Shortens the gossip after a mass join, which would otherwise fill all packets for minutes. If the random partner of a
- * push/pull knows of a join, most nodes probably do. So a node with a backlog stops repeating that join. The remaining
- * nodes learn of it by an extra push/pull ({@link ./final-sync.ts}).
+ * push/pull knows of a join, most nodes probably know of it too. So a node with a long gossip queue stops
+ * retransmitting that join. The remaining nodes learn of the join by an extra push/pull ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -11,8 +11,8 @@ import type { Context } from './context.ts';
 import { smallClusterNodes } from './final-sync.ts';
 
 /**
- * Stops repeating the alive messages that the partner knows. Call this before the merge. Suspect and dead messages stay
- * queued, because a push/pull cannot replace them.
+ * Stops retransmitting the alive messages that the push/pull partner already knows. Call this before the merge. Suspect
+ * and dead messages stay queued, because a push/pull cannot replace them.
  */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
   if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
@@ -24,8 +24,8 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
     if (member?.nodeState === 'alive' && member.incarnation === incarnation)
       ctx.nodeBroadcasts.retire(name);
   }
-  // The other nodes stop repeating too. So only a push/pull can bring the joins that both this node and its partner
-  // have missed.
+  // The other nodes also stop retransmitting. So an extra push/pull is needed to fetch any joins that both this node
+  // and its partner have missed.
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
@@ -40,15 +40,15 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Tells a starting fleet from a healed partition, in which the other nodes still need the gossip. In both cases this
- * node sees the cluster grow, but after a partition it has had to refute its own death.
+ * Distinguishes a starting cluster from a healed partition, after which the other nodes still need the gossip. The
+ * cluster grows in both cases, but only after a partition has this node had to refute a report of its own death.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
-  // A node without push/pulls of its own relies on gossip alone.
+  // If push/pull is turned off, this node relies on gossip alone.
   if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
 }

@@ -1,37 +1,35 @@
 /**
  * A queue of messages to gossip, like memberlist's transmit-limited queue. Each message is sent a limited number of
- * times. The queue prefers the least-sent message, then the longest that still fits, then the newest.
+ * times. Messages with fewer transmissions go first. Ties go to the longest message that fits, and then to the newest.
  */
 
 interface Broadcast {
   readonly key: string | undefined;
   readonly message: Uint8Array;
-  /** The length of `message`, kept here because it is read far more often than the message. */
+  /** A copy of `message.length`. The length is read far more often than the message itself. */
   readonly bytes: number;
   readonly order: number;
   readonly onFinished: (() => void) | undefined;
   transmits: number;
 }
 
-/** Messages of one length, oldest first, so that the newest is taken from the end. */
+/** The queued messages that have the same length. They are sorted oldest first, so the newest is at the end. */
 interface Shelf {
   readonly bytes: number;
   readonly broadcasts: Broadcast[];
 }
 
-/** What a packet has room for. */
+/** The free space in a packet, and the rules for filling it. */
 export interface PacketSpace {
   readonly bytesFree: number;
   readonly overhead: number;
   readonly partsMax: number;
   readonly transmitsMax: number | undefined;
-  /** Skips never-sent messages, which {@link BroadcastQueue.takeUnsent} takes. */
+  /** Whether to skip messages that were never sent. {@link BroadcastQueue.takeUnsent} sends those. */
   readonly isForSent?: boolean;
 }
 
-/**
- * Messages with the same number of transmissions. There is one shelf per length, longest first, and no shelf is empty.
- */
+/** The messages with the same number of transmissions, in one `Shelf` per length, longest first. No shelf is empty. */
 type Tier = Shelf[];
 
 export class BroadcastQueue {
@@ -42,7 +40,7 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** A lower bound for the length of all queued messages. A packet with less room is full. */
+  /** No queued message is shorter than this. So a packet with less free space counts as full. */
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */
@@ -61,9 +59,9 @@ export class BroadcastQueue {
   }
 
   /**
-   * Queues a message. It replaces the earlier one with the same `key`, because newer information
-   * about a node makes older information pointless. `onFinished` is called once, when the message
-   * has been sent often enough, was replaced, or was dropped because the queue is full.
+   * Queues a message. It replaces any queued message with the same `key`, because that older message is obsolete.
+   * `onFinished` is called once: when the message has been sent often enough, is replaced, or is dropped from a full
+   * queue.
    */
   add(added: Uint8Array, key?: string, onFinished?: () => void): void {
     const message = this.#wrap?.(added) ?? added;
@@ -116,14 +114,14 @@ export class BroadcastQueue {
   }
 
   /**
-   * Like {@link take}, but only takes never-sent messages, oldest first, for a packet that goes to
-   * `copies` receivers. Each receiver counts as a transmission.
+   * Like {@link take}, but takes only messages that were never sent, oldest first. The packet goes to `copies`
+   * receivers, and each receiver counts as one transmission.
    */
   takeUnsent(parts: Uint8Array[], space: PacketSpace, copies: number): number {
     let free = space.bytesFree;
     if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
-    // Each shelf is in order, so the oldest message of all is the next one of some shelf.
+    // Each shelf is sorted by age, so only the next message of each shelf can be the oldest overall.
     const rows = (this.#tiers[0] ?? []).map(({ bytes, broadcasts }) => ({
       bytes,
       broadcasts,
@@ -143,13 +141,13 @@ export class BroadcastQueue {
   }
 
   /**
-   * Moves sent messages to their next tier, or removes them after their last transmission. Runs the
+   * Counts a transmission for each message, and removes the messages that have been sent often enough. Runs the
    * `onFinished` callbacks at the end, when the queue is consistent again.
    */
   #sent(taken: readonly Broadcast[], transmitsMax: number, copies: number): void {
     for (const broadcast of taken) this.#remove(broadcast);
     const finished: Broadcast[] = [];
-    // Oldest first, so that each goes to the end of its next shelf.
+    // The oldest message is inserted first, so that each insertion appends to the end of a shelf.
     for (let index = taken.length - 1; index >= 0; index -= 1) {
       const broadcast = taken[index] as Broadcast;
       broadcast.transmits += copies;
@@ -205,7 +203,7 @@ interface Row extends Shelf {
   readonly next: number;
 }
 
-/** Among the rows whose next message fits into `bytesFree`, the row with the oldest message. */
+/** Returns the row whose next message is the oldest. Skips messages that are larger than `bytesFree`. */
 function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | undefined {
   let oldest: R | undefined;
   for (const row of rows) {
@@ -238,7 +236,7 @@ function shelfFor(tier: Tier, bytes: number): Shelf {
   return shelf;
 }
 
-/** Index of the message with this order, or where to insert it. */
+/** Index of the message with this `order` number, or the index at which to insert it. */
 function position(broadcasts: readonly Broadcast[], order: number): number {
   let low = 0;
   let high = broadcasts.length;

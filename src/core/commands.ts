@@ -1,4 +1,4 @@
-/** Passes the user's commands to the parts of the engine, and answers them. */
+/** Dispatches the user's commands to the engine's components, and reports the results. */
 
 import type { ErrorRecord } from '../model/error.ts';
 import type { Announcements } from './announcements.ts';
@@ -15,7 +15,7 @@ import type { OwnEvents } from './own-events.ts';
 import type { Queries } from './queries.ts';
 import type { UserPings } from './user-pings.ts';
 
-/** The parts of an engine that execute commands. */
+/** The engine's components that execute commands. */
 export interface CommandParts {
   readonly joins: Joins;
   readonly leaving: Leaving;
@@ -134,7 +134,7 @@ function reservedName(name: string): ErrorRecord {
   return { code: 'ERR_OPTION', message, details: { option: 'name', value: name } };
 }
 
-/** The error for a command to a node that is leaving or has left. */
+/** The error that a command gets while the node is leaving or has left. */
 export function wrongState(ctx: Context, kind: Command['kind']): ErrorRecord {
   const { localState: state } = ctx;
   return {

@@ -1,11 +1,11 @@
-/** The rules by which the members of Consul's LAN pool accept each other, applied to the nodes that a join finds. */
+/** Applies the admission rules of Consul's LAN gossip pool to the nodes that a join finds. */
 
 import type { Tags } from '../model/member.ts';
 
 /** The pool to which this node belongs. */
 export interface ConsulPool {
   readonly datacenter: string;
-  /** Empty: the default segment. */
+  /** An empty string means the default segment. */
   readonly segment: string;
 }
 
@@ -15,8 +15,8 @@ interface Found {
 }
 
 /**
- * Why the nodes that a join has found do not belong to this pool; `undefined` if they do. Consul applies the same
- * rules, but only logs its refusal. Without this check, a join that Consul refuses would look like a success.
+ * Returns why the nodes that a join has found do not belong to this pool, or `undefined` if they belong to it. Consul
+ * applies the same rules, but only logs its refusal. Without this check, such a refused join would seem to succeed.
  */
 export function foreignPool(pool: ConsulPool, found: readonly Found[]): string | undefined {
   if (found.length > 0 && found.every(isWanServer)) {
@@ -35,13 +35,13 @@ export function foreignPool(pool: ConsulPool, found: readonly Found[]): string |
   return undefined;
 }
 
-/** Members without a Consul role, such as plain Serf agents, have no datacenter, and Consul does not require one. */
+/** Whether a member is a Consul agent. Other members, such as plain Serf agents, need no datacenter tag. */
 function isConsul(tags: Tags): boolean {
   const role = tags.get('role');
   return role === 'consul' || role === 'node';
 }
 
-/** In the WAN pool, a server's name ends in its datacenter. A server announces its WAN port only in the LAN pool. */
+/** Detects a server in the WAN pool. There its name ends in its datacenter, and it does not announce a WAN port. */
 function isWanServer({ name, tags }: Found): boolean {
   const isNamedSo = name.endsWith(`.${tags.get('dc') ?? ''}`);
   return tags.get('role') === 'consul' && isNamedSo && !tags.has('wan_join_port');

@@ -1,6 +1,6 @@
 /**
- * The state that the parts of one engine share: options, members, clocks, queues and the outputs of the current step.
- * Each part receives this context as an argument, and writes only its own fields.
+ * The state that the components of one engine share: options, members, clocks, queues and the current step's outputs.
+ * Each component receives this context as an argument, and writes only the fields that belong to that component.
  */
 
 import { Coordinates } from '../coordinates/coordinates.ts';
@@ -66,22 +66,20 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** Answers to outdated accusations in the current packet. They are collected and sent together. */
+  /** The replies to outdated suspect and dead messages in the current packet. They are sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
-  /** Alive messages of the current step that use a known name from another address. */
+  /** The alive messages of the current step that claim a known name for a different address. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
-  /** Members to forget as soon as SWIM agrees that they are gone. */
+  /** The members to remove as soon as SWIM also counts them as gone. */
   readonly pendingPrunes = new Set<string>();
-  /** How long individual gone members are kept, in ms, if that differs from the general timeouts. */
+  /** For individual failed or left members, the retention time in ms that overrides the general timeouts. */
   readonly keepGoneMs = new Map<string, number>();
-  /**
-   * The number of nodes that SWIM counts as alive or suspect. Each fact updates this count and the member counts below.
-   */
+  /** The number of nodes that SWIM counts as alive or suspect. `emit` updates this count and the counts below. */
   liveNodes = 0;
-  /** How often any node came up or went down. */
+  /** Total number of times that any node came up or went down. */
   liveChanges = 0;
   knownMembers = 0;
   failedMembers = 0;
@@ -91,18 +89,15 @@ export class Context implements StepScope {
   tags: Tags;
   meta: Uint8Array;
   readonly addressBytes: Uint8Array;
-  /**
-   * Value of the tag that shows that this node takes part in the catalogue; kept when the user
-   * replaces the tags.
-   */
+  /** The value of the tag that announces this node's catalogue. The tag stays when the user replaces the tags. */
   capability: string | undefined;
-  /** Called with each fact after it is applied; set once the catalogue is open. */
+  /** Called after each fact (a recorded change) is applied. The catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
   /** Whether another node claimed this node's name in the current step. */
   isNameDisputed = false;
-  /** Whether the state of another node was ever merged. */
+  /** Whether this node has ever merged another node's state in a push/pull. */
   hasMerged = false;
-  /** After a join in a burst, the time until which this node expects further nodes ({@link ./join-batch.ts}). */
+  /** If this node joined in a burst of joins, more nodes are expected until this time ({@link ./join-batch.ts}). */
   burstEndsAt = -Infinity;
 
   readonly memberClock: LamportClock;
@@ -165,14 +160,13 @@ export class Context implements StepScope {
     return name === this.options.name;
   }
 
-  /** Whether any other node counts as up; if not, there is nobody to broadcast to. */
+  /** Whether any other node is alive or suspect. If not, there is nobody to broadcast to. */
   get hasPeers(): boolean {
     return this.liveNodes > Number(isLive(this.members.get(this.options.name)));
   }
 
   /**
-   * The ring of live nodes, in the same order at every node; `undefined` while a large cluster
-   * changes quickly.
+   * The names of the live nodes, in the same order on every node. `undefined` while a large cluster changes quickly.
    */
   get ring(): readonly string[] | undefined {
     return this.#ring.names(this.now, {
@@ -193,7 +187,7 @@ export class Context implements StepScope {
     this.deadlines.arm(this.now + delayMs, timer);
   }
 
-  /** Applies a fact and emits it. */
+  /** Applies a fact (a recorded change) to the member list, and adds it to the outputs. */
   emit(fact: Fact): void {
     const before = this.members.get(fact.name);
     evolve(this.members, fact);
@@ -212,7 +206,7 @@ export class Context implements StepScope {
     this.onFact?.(fact);
   }
 
-  /** Adds a record to the counters (`1`) or removes it from them (`-1`). */
+  /** Adds a member to the counters (`by` = 1), or subtracts it from them (`by` = -1). */
   count(member: Member | undefined, by: 1 | -1): void {
     if (member === undefined) return;
     if (isLive(member)) this.liveNodes += by;
@@ -254,12 +248,12 @@ export function isLive(member: Member | undefined): boolean {
   return member?.nodeState === 'alive' || member?.nodeState === 'suspect';
 }
 
-/** The cause of a fact that follows from a message of another node. */
+/** The cause to record for a change that a message from another node has triggered. */
 export function causeOf(origin: Origin): Cause {
   const cause: Cause = origin.cause ?? { kind: origin.kind, via: formatAddress(origin.from) };
   origin.cause = cause;
   return cause;
 }
 
-/** The cause of a fact that follows from another fact of the same step. */
+/** The cause to record for a change that follows from another change in the same step. */
 export const consequence: Cause = { kind: 'consequence' };

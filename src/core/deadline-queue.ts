@@ -1,11 +1,11 @@
 /** A queue of timers, in the order of their deadlines. */
 
 /**
- * A binary heap, ordered by deadline and then by the order of arming. Timers are never cancelled:
- * each carries the data to recognise that it is stale when it fires.
+ * A binary heap, ordered by deadline and then by insertion order. Timers are never cancelled. Instead, each timer
+ * carries data that shows whether it is stale when it fires.
  */
 export class DeadlineQueue<T> {
-  // The heap is three parallel arrays, because a mass failure arms thousands of timers.
+  // The heap uses three parallel arrays instead of objects, because a mass failure sets thousands of timers.
   readonly #deadlines: number[] = [];
   readonly #orders: number[] = [];
   readonly #timers: T[] = [];
@@ -73,7 +73,7 @@ export class DeadlineQueue<T> {
     return one === other ? (this.#orders[a] as number) < (this.#orders[b] as number) : one < other;
   }
 
-  /** The swaps are written out, because a shared helper for all three arrays would make V8 box each deadline. */
+  /** The swap is repeated for each array, because a shared helper would make V8 allocate each deadline on the heap. */
   #swap(a: number, b: number): void {
     const at = this.#deadlines[a] as number;
     this.#deadlines[a] = this.#deadlines[b] as number;

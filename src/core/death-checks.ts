@@ -1,8 +1,8 @@
 /**
- * Checks whether a process is dead after its tether has closed. The host of a dead process refuses connections to its
- * port, which packet loss cannot imitate. So this node tries to connect at once, and again shortly afterwards. It asks
- * the nodes at its other tethers to do the same. When two nodes have each been refused twice, they declare the member
- * failed. SWIM runs in parallel and decides all other cases.
+ * Checks whether a process is dead after its tether (an idle TCP connection) has closed. The host of a dead process
+ * refuses connections to its port, and packet loss never looks like a refusal. So this node tries to connect at once,
+ * and again shortly afterwards. It asks its other tether partners to do the same. When two nodes have each been refused
+ * twice, they declare the member failed. SWIM runs in parallel and decides all other cases.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -16,27 +16,22 @@ import { applyDead, applySuspect } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import type { Tethers } from './tethers.ts';
 
-/** How many checks can run at once. Further deaths are left to SWIM. */
+/** Maximum number of concurrent checks. SWIM detects any further deaths. */
 export const deathChecksMax = 64;
 
-/** Rate limit for the checks that other nodes request, because a request costs its sender nothing. */
+/** Rate limit for the checks that other nodes request. It is needed because a request costs its sender nothing. */
 export const reportedChecks = { perSecond: 16, burst: 32 } as const;
 
-/** Refused connections after which a node counts as a witness. */
+/** Number of refused connections after which a node counts as a witness of the death. */
 const refusalsWanted = 2;
 
-/**
- * Delay between two attempts. A process that has restarted, or has only lost its worker thread, listens again by then.
- */
+/** Delay between two attempts. It is long enough for a restarted process or worker thread to listen again. */
 const secondAttemptMs = 150;
 
 /** Delay before the next attempt if the first connection was accepted and then dropped. */
 const attemptAfterDropMs = 20;
 
-/**
- * How many reports this node sends while no other node confirms the death, and the interval between
- * them.
- */
+/** Maximum number of reports to send while no other node confirms the death, and the interval between reports. */
 const reportsMax = 3;
 const reportEveryMs = 100;
 
@@ -44,11 +39,11 @@ interface Check {
   readonly name: string;
   readonly startedAt: number;
   readonly token: number;
-  /** Other nodes that were refused twice. */
+  /** The other nodes whose connections to the checked node were refused twice. */
   readonly witnesses: Set<string>;
-  /** Other nodes that asked this one to check. */
+  /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
-  /** These three fields describe the last attempt: its ping, its time, and the incarnation of the checked node. */
+  /** The last attempt: its ping's sequence number, its time, and the checked node's incarnation at that time. */
   sequence: number;
   attemptedAt: number;
   incarnation: number;
@@ -57,8 +52,8 @@ interface Check {
   wasDropped: boolean;
   reportsSent: number;
   /**
-   * Whether this node had a tether to the checked node. Without one, it reports only to the nodes that asked it.
-   * Otherwise the whole cluster would check one dead process.
+   * Whether this node had a tether (an idle TCP connection) to the checked node. If not, this node reports only to the
+   * nodes that requested the check. This keeps the whole cluster from checking one dead process.
    */
   hadTether: boolean;
 }
@@ -73,15 +68,15 @@ export class DeathChecks {
     this.#tethers = tethers;
   }
 
-  /** Checks whether a process is still alive, because its tether closed. */
+  /** Starts to check whether a process is still alive, because the idle TCP connection (tether) to it has closed. */
   begin(ctx: Context, name: string): void {
     const check = this.#running.get(name) ?? this.#start(ctx, name);
     if (check !== undefined) check.hadTether = true;
   }
 
-  /** Takes the report of a node that was refused and asks this one to check too. */
+  /** Handles another node's report that its connection was refused. The report asks this node to check too. */
   reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
-    // Only nodes that hold a tether with this one have a reason to ask it.
+    // Only a node that has a tether (an idle TCP connection) to this node may request a check.
     if (!this.#tethers.names.has(from)) return ctx.drop('not-allowed');
     if (!this.#running.has(node)) {
       this.#reportBudget ??= new TokenBucket(reportedChecks, ctx.now);
@@ -97,19 +92,19 @@ export class DeathChecks {
     if (check.refusals >= refusalsWanted) this.#judge(ctx, check);
   }
 
-  /** Ends the check that sent this ping: the ack proves that the process is alive. */
+  /** Ends the check that sent this ping, because the ack proves that the process is alive. */
   acknowledged(sequence: number): void {
     for (const { name, sequence: asked } of this.#running.values()) {
       if (asked === sequence) this.#running.delete(name);
     }
   }
 
-  /** Ends a check: the port accepted a connection and answered. */
+  /** Ends a check, because the checked node has accepted a connection and answered. */
   replied(name: string, token: number): void {
     if (this.#running.get(name)?.token === token) this.#running.delete(name);
   }
 
-  /** Called when a connection failed. Only a refusal shows that no process listens there. */
+  /** Called when a connection has failed. Only a refusal proves that no process listens at the address. */
   failed(
     ctx: Context,
     { name, token }: { readonly name: string; readonly token: number },
@@ -118,8 +113,7 @@ export class DeathChecks {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
     if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
-      // The kernel closes the sockets of a dead process in any order; the listening one may be the
-      // last.
+      // The kernel closes the sockets of a dead process in any order, so the listening socket may still have been open.
       check.wasDropped = true;
       ctx.arm(attemptAfterDropMs, { kind: 'death-check', name, token });
       return;
@@ -131,14 +125,12 @@ export class DeathChecks {
     check.refusals += 1;
     this.#report(ctx, check);
     if (check.refusals >= refusalsWanted) return this.#judge(ctx, check);
-    // Leaves time for an ack, which takes as long as a refusal.
+    // The delay leaves time for a UDP ack, which takes as long to arrive as a TCP refusal.
     const delayMs = Math.max(secondAttemptMs, 2 * (ctx.now - check.attemptedAt));
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /**
-   * Called by the timer. Starts the second attempt, or a further attempt while no other node has confirmed the death.
-   */
+  /** Called by the timer. Starts the second attempt, and further attempts until another node confirms the death. */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
@@ -147,9 +139,9 @@ export class DeathChecks {
     else this.#suspect(ctx, check);
   }
 
-  /** Restarts all checks after a suspension of this process, because their results are outdated. */
+  /** Restarts all checks after this process was suspended, because their results are outdated. */
   paused(ctx: Context): void {
-    // A copy, because restarting a check changes the map.
+    // Iterates over a copy, because restarting a check changes the map.
     for (const check of Array.from(this.#running.values())) this.#again(ctx, check);
   }
 
@@ -202,7 +194,7 @@ export class DeathChecks {
     });
   }
 
-  /** Reports this node's number of refusals to its tether partners, and to the nodes that asked for the check. */
+  /** Reports how often this node was refused. The report goes to its tether partners and the check's requesters. */
   #report(ctx: Context, check: Check): void {
     const { refusals, name: node } = check;
     if (refusals >= refusalsWanted) check.reportsSent += 1;
@@ -214,7 +206,7 @@ export class DeathChecks {
     }
   }
 
-  /** Nodes to report to, except those that refuse connections themselves. */
+  /** The nodes that get the report. Nodes that are themselves refusing connections are excluded. */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);
     for (const { name, refusals } of this.#running.values()) {
@@ -224,13 +216,13 @@ export class DeathChecks {
   }
 
   /**
-   * Called once this node was refused twice. Declares the node failed if another node confirms it,
-   * or if this node held a tether and has nobody to ask.
+   * Called after two refused connections. Declares the checked node failed if another node confirms the death. No
+   * confirmation is needed if this node had a tether to the checked node and has nobody else to ask.
    */
   #judge(ctx: Context, check: Check): void {
     const { name, incarnation, witnesses, token } = check;
     if (ctx.members.get(name)?.incarnation !== incarnation) {
-      // The node has sent an alive message since, maybe as a new process.
+      // The checked node has sent an alive message since the last attempt. It may have restarted.
       return this.#again(ctx, check);
     }
     if (witnesses.size === 0 && (!check.hadTether || this.#others(check).size > 0)) {
@@ -241,10 +233,7 @@ export class DeathChecks {
     applyDead(ctx, { kind: 'dead', incarnation, node: name, from }, causeOf(ctx, check));
   }
 
-  /**
-   * Only suspects the node, because no other node has confirmed its death; the node can refute
-   * this.
-   */
+  /** Marks the node as suspect instead of failed, because no other node has confirmed its death. */
   #suspect(ctx: Context, check: Check): void {
     const { name, incarnation } = check;
     this.#running.delete(name);

@@ -1,18 +1,15 @@
 /**
- * Asks the user's delegates whether to merge a remote state or to accept a node. The merge or the alive message waits
- * until the verdict arrives or the deadline passes.
+ * Asks the user's delegates (callbacks) whether to merge a remote state or to accept a node. The merge or the alive
+ * message waits until the delegate's verdict arrives or the deadline passes.
  */
 
 import type { DelegateRequest, Verdict } from './delegate-request.ts';
 import type { StepScope } from './step-scope.ts';
 
-/**
- * Calls that can wait for a verdict at once; beyond this, the default verdict applies
- * immediately.
- */
+/** Maximum number of pending delegate calls. A further call gets the default verdict at once. */
 export const delegateCallsMax = 1024;
 
-/** Bytes of the data held for these calls; beyond this, the default verdict applies too. */
+/** Maximum size of the data held for pending delegate calls. A further call gets the default verdict at once. */
 export const delegateCallBytesMax = 64 * 1024 * 1024;
 
 type Settle = (verdict: Verdict) => void;
@@ -32,8 +29,8 @@ export class DelegateCalls {
   }
 
   /**
-   * Asks a delegate. `settle` is called once with the verdict, immediately if too many calls
-   * are open. `bytes` is the approximate size of the data held until then.
+   * Asks a delegate, and calls `settle` once with the verdict. If too many calls are pending, `settle` gets the default
+   * verdict at once. `bytes` is the approximate size of the data that is held during the call.
    */
   ask(ctx: StepScope, request: DelegateRequest, bytes: number, settle: Settle): void {
     const { timeoutMs } = ctx.options.consults;
@@ -46,7 +43,7 @@ export class DelegateCalls {
     ctx.arm(timeoutMs, { kind: 'delegate-deadline', call: this.#last });
   }
 
-  /** Takes a delegate's verdict; one that comes too late has no effect. */
+  /** Handles a delegate's verdict. A late verdict is ignored. */
   settle(id: number, verdict: Verdict): void {
     const call = this.#open.get(id);
     if (call === undefined) return;
@@ -55,7 +52,7 @@ export class DelegateCalls {
     call.settle(verdict);
   }
 
-  /** Applies the default verdict, because none came in time. */
+  /** Applies the default verdict, because the delegate did not answer in time. */
   deadline(ctx: StepScope, id: number): void {
     if (!this.#open.has(id)) return;
     ctx.noteThrottled('warn', 'a delegate gave no verdict in time, the default applies', {

@@ -3,7 +3,7 @@
 import type { Address } from '../model/address.ts';
 import type { Tags, Versions } from '../model/member.ts';
 
-/** A node that waits to be accepted, as it describes itself. */
+/** A node that is waiting to be accepted, with the data that it has announced. */
 export interface Candidate extends Address {
   readonly name: string;
   readonly tags: Tags;
@@ -13,7 +13,7 @@ export interface Candidate extends Address {
 
 /** A request to a delegate. */
 export type DelegateRequest =
-  /** Asks whether the member list of `via` may be merged, in a join that either side has started. */
+  /** Asks whether to merge the member list of the node at `via`. Either side may have started the join. */
   | { readonly kind: 'merge'; readonly candidates: readonly Candidate[]; readonly via: string }
   /** Asks whether to accept a node that is new, has returned, has moved, or has changed its tags. */
   | { readonly kind: 'alive'; readonly candidate: Candidate; readonly via: string };
@@ -27,6 +27,6 @@ export interface DelegateSettings {
   readonly merge: boolean;
   readonly alive: boolean;
   readonly timeoutMs: number;
-  /** Refusing is the safe default: a refused node will ask again, but an accepted one stays. */
+  /** Whether to accept after a timeout. Refusing is safer: a refused node asks again, but an accepted node stays. */
   readonly acceptOnTimeout: boolean;
 }

@@ -1,10 +1,10 @@
 /**
- * Probes on demand. When requests to a member go unanswered, their client asks whether the member's
- * machine is silent, instead of waiting until SWIM probes it (docs/internals/adr/0017).
+ * Probes a member on demand. When a client's requests to a member get no answer, the client asks for a probe at once.
+ * It does not wait for SWIM's next regular probe (docs/internals/adr/0017).
  *
- * The client gets its answer early, because avoiding an instance by mistake costs little. The member
- * is only suspected after the full time of a probe, and that suspicion is provisional: it never times
- * out, so SWIM's own probes still decide whether and when the member fails.
+ * The client gets the result early, because avoiding an instance by mistake costs little. The member becomes suspect
+ * only after the full duration of a probe. That suspicion is _provisional_, which means that it never times out. So
+ * SWIM's regular probes still decide whether and when the member fails.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -16,13 +16,13 @@ import { applySuspect } from './nodes.ts';
 import { accuse, newProbe, pingFor, probeIndirectly, reportOf, takeNack } from './prober.ts';
 import type { Probe } from './prober.ts';
 
-/** Rate limit for probes on demand. Beyond it, a member does not count as silent, and SWIM decides. */
+/** Rate limit for probes on demand. Above the limit, the member is not probed and is reported as not silent. */
 export const demandProbes = { perSecond: 100, burst: 100 } as const;
 
-/** A member is silent if it does not answer within this share of the probe timeout. */
+/** A member counts as silent if it does not answer within this fraction of the probe timeout. */
 const silenceShare = 0.7;
 
-/** Direct pings in that time. With several, packet loss rarely looks like silence. */
+/** Maximum number of direct pings per probe. With several pings, packet loss rarely looks like silence. */
 const pingsMax = 4;
 
 interface DemandProbe extends Probe {
@@ -33,7 +33,7 @@ interface DemandProbe extends Probe {
 }
 
 export class DemandProbes {
-  /** At most one probe per member. An answered probe stays until its next timer, and answers further commands. */
+  /** At most one probe per member. An acked probe is kept until its next timer, so later commands reuse its result. */
   readonly #byName = new Map<string, DemandProbe>();
   readonly #bySequence = new Map<number, DemandProbe>();
   #budget: TokenBucket | undefined;
@@ -45,7 +45,7 @@ export class DemandProbes {
     else probe.commands.push(command);
   }
 
-  /** Takes an ack: direct, relayed or from a stream. */
+  /** Handles an ack that arrived directly, through a relay or over TCP. */
   acknowledged(ctx: Context, sequence: number): void {
     const probe = this.#bySequence.get(sequence);
     if (probe === undefined) return;
@@ -64,7 +64,7 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // A member that has left meanwhile answers no pings, but its server may still finish requests.
+    // A member that has left is not reported as silent. It ignores pings, but its server may still finish requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)
@@ -90,7 +90,7 @@ export class DemandProbes {
     const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
     this.#byName.set(name, probe);
     this.#bySequence.set(probe.sequence, probe);
-    // A suspect that is back refutes at once, so that the other callers use it again too.
+    // Tells the member that it is suspected. If it is back, it refutes at once, and other clients use it again too.
     if (target.nodeState === 'suspect') accuse(ctx, target);
     ping(ctx, probe);
     return probe;
@@ -103,7 +103,7 @@ export class DemandProbes {
   }
 }
 
-/** Sends the next ping. A healthy member answers the first, so only the second involves other nodes. */
+/** Sends the next ping. Indirect probes start with the second ping, because a healthy member answers the first. */
 function ping(ctx: Context, probe: DemandProbe): void {
   const { target, sequence } = probe;
   // No broadcasts are added: their transmissions would be wasted on a machine that is probably gone.

@@ -1,4 +1,4 @@
-/** The numbers of an engine for `stats()`. */
+/** The engine's statistics, as `stats()` returns them. */
 
 import type { CatalogueStats } from '../catalogue/view.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
@@ -15,7 +15,7 @@ export interface QueueSizes {
   readonly queryQueue: number;
 }
 
-/** Plain data. */
+/** The engine's statistics, as plain data. */
 export interface EngineStats extends QueueSizes {
   readonly members: number;
   readonly failed: number;
@@ -26,18 +26,18 @@ export interface EngineStats extends QueueSizes {
   readonly memberTime: number;
   readonly eventTime: number;
   readonly queryTime: number;
-  /** Armed timers, including stale ones, which are dropped when they fire. */
+  /** Number of pending timers. This includes stale timers, which are dropped when they fire. */
   readonly timers: number;
-  /** Stream exchanges whose outcome is pending. */
+  /** Number of TCP requests that are waiting for a result. */
   readonly exchanges: number;
-  /** Tethers: idle connections to other Folkmoot nodes, which reveal a dead process. */
+  /** Number of tethers: idle TCP connections to other Folkmoot nodes, which break when a process dies. */
   readonly tethers: number;
   readonly probes: number;
   readonly probesFailed: number;
   readonly refutations: number;
   /** How often this node's coordinate became invalid and was reset. */
   readonly coordinateResets: number;
-  /** Coordinates and round trips of other nodes that were rejected. */
+  /** Number of rejected coordinates and round-trip times. */
   readonly coordinatesRejected: number;
   /** Present once the catalogue is open. */
   readonly catalogue?: CatalogueStats;

@@ -1,7 +1,7 @@
 /**
- * The protocol, without I/O. A driver calls `step` with an input and the time, and carries out the returned outputs. It
- * must call `step` again by `deadline`. The engine has no clock, timer or random source of its own, so the same code
- * runs on sockets and in a simulator.
+ * The protocol engine, which does no I/O. A driver calls `step` with an input and the time, and carries out the
+ * returned outputs. The driver must call `step` again by `deadline`. The engine has no clock, timer or random source of
+ * its own, so the same code runs on sockets and in a simulator.
  */
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
@@ -110,10 +110,7 @@ export class Engine {
     });
   }
 
-  /**
-   * Handles an input at the time `now`, in milliseconds that never decrease. Returns the actions to carry out, in
-   * order.
-   */
+  /** Handles an input and returns the actions to carry out, in order. `now` is a monotonic time in milliseconds. */
   step(input: Input, now: number): readonly Output[] {
     const ctx = this.#ctx;
     ctx.now = Math.max(ctx.now, now);
@@ -131,7 +128,7 @@ export class Engine {
     this.#catalogue.consider();
     this.#tethers.consider(ctx);
     this.#firstGossip.consider(ctx);
-    // The round above may have made room for waiting events.
+    // The gossip round above may have made room in the queue for waiting user events.
     if (this.#ownEvents.consider(ctx, () => wrongState(ctx, 'user-event'))) {
       this.#firstGossip.consider(ctx);
     }
@@ -151,7 +148,7 @@ export class Engine {
     return this.#ctx.members;
   }
 
-  /** The network coordinates known, by member, the local node's included; empty when turned off. */
+  /** The known network coordinates by member, including the local node. Empty if coordinates are turned off. */
   get coordinates(): CoordinateView {
     return this.#ctx.coordinates?.byName ?? noCoordinates;
   }
@@ -161,7 +158,7 @@ export class Engine {
     return this.#catalogue.view;
   }
 
-  /** How many rounds of gossip there were. */
+  /** Number of gossip rounds so far. */
   get gossipRounds(): number {
     return this.#ctx.tally.gossipRounds;
   }
@@ -170,7 +167,7 @@ export class Engine {
     return this.#ctx.localState;
   }
 
-  /** The Lamport clocks: each is one ahead of the newest time seen. */
+  /** The Lamport clocks. Each clock is one higher than the latest time that it has seen. */
   get clocks(): Clocks {
     const { memberClock, eventClock, queryClock } = this.#ctx;
     return {
@@ -232,7 +229,7 @@ export class Engine {
     ctx.localState = 'alive';
     const hasResumed = resume(ctx);
     if (!hasResumed) enrolSelf(ctx);
-    // Staggered, so that nodes started together do not tick together.
+    // The first delay is random, so that nodes that start together do not probe at the same moments.
     ctx.arm(ctx.random() * ctx.options.probeIntervalMs, { kind: 'probe' });
     this.#gossipRounds.start(ctx);
     armFirstPushPull(ctx, hasResumed && ctx.options.resume?.isCurrent !== true);
@@ -243,8 +240,7 @@ export class Engine {
 
   #timers(): void {
     const ctx = this.#ctx;
-    // Bounded by the number of timers at the start: a timer that rearms itself for now waits for
-    // the next step.
+    // The loop is bounded by the initial number of timers, so a timer that keeps re-arming itself cannot block it.
     for (let left = ctx.deadlines.size; left > 0; left -= 1) {
       const timer = ctx.deadlines.takeDue(ctx.now);
       if (timer === undefined) return;
@@ -338,8 +334,7 @@ export class Engine {
       }
       case 'push-pull': {
         if (this.#joinBatch.add(ctx, { stream, message, from })) return;
-        // Replies before merging the remote state, as memberlist does. A refusal is therefore only
-        // logged here.
+        // As in memberlist, the reply is sent before the remote state is merged. So a refused merge can only be logged.
         reply(localState(ctx, message.join));
         return mergeQuietly(ctx, message, from);
       }
@@ -379,7 +374,7 @@ export class Engine {
       case 'push-pull':
       case 'reconnect': {
         if (message.kind !== 'push-pull') return ctx.drop('unknown-type');
-        // Every node lists itself. If the member is missing, another node has taken over its address.
+        // Every node lists itself in its reply. So if the expected member is missing, another node has its address now.
         if (!message.nodes.some(({ name }) => name === purpose.name)) return ctx.drop('bad-name');
         const member = ctx.members.get(purpose.name);
         const from = { ip: member?.ip ?? '', port: member?.port ?? 0 };
@@ -431,8 +426,8 @@ export class Engine {
   }
 
   /**
-   * Handles a pause of this process. Answers that were missed meanwhile prove nothing about other nodes, but the local
-   * health gets worse.
+   * Handles a pause of this process. Answers that were missed during the pause do not count against other nodes.
+   * Instead, this node's own health score gets worse.
    */
   #paused(forMs: number): void {
     const ctx = this.#ctx;

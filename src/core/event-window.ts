@@ -1,4 +1,4 @@
-/** The user events of the latest Lamport times, to detect duplicates and for replay. */
+/** Stores recent user events, to detect duplicates and to replay the events to other nodes. */
 
 import { sameBytes } from '../model/bytes.ts';
 import type { Bytes } from '../model/message.ts';
@@ -10,7 +10,7 @@ interface StoredEvent {
   readonly payload: Bytes | null;
 }
 
-/** The events of the latest Lamport times, in the form that a push/pull carries. */
+/** Stores the events by Lamport time, in the format that a push/pull uses. */
 export class EventWindow {
   readonly #window: LamportWindow<StoredEvent>;
 

@@ -1,4 +1,4 @@
-/** The stream exchanges that this engine started and whose outcome it waits for. */
+/** Tracks the exchanges (TCP requests) that this engine has started and that are waiting for a result. */
 
 import type { Address } from '../model/address.ts';
 import type { JoinTarget } from './input.ts';
@@ -9,10 +9,10 @@ export type PushPullPurpose =
   | { readonly kind: 'reconnect'; readonly name: string }
   | { readonly kind: 'join'; readonly command: number; readonly target: JoinTarget };
 
-/** Why a stream was opened; decides what its outcome means. */
+/** Why a TCP stream was opened. The purpose decides how the result is handled. */
 export type ExchangePurpose =
   | PushPullPurpose
-  /** A ping that asks who is at `to`. If the expected member answers, the push/pull `next` follows. */
+  /** A ping that checks which node is at the address `to`. If the expected member answers, the push/pull follows. */
   | { readonly kind: 'identify'; readonly to: Address; readonly next: PushPullPurpose }
   | { readonly kind: 'catalogue-pull'; readonly name: string }
   | { readonly kind: 'fetch-outputs'; readonly command: number; readonly owner: string }
@@ -26,7 +26,6 @@ export class Exchanges {
   readonly #open = new Map<number, ExchangePurpose>();
   #last = 0;
 
-  /** Number of open exchanges. */
   get size(): number {
     return this.#open.size;
   }

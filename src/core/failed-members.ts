@@ -1,6 +1,6 @@
 /**
- * Reconnects to failed members, which heals partitions. Their addresses may belong to another cluster by now. So an
- * address gets no data until it has answered a ping for the member's name.
+ * Reconnects to failed members, in order to heal partitions. The address of a failed member may belong to another
+ * cluster by now. So this node sends no data to the address until a ping with the member's name is answered there.
  */
 
 import type { Member } from '../model/member.ts';
@@ -9,10 +9,10 @@ import { gossipTo, sendParts } from './gossip.ts';
 import { addressOf, pingFor } from './prober.ts';
 import { startPushPullByName } from './push-pull.ts';
 
-/** Unanswered pings that are remembered; the oldest is forgotten first. */
+/** Maximum number of unanswered pings to remember. The oldest is forgotten first. */
 const greetingsMax = 64;
 
-/** At least this many failed members count as recently failed. */
+/** Minimum size of the group of most recently failed members, which get an extra reconnect attempt. */
 const recentMin = 3;
 
 export class FailedMembers {
@@ -28,7 +28,7 @@ export class FailedMembers {
     sendParts(ctx, member, [ctx.codec.encode(pingFor(ctx, member, sequence))], false);
   }
 
-  /** Sends gossip to a member that has answered, so that it learns that it was wrongly declared failed. */
+  /** Sends gossip to a failed member that has answered a ping. The member thus learns that it was declared failed. */
   acknowledged(ctx: Context, sequence: number): void {
     const name = this.#greeted.get(sequence);
     if (name === undefined) return;
@@ -38,8 +38,8 @@ export class FailedMembers {
   }
 
   /**
-   * Tries a push/pull with failed members. The most recent failures are the most likely to be alive. They get an extra
-   * attempt, so that old names from earlier deployments do not crowd them out.
+   * Tries a push/pull with failed members. The most recently failed members are the most likely to be alive. So they
+   * get an extra attempt, which the many old names from earlier deployments cannot take away from them.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
@@ -54,8 +54,8 @@ export class FailedMembers {
 }
 
 /**
- * May try one member of `failed`. The probability is chosen so that the whole cluster makes about one attempt per
- * failed member and interval. Members at the start of the list are preferred.
+ * Tries to reconnect to at most one member of `failed`, at random. The probability is chosen so that the whole cluster
+ * makes about one attempt per failed member in each interval. Members at the start of the list are preferred.
  */
 function tryOne(ctx: Context, failed: readonly Member[], alive: number): void {
   if (failed.length === 0 || ctx.random() > failed.length / alive) return;

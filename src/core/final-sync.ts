@@ -1,14 +1,14 @@
 /**
- * Schedules an extra push/pull after this node has joined a large cluster, and after a mass event.
- * Gossip often misses a node at these times, and the next regular push/pull is minutes away.
+ * Schedules an extra push/pull after this node has joined a large cluster, and after many nodes have joined or gone at
+ * once. Gossip often misses a node at these times, and the next regular push/pull is minutes away.
  */
 
 import type { StepScope } from './step-scope.ts';
 
-/** Up to this many nodes, regular push/pulls are at most two intervals apart. */
+/** Maximum size of a small cluster. Its regular push/pulls are at most twice `pushPullIntervalMs` apart. */
 export const smallClusterNodes = 64;
 
-/** A mass event is one in which this share of the nodes has come or gone. */
+/** Minimum fraction of the nodes that must come up or go down to trigger an extra push/pull. */
 const massShare = 0.05;
 
 /** The maximum delay per known node. The delay spreads the push/pulls of all nodes over time. */
@@ -16,30 +16,30 @@ const delayMsPerNode = 4;
 const shortestDelayMs = 2_000;
 
 interface Scope extends StepScope {
-  /** How often any node came up or went down. */
+  /** Total number of times that any node came up or went down. */
   readonly liveChanges: number;
 }
 
 export class FinalSync {
   #changesAtSync = 0;
-  /** The number of changes when the timer was armed; `undefined` while it is not armed. */
+  /** The value of `liveChanges` when the timer was set. `undefined` while no timer is set. */
   #changesAtArming: number | undefined;
   #hasEntered = false;
   #isRequired = false;
 
-  /** Requests a push/pull after the next quiet period, regardless of other push/pulls until then. */
+  /** Requests a push/pull as soon as the membership is stable, even if other push/pulls happen before then. */
   require(): void {
     this.#isRequired = true;
   }
 
-  /** Called after each push/pull, with the number of changes that it has revealed. */
+  /** Called after each push/pull, with the number of membership changes that the push/pull has revealed. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // If the push/pull has revealed changes, the mass event may still be going on.
+    // If the push/pull has revealed changes, many nodes may still be joining or failing.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 
-  /** Arms the timer if there is a reason. */
+  /** Sets the timer if an extra push/pull is needed. */
   consider(ctx: Scope): void {
     if (this.#changesAtArming !== undefined || !this.#hasReason(ctx)) return;
     this.#changesAtArming = ctx.liveChanges;

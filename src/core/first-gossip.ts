@@ -1,7 +1,7 @@
 /**
  * Sends new broadcasts at once instead of at the next gossip interval (docs/internals/adr/0013). The first round of
- * each broadcast follows the ring of live nodes, so it reaches every node. The remaining transmissions go to random
- * nodes at the gossip intervals, and make up for lost packets.
+ * each broadcast is routed along the ring (the sorted list of live nodes), so it reaches every node. The remaining
+ * transmissions go to random nodes at the gossip intervals, and make up for lost packets.
  */
 
 import type { Member } from '../model/member.ts';
@@ -12,18 +12,18 @@ import { isLive } from './context.ts';
 import { retransmitLimit } from './scaling.ts';
 import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gossip.ts';
 
-/** Rounds that can be sent in one burst, without a pause. */
+/** Maximum number of gossip rounds that are sent in one burst, without a pause. */
 const burstRoundsMax = 4;
 
 /**
- * Rounds per gossip interval after a burst, in a small cluster. Broadcasts that follow each other
- * closely then share a round.
+ * Maximum number of rounds per gossip interval in a small cluster, once the burst is used up. Broadcasts that follow
+ * each other closely then share a round.
  */
 const roundsPerInterval = 4;
 
 /**
- * Larger clusters send fewer rounds, because their nodes have more to forward. From this size on, there is one round
- * per gossip interval.
+ * The cluster size from which there is only one round per gossip interval. Larger clusters send fewer rounds, because
+ * their nodes have more to forward.
  */
 const largeClusterNodes = 320;
 
@@ -31,7 +31,7 @@ export class FirstGossip {
   /** The time at which a full burst is available again. Each round moves it later. */
   #restedAt = 0;
   #isArmed = false;
-  /** Nothing is sent before this time, after a round in which no broadcast fitted into a packet. */
+  /** The end of the pause that follows a round in which no broadcast fitted into a packet. */
   #quietUntil = -Infinity;
 
   /** Called after each step: sends new broadcasts, or arms a timer for them. */
@@ -62,7 +62,7 @@ function roundEveryMs(ctx: Context): number {
   return ctx.options.gossipIntervalMs * Math.min(1, share);
 }
 
-/** The next nodes along the ring. The nodes are random if there is no ring, or if this node is not on it yet. */
+/** The nodes that this node forwards to on the ring of live nodes. Without a position on a ring, random nodes. */
 function targets(ctx: Context): readonly Member[] {
   const { ring, options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;

@@ -1,4 +1,4 @@
-/** Sends broadcasts: in gossip rounds, and piggybacked on the packets of the failure detector. */
+/** Sends broadcasts, both in gossip rounds and piggybacked on the packets of the failure detector. */
 
 import type { Address } from '../model/address.ts';
 import type { Member } from '../model/member.ts';
@@ -12,14 +12,14 @@ import { compoundPartsMax } from '../model/message-bounds.ts';
 /** Type byte of memberlist's user message, which wraps every Serf message. */
 const userMessageType = 8;
 
-/** Bytes of a compound message's header, and the overhead per part. */
+/** The size of a compound message's header, and the extra bytes for each part. */
 const compoundHeaderBytes = 2;
 export const compoundPartBytes = 2;
 
-/** Packets per round to each target; the remaining broadcasts wait for the next round. */
+/** Maximum number of packets per round and target. The remaining broadcasts wait for the next round. */
 const packetsPerRoundMax = 4;
 
-/** A Serf message as memberlist carries it in packets: one type byte in front, no length. */
+/** Wraps a Serf message for a memberlist packet. It adds one type byte in front, and no length field. */
 export function wrapUserMessage(message: Uint8Array): Uint8Array {
   const wrapped = new Uint8Array(message.length + 1);
   wrapped[0] = userMessageType;
@@ -27,7 +27,7 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** One gossip round: sends broadcasts to a few random members. Recently failed ones are passed to `greet`. */
+/** Runs one gossip round with a few random members. A recently failed member is passed to `greet` instead. */
 export function gossip(ctx: Context, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
@@ -39,7 +39,7 @@ export function gossip(ctx: Context, greet: (member: Member) => void): void {
   }
 }
 
-/** Sends a member one packet of broadcasts. Returns whether there were any. */
+/** Sends one packet of broadcasts to a member. Returns whether there were any broadcasts to send. */
 export function gossipTo(ctx: Context, member: Member): boolean {
   const parts: Uint8Array[] = [];
   // Transmissions to dead nodes do not count, so that live nodes still get the full number of transmissions.
@@ -48,7 +48,7 @@ export function gossipTo(ctx: Context, member: Member): boolean {
   return parts.length > 0;
 }
 
-/** Whether new broadcasts get a first round of their own, before the next gossip interval. */
+/** Whether new broadcasts are sent at once, without waiting for the next gossip interval. */
 export function hasFirstRounds(ctx: Context): boolean {
   return ctx.options.gossipAtOnce && ctx.options.gossipNodes > 0;
 }
@@ -89,7 +89,7 @@ export function sendWithBroadcasts(ctx: Context, to: Address, message: Uint8Arra
   sendParts(ctx, to, parts, false);
 }
 
-/** Sends messages as one packet: a single message as it is, several as a compound. */
+/** Sends messages in one packet. Several messages are wrapped in a compound message. */
 export function sendParts(
   ctx: Context,
   to: Address,
@@ -117,23 +117,23 @@ export function sendInPackets(ctx: Context, to: Address, messages: readonly Uint
   for (const parts of packets) sendParts(ctx, to, parts, false);
 }
 
-/** The largest Serf message that a gossip packet can carry. */
+/** Maximum size of a Serf message in a gossip packet. */
 export function gossipBytesMax(ctx: Context): number {
   return packetBudget(ctx) - compoundPartBytes - 1;
 }
 
-/** Bytes available for all parts of a compound, each counted with {@link compoundPartBytes}. */
+/** The bytes available for the parts of a compound message. Each part costs {@link compoundPartBytes} extra. */
 export function packetBudget(ctx: Context): number {
   const { packetBytesMax, packetOverheadBytes } = ctx.options;
   return packetBytesMax - compoundHeaderBytes - packetOverheadBytes;
 }
 
-/** Sends a member a packet, with a checksum if it understands one: memberlist's protocol version 5 and later. */
+/** Sends a packet to a member. Adds a checksum if the member supports memberlist protocol 5 or later. */
 export function sendMessages(ctx: Context, to: Member, parts: readonly Uint8Array[]): void {
   sendParts(ctx, to, parts, to.versions.protocolMax >= 5);
 }
 
-/** Whether any broadcast has transmissions left. */
+/** Whether any broadcast is still queued. */
 export function hasBroadcasts(ctx: Context): boolean {
   return (
     ctx.nodeBroadcasts.size +
@@ -148,8 +148,7 @@ function isTarget(ctx: Context): (name: string) => boolean {
   return (name) => {
     const member = ctx.members.get(name);
     if (member === undefined || ctx.isSelf(name)) return false;
-    // Recently failed members still get broadcasts, so that one that is wrongly declared failed
-    // learns of it.
+    // Recently failed members still get broadcasts, so that a member learns if it was wrongly declared failed.
     const goneForMs = ctx.now - member.nodeStateSince;
     return (
       isLive(member) ||
@@ -164,21 +163,21 @@ interface Filling {
   /** Whether the packet counts as a transmission of its broadcasts. */
   readonly counts: boolean;
   /**
-   * If set, the packet has only never-sent broadcasts and goes to this many receivers. Otherwise it has any broadcasts
-   * and goes to one receiver.
+   * The number of receivers of a packet that holds only broadcasts that were never sent. If unset, the packet may hold
+   * any broadcasts, and goes to one receiver.
    */
   readonly copies?: number;
 }
 
 /**
  * Fills a packet. Membership broadcasts get room first, then Serf's intents, queries and events. The intents are then
- * moved to the front, because a Go agent that reads the dead message before the leave intent reports a failure.
+ * moved to the front. Otherwise a Go agent could read a dead message before the leave intent, and report a failure.
  */
 function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // Never-sent broadcasts are left to their first round, which reaches every node.
+  // Skips broadcasts that were never sent, because first-gossip.ts sends them on a route that reaches every node.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {
@@ -200,7 +199,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   take(ctx.queryBroadcasts, ctx.knownMembers);
   take(ctx.eventBroadcasts, ctx.knownMembers);
   for (const { length } of parts.slice(firstIntent)) {
-    // Serf counts a message without memberlist's type byte.
+    // Serf's metric for the message size excludes memberlist's type byte.
     for (let copy = 0; copy < (copies ?? 1); copy += 1) ctx.tally.messageBytesSent.add(length - 1);
   }
   if (intents > 0 && firstIntent > firstBroadcast) {

@@ -1,4 +1,4 @@
-/** Alive messages that wait for a decision whether to accept them. */
+/** The types for alive messages that have been received, but not yet accepted or refused. */
 
 import type { Address } from '../model/address.ts';
 import type { Cause } from '../model/fact.ts';
@@ -8,19 +8,19 @@ import type { Alive } from '../model/message.ts';
 export interface Origin {
   readonly kind: 'gossip' | 'push-pull';
   readonly from: Address;
-  /** Whether the rest of the cluster knows these nodes already. If so, they are not gossiped. */
+  /** Whether the cluster already knows the nodes in the message. If so, this node does not gossip about them. */
   readonly isCommonKnowledge?: boolean;
-  /** All facts from one packet or stream share this cause, which `causeOf` makes on first use. */
+  /** The cause that is recorded for all changes from this packet or stream. `causeOf` creates it on first use. */
   cause?: Cause;
 }
 
-/** An alive message that waits for a verdict; a newer one about the same node replaces it. */
+/** An alive message that waits for a delegate's decision. A newer message about the same node replaces it. */
 export interface HeldAlive {
   readonly alive: Alive;
   readonly origin: Origin;
 }
 
-/** An alive message for a known name from another address. */
+/** An alive message that claims a known name for a different address. */
 export interface ContestedAlive extends HeldAlive {
   readonly address: Address;
 }

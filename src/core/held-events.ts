@@ -1,16 +1,16 @@
 /**
- * Holds events that arrive during a join that ignores old events. Only the reply to the join shows
- * which events are old, and gossip or other push/pulls may be faster than that reply.
+ * Holds back user events while a join with `ignoreOld` is running. Only the reply to the join shows which events are
+ * old. Events can arrive before that reply, by gossip or by another push/pull.
  */
 
 import type { UserEventMessage } from '../model/serf-message.ts';
 
-/** Events held at once; further ones are dropped, as if their packets had been lost. */
+/** Maximum number of held events. Further events are dropped, as if their packets had been lost. */
 export const heldEventsMax = 1024;
 
 interface HeldEvent {
   readonly event: UserEventMessage;
-  /** Called with whether the event is new, once that is known. */
+  /** Called as soon as it is known whether the event is new. */
   readonly settle: (isNew: boolean) => void;
 }
 
@@ -22,7 +22,7 @@ export class HeldEvents {
     return this.#joins > 0;
   }
 
-  /** @returns whether there was room */
+  /** Holds an event. Returns false if too many events are held already. */
   hold(event: UserEventMessage, settle: (isNew: boolean) => void): boolean {
     if (this.#held.length >= heldEventsMax) return false;
     this.#held.push({ event, settle });
@@ -33,7 +33,7 @@ export class HeldEvents {
     this.#joins += 1;
   }
 
-  /** Returns the held events after the last of these joins, in order of arrival. */
+  /** Returns the held events in order of arrival. Returns none while another join with `ignoreOld` is running. */
   joinEnded(): readonly HeldEvent[] {
     this.#joins -= 1;
     if (this.#joins > 0) return [];

@@ -1,4 +1,4 @@
-/** The inputs of an engine. Its driver creates them from events of sockets, clocks and callers. */
+/** The inputs of an engine. The driver creates them from socket events, timers and the user's calls. */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { Address } from '../model/address.ts';
@@ -16,8 +16,8 @@ export interface JoinTarget extends Address {
 /** A command from the node's user. Each command gets exactly one `answered` output. */
 export type Command =
   /**
-   * Exchange states with each target. The answer comes when all targets have been tried. With `isByName`, a target must
-   * first answer a ping for its name.
+   * Make a push/pull with each target. The command completes when all targets have been tried. With `isByName`, a
+   * target must first answer a ping that carries the target's name.
    */
   | {
       readonly kind: 'join';
@@ -26,11 +26,11 @@ export type Command =
       readonly isByName?: boolean;
     }
   /**
-   * Leave the cluster gracefully; the local state then becomes `left`. With `isQuick`, the node does not wait for
-   * gossip once it has told every member directly.
+   * Leave the cluster gracefully. The local state then becomes `left`. With `isQuick`, the node does not wait for
+   * gossip if it has notified every member directly.
    */
   | { readonly kind: 'leave'; readonly isQuick?: boolean }
-  /** Make a failed member count as left, or with `prune` forget it at once. */
+  /** Mark a failed member as left. With `prune`, remove the member at once. */
   | { readonly kind: 'force-leave'; readonly name: string; readonly prune: boolean }
   /** Send a user event to all members. */
   | {
@@ -39,10 +39,7 @@ export type Command =
       readonly payload: Uint8Array;
       readonly coalesce: boolean;
     }
-  /**
-   * Send a query to all members; acks and responses come as `query-progress` outputs of the same
-   * id.
-   */
+  /** Send a query to all members. Acks and responses arrive as `query-progress` outputs with the command's id. */
   | {
       readonly kind: 'query';
       readonly name: string;
@@ -52,13 +49,13 @@ export type Command =
       readonly relayFactor: number;
       readonly timeoutMs: number | undefined;
     }
-  /** End the running query of the command with the id `command` early. */
+  /** End a running query early. `command` is the id of the command that started the query. */
   | { readonly kind: 'end-query'; readonly command: number }
   /** Respond to a query received in a `query` output. */
   | { readonly kind: 'respond'; readonly query: number; readonly payload: Uint8Array }
   /**
-   * Ping one member, by a packet or on a stream. `bytes`: the size of the whole packet, or of the
-   * message on the stream; by default that of a full gossip packet.
+   * Ping one member over UDP or TCP. `bytes` is the size of the whole UDP packet, or of the TCP message. It defaults to
+   * the size of a full gossip packet.
    */
   | {
       readonly kind: 'ping';
@@ -76,21 +73,20 @@ export type Command =
       readonly key: Uint8Array;
       readonly relayFactor: number;
     }
-  /** Set how long a gone member is kept before it is reaped, instead of the general timeout. */
+  /** Set how long a failed or left member stays in the member list. This overrides the general timeout. */
   | { readonly kind: 'keep-gone'; readonly name: string; readonly forMs: number }
-  /** Join the catalogue of services and announce the capability tag. Allowed once. */
+  /** Take part in the catalogue of services, and announce that in a tag. This command is allowed only once. */
   | { readonly kind: 'open-catalogue'; readonly start: CatalogueStart }
   /**
-   * Set services of this node by id, as encoded records, or delete them with `null`. With
-   * `awaitSpread`, the answer waits until the change has been sent as often as planned, but at most
-   * `broadcastTimeoutMs`.
+   * Set or delete services of this node. `body` is the encoded record, or `null` to delete the service. With
+   * `awaitSpread`, the command completes after the change's last planned transmission, or after `broadcastTimeoutMs`.
    */
   | {
       readonly kind: 'put-services';
       readonly services: readonly { readonly id: string; readonly body: Uint8Array | null }[];
       readonly awaitSpread: boolean;
     }
-  /** Wait until the services of each live member are known, or could not be fetched. */
+  /** Wait until the services of each live member have arrived, or fetching them has failed. */
   | { readonly kind: 'sync-catalogue' }
   /** Fetch the latest check outputs of a service instance from its owner. */
   | { readonly kind: 'fetch-outputs'; readonly owner: string; readonly id: string }
@@ -108,17 +104,17 @@ export interface ExchangeFailure {
     | 'unreadable'
     | 'remote-error'
     | 'overload'
-    /** Reached, but the protocol versions are incompatible. */
+    /** The target answered, but its protocol versions are incompatible. */
     | 'incompatible'
-    /** Reached, but a live member there already has this node's name at another address. */
+    /** The target answered, but it knows a live member with this node's name at another address. */
     | 'name-taken'
-    /** Reached, but the target is not in the Consul pool that this node is configured for. */
+    /** The target answered, but it is not in the Consul pool that this node is configured for. */
     | 'foreign-pool'
-    /** Reached, but this node's merge delegate refused the nodes found there. */
+    /** The target answered, but this node's merge delegate refused the target's member list. */
     | 'vetoed'
-    /** Reached, but the target has left its cluster and knows no other live node. */
+    /** The target answered, but it has left its cluster and knows no other live node. */
     | 'left'
-    /** The target is this node itself, at an address that it did not recognise as its own. */
+    /** The target is this node itself, under an address that this node did not recognise as its own. */
     | 'itself';
   readonly text: string;
 }
@@ -129,9 +125,7 @@ export type Input =
    * come only once.
    */
   | { readonly kind: 'start' }
-  /**
-   * Run the timers that are due. Everything received before now must have been passed in already.
-   */
+  /** Run the timers that are due. The driver must first pass in all data that it has received so far. */
   | { readonly kind: 'timer' }
   /** The messages of one packet, in order. */
   | {
@@ -139,10 +133,7 @@ export type Input =
       readonly from: Address;
       readonly messages: readonly PacketMessage[];
     }
-  /**
-   * Another node opened a stream and sent this message; the engine replies with a `stream-reply`
-   * output of the same `stream`.
-   */
+  /** Another node opened a stream and sent this message. The engine replies with a `stream-reply` output. */
   | {
       readonly kind: 'stream-request';
       readonly stream: number;
@@ -162,17 +153,14 @@ export type Input =
       readonly failure: ExchangeFailure;
     }
   /**
-   * A tether closed. `hasParted`: the other side released it deliberately; otherwise its process
-   * may be dead.
+   * A tether (an idle TCP connection) has closed. `hasParted` means that the other node closed it on purpose. Otherwise
+   * the other node's process may be dead.
    */
   | { readonly kind: 'tether-closed'; readonly tether: number; readonly hasParted: boolean }
   /** The delegate's verdict on a `consult` output. */
   | { readonly kind: 'verdict'; readonly consult: number; readonly verdict: Verdict }
-  /** The answer to an `outputs-wanted` output; `null`: no such service. */
+  /** The answer to an `outputs-wanted` output. `body` is `null` if there is no such service. */
   | { readonly kind: 'check-outputs'; readonly stream: number; readonly body: Uint8Array | null }
-  /**
-   * This process was suspended for `forMs`, so missing answers in that time prove nothing about
-   * other nodes.
-   */
+  /** This process was suspended for `forMs`. So answers missed in that time do not count against other nodes. */
   | { readonly kind: 'paused'; readonly forMs: number }
   | { readonly kind: 'command'; readonly id: number; readonly command: Command };

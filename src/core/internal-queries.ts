@@ -1,6 +1,4 @@
-/**
- * Answers Serf's internal queries (`_serf_…`), which users never see: name votes and key changes.
- */
+/** Answers Serf's internal queries (`_serf_…`) for name conflicts and key changes. Users never see these queries. */
 
 import { ipToBytes } from '../model/address.ts';
 import type { Member, MemberState } from '../model/member.ts';
@@ -18,11 +16,10 @@ const memberStateNumbers: Readonly<Record<MemberState, number>> = {
   failed: 4,
 };
 
-/** Answers an internal query. */
 export function answerInternal(ctx: Context, query: Query): void {
   switch (query.name) {
     case internalQueries.ping:
-      // The ack is the answer.
+      // A ping query needs only the ack, which has already been sent.
       return;
     case internalQueries.conflict:
       return answerConflict(ctx, query);
@@ -90,10 +87,7 @@ function changeKeys(ctx: Context, query: Query, change: KeyChange): string | und
   }
 }
 
-/**
- * The minimum size of a key in a list response, in bytes. It bounds the number of keys in the first attempt to fit the
- * response.
- */
+/** Minimum size of one key in a `list-keys` response. It gives an upper bound for the number of keys that can fit. */
 const listedKeyBytesMin = 25;
 
 /** Responds with the keys. If they do not all fit into one response, the list is truncated and the message says so. */

@@ -1,6 +1,6 @@
 /**
- * Answers a burst of joins together, so that each newcomer finds all the others in its reply. Otherwise the early
- * newcomers learn of the later ones by gossip and further push/pulls, which takes nearly twice as long.
+ * Answers a burst of joins in one batch, so that each new node finds all the other new nodes in its reply. Otherwise
+ * the early nodes learn of the later nodes by gossip and further push/pulls, which takes nearly twice as long.
  */
 
 import type { Address } from '../model/address.ts';
@@ -13,22 +13,22 @@ import { sendInPackets } from './gossip.ts';
 import { aliveOf } from './nodes.ts';
 import { localState, mergeQuietly } from './push-pull.ts';
 
-/** Joins belong to one burst while they are less than this far apart. */
+/** Maximum time between two joins of the same burst. */
 const gapMs = 50;
 
-/** A small cluster waits less long for the next join, because a second batch costs it little. */
+/** How long a small cluster waits for the next join. The wait is short, because a second batch costs little there. */
 const smallGapMs = 20;
 
-/** The first joins of a burst are answered at once, so that a small cluster never waits. */
+/** Number of joins at the start of a burst that are answered at once, so that a small cluster never waits. */
 const promptJoins = 4;
 
-/** A quarter of the shortest stream timeout of Serf's profiles. */
+/** Maximum time that a join waits for its batch. It is a quarter of the shortest TCP timeout in Serf's profiles. */
 const waitMsMax = 250;
 
-/** Half of the streams that a node accepts at once. */
+/** Maximum number of joins in a batch. It is half the number of concurrent streams that a node accepts. */
 const batchJoinsMax = 128;
 
-/** A request with a larger Serf state is answered at once instead of being kept. */
+/** Maximum size of the Serf state in a batched join. A join with a larger state is answered at once. */
 const stateBytesMax = 4_096;
 
 /** A node that has joined in a burst delays its join intent for this long. */
@@ -42,14 +42,14 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
-  /** The newcomers of this burst that were answered at once. The next batch announces them to the other members. */
+  /** The new nodes of this burst whose joins were answered at once. The next batch announces them to the others. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
   #answerBy = Infinity;
   #isArmed = false;
 
-  /** Returns whether the request has become part of a batch. If not, the caller answers it. */
+  /** Tries to add a join request to the batch. If this returns false, the caller must answer the request itself. */
   add(ctx: Context, { stream, message, from }: JoinRequest): boolean {
     if (ctx.localState !== 'alive' || !isFromNewcomer(ctx, message)) return false;
     this.#joinsInBurst = ctx.now - this.#lastJoinAt < gapMs ? this.#joinsInBurst + 1 : 1;
@@ -90,7 +90,7 @@ export class JoinBatch {
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    // Introductions to a large cluster would take too many packets; its members make extra push/pulls.
+    // In a large cluster, telling every member directly takes too many packets. Extra push/pulls do the job there.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
     introduce(ctx, [...prompt, ...batch], new Set(batch));
   }
@@ -101,8 +101,8 @@ function namesIn({ nodes }: PushPull): readonly string[] {
 }
 
 /**
- * Sends the newcomers' alive messages to the members outside the batch. The nodes in the batch know the newcomers
- * already and do not forward these messages, so gossip alone would often miss a member.
+ * Sends the alive messages of the new nodes directly to the members outside the batch. Gossip alone would often miss a
+ * member, because the nodes in the batch already know each other and do not forward these messages.
  */
 function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySet<string>): void {
   const alives = newcomers.flatMap((name) => {
@@ -116,8 +116,8 @@ function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySe
 }
 
 /**
- * A returning node is no newcomer. It is answered at once, so that it can refute accusations against its earlier
- * process.
+ * Whether a join comes from a node that is new to the cluster. A returning node is answered at once instead, so that it
+ * can refute suspect and dead messages about its earlier process.
  */
 function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boolean {
   return (
@@ -129,11 +129,11 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 }
 
 /**
- * Whether this node has just joined a small cluster and was answered in a batch. Only such a reply lists the newcomer,
- * because other replies are made before the request is merged.
+ * Whether this node has just joined a small cluster and was answered in a batch. Only a batch reply lists the joining
+ * node itself, because other replies are built before the request is merged.
  *
- * A process that restarts unnoticed at its old address also gets `true`. That is harmless, because the cluster knows
- * all nodes of the reply already.
+ * The result is also `true` if this process has restarted at its old address and the cluster did not notice. That is
+ * harmless, because the cluster already knows all nodes in the reply.
  */
 export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;

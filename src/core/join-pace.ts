@@ -2,10 +2,10 @@
 
 import type { ProtocolTiming } from './options.ts';
 
-/** Addresses that are tried at once. */
+/** Maximum number of addresses that a join tries concurrently. */
 export const joinConcurrencyMax = 256;
 
-/** How long a join waits for silent targets before it dials additional ones. */
+/** How long a join waits for an answer before it dials additional addresses. */
 export function widenAfterMs({ probeTimeoutMs }: Pick<ProtocolTiming, 'probeTimeoutMs'>): number {
   return probeTimeoutMs / 5;
 }

@@ -1,4 +1,4 @@
-/** Joins: exchanges states with the addresses that the user gave. */
+/** Joins a cluster, by a push/pull with each address that the user gave. */
 
 import type { Address } from '../model/address.ts';
 import { formatAddress, ipFromBytes, sameAddress } from '../model/address.ts';
@@ -14,7 +14,7 @@ import type { JoinFailure } from './output.ts';
 import { mergeState, startPushPull, startPushPullByName } from './push-pull.ts';
 import { releaseHeldEvents } from './user-events.ts';
 
-/** How many targets a join dials at once at the start. The number doubles while no target answers. */
+/** Initial number of targets that a join dials concurrently. The number keeps doubling until a target answers. */
 const joinConcurrencyMin = 8;
 
 interface Join {
@@ -28,16 +28,13 @@ interface Join {
   running: number;
 }
 
-/**
- * Delay between two attempts, while other nodes still list an earlier process of this node as a
- * member.
- */
+/** Minimum and maximum delay before a join is retried, while the cluster still lists this node's earlier process. */
 const againMsMin = 100;
 const againMsMax = 1_000;
 
 /**
- * The delay grows with the cluster: a silent machine then takes longer to fail, and each attempt makes the target send
- * its whole member list.
+ * Retry delay per node in the cluster. A large cluster takes longer to declare a silent machine failed. Also, each
+ * attempt makes the target send its whole member list.
  */
 const againMsPerNode = 3;
 
@@ -76,7 +73,7 @@ export class Joins {
     ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
   }
 
-  /** Takes the reply of a target. */
+  /** Handles the reply of a join target. */
   replied(
     ctx: Context,
     join: { readonly command: number; readonly target: JoinTarget },
@@ -99,7 +96,7 @@ export class Joins {
     });
   }
 
-  /** Takes the failure of a target, which could not be reached or whose reply was refused. */
+  /** Records that a target could not be reached, or that this node refused the target's reply. */
   failed(
     ctx: Context,
     join: { readonly command: number; readonly target: JoinTarget },
@@ -110,8 +107,8 @@ export class Joins {
   }
 
   /**
-   * Broadcasts the join intent. In a burst of joins the intent waits, because it would compete for packets with the
-   * more urgent alive messages.
+   * Broadcasts the join intent. During a burst of joins the intent is delayed, because it would take packet space from
+   * the more urgent alive messages.
    */
   announce(ctx: Context): void {
     if (ctx.localState !== 'alive') return;
@@ -126,9 +123,9 @@ export class Joins {
   }
 
   /**
-   * Handles a member that already has this node's name. If it answers, it keeps the name and the
-   * join fails. If not, it is probably an earlier process of this node. The contacted nodes check
-   * it as well and soon free the name, so the join is tried again.
+   * Handles an existing member that has this node's name. If that member answers a ping, it keeps the name and the join
+   * fails. Otherwise it is probably an earlier process of this node. The join is then retried, because the contacted
+   * nodes check that member too and soon free the name.
    */
   #handleNameHolder(
     ctx: Context,
@@ -190,8 +187,8 @@ export class Joins {
 }
 
 /**
- * Why a remote state lists no other live node; `undefined` if it lists one. The answering node always lists itself. So
- * if the state lists only this node, it has dialled itself, through a load balancer or a translated address.
+ * Returns the reason why a remote state lists no other live node, or `undefined` if it lists such a node. The answering
+ * node always lists itself. So a state with only this node means that this node has dialled itself, for example by NAT.
  */
 function emptyStateFailure(
   ctx: Context,
@@ -207,7 +204,7 @@ function emptyStateFailure(
     : { reason: 'itself', text: 'this node itself answered' };
 }
 
-/** The failure of a join whose target has sent a message of the wrong kind. */
+/** The error for a join target that has replied with the wrong kind of message. */
 export function unexpectedReply(message: StreamMessage): ExchangeFailure {
   return message.kind === 'error'
     ? { reason: 'remote-error', text: message.text }
@@ -215,8 +212,8 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * The address of a live member in the remote state that already has this node's name, if any. The state is then not
- * merged. That keeps the conflict out of the cluster, where a vote between two nodes would decide nothing.
+ * Looks in the remote state for another live member with this node's name, and returns its address. Such a state is not
+ * merged. This keeps the name conflict out of the cluster, where a vote between two nodes would decide nothing.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

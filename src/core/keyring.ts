@@ -1,13 +1,13 @@
 /** Access to this node's keyring, and the result of key operations on all members. */
 
 /**
- * The keyring of this node, as the engine may change it. Implemented by the driver, which also
- * writes the keyring file; each change is on disk when the call returns.
+ * The engine's access to this node's keyring. The driver implements this interface, and also writes the keyring file.
+ * Each change is on disk when the call returns.
  */
 export interface KeyringAccess {
   /** Adds a key. Like `use` and `remove`, it returns an error message, or `undefined` on success. */
   install(key: Uint8Array): string | undefined;
-  /** Makes an installed key the primary one, which encrypts what this node sends. */
+  /** Makes an installed key the primary key. The primary key encrypts everything that this node sends. */
   use(key: Uint8Array): string | undefined;
   /** Removes a key other than the primary. */
   remove(key: Uint8Array): string | undefined;
@@ -25,18 +25,16 @@ export interface KeyReport {
   readonly nodes: number;
   readonly responses: number;
   readonly errors: number;
-  /** The message of each member that sent one. It says why the operation failed, or that the key list is truncated. */
+  /** The text in each member's response, if any. It says why the operation failed, or that the list is truncated. */
   readonly messages: ReadonlyMap<string, string>;
   /**
-   * For `list`: the number of members that have each key installed, and the number that use it as their primary key.
+   * For the operation `list`. `keys` counts the members that have each key installed. `primaryKeys` counts the members
+   * that use each key as their primary key.
    */
   readonly keys: ReadonlyMap<string, number>;
   readonly primaryKeys: ReadonlyMap<string, number>;
   /** Live members that did not answer. */
   readonly silent: readonly string[];
-  /**
-   * Members whose key list was truncated to fit into a response: the counts are then only lower
-   * bounds.
-   */
+  /** The members whose key list was truncated to fit the response. If there are any, the key counts may be too low. */
   readonly truncated: readonly string[];
 }

@@ -1,4 +1,4 @@
-/** Changing and listing the keys of all members, by Serf's internal queries. */
+/** Changes and lists the encryption keys of all members, using Serf's internal queries. */
 
 import type { ErrorRecord } from '../model/error.ts';
 import type { QueryOutcome } from './query-summary.ts';

@@ -12,28 +12,28 @@ export interface LamportWindowOptions<T> {
   /** Number of Lamport times that are remembered. */
   readonly size: number;
   readonly isSame: (a: T, b: T) => boolean;
-  /** Size of an item, for the limits in bytes. */
+  /** Returns the size of an item in bytes. */
   readonly bytesOf: (item: T) => number;
 }
 
-/** The most items that are kept for one Lamport time. Only an attacker creates so many. */
+/** Maximum number of items per Lamport time. Only an attacker creates so many. */
 const itemsMax = 1024;
 
 /**
- * The most bytes that are kept for one Lamport time. This also bounds the work, because each new item is compared with
- * all items of its time.
+ * Maximum size of the items of one Lamport time. This also limits the CPU time, because each new item is compared with
+ * all items that have the same Lamport time.
  */
 const slotBytesMax = 1024 * 1024;
 
 /**
- * The most bytes that are kept in all, because every push/pull carries the events. There is room for one event of
- * Serf's maximum size per Lamport time.
+ * Maximum total size of the stored items. A limit is needed because every push/pull carries the stored events. The
+ * limit leaves room for one event of Serf's maximum size per Lamport time.
  */
 export const windowBytesMax = 8 * 1024 * 1024;
 
 /**
- * Remembers the items of the last `size` Lamport times, or of fewer if they are large. Older items
- * count as seen, because duplicates could no longer be recognised.
+ * Remembers the items of the last `size` Lamport times. If the items are large, fewer times are kept. Any older item is
+ * treated as a duplicate, because it is unknown whether that item has been seen before.
  */
 export class LamportWindow<T> {
   readonly #slots: (Slot<T> | null)[];
@@ -50,7 +50,7 @@ export class LamportWindow<T> {
     return this.#slots;
   }
 
-  /** From now on, times below `time` count as seen. */
+  /** Treats all items with a Lamport time below `time` as duplicates. */
   ignoreBefore(time: LamportTime): void {
     this.#timeMin = Math.max(this.#timeMin, time);
   }

@@ -1,6 +1,6 @@
 /**
- * Graceful leave: broadcasts Serf's leave intent, then SWIM's dead message, then waits for both to
- * spread. Other nodes show the member as left instead of failed if the intent reaches them first.
+ * Leaves the cluster gracefully. The node broadcasts Serf's leave intent, then SWIM's dead message, and waits for both
+ * to spread. Other nodes show the member as left instead of failed only if the intent reaches them first.
  */
 
 import type { Cause } from '../model/fact.ts';
@@ -10,19 +10,16 @@ import { sendMessages, wrapUserMessage } from './gossip.ts';
 import { handleLeaveIntent, nodeGone } from './members.ts';
 import { broadcastMessage } from './nodes.ts';
 
-/** Up to this many live nodes are notified directly by the leaving node, in addition to gossip. */
+/** Maximum cluster size at which a leaving node notifies every live node directly, in addition to gossip. */
 const farewellsMax = 64;
 
-/**
- * Time after which every node has received the intent, either directly or by the first round of
- * gossip.
- */
+/** Time that the leave intent needs to reach every node, either directly or by the first round of gossip. */
 const farewellMs = 40;
 
-/** How often a quick leave repeats its direct messages, in case a packet was lost. */
+/** How many times a quick leave repeats its direct messages, in case a packet was lost. */
 const farewellRepeats = 2;
 
-/** In a quick leave that has told every node directly, `farewell` replaces the stages `dead` and `propagate`. */
+/** The stages of a leave. If a quick leave has notified every node, `farewell` replaces `dead` and `propagate`. */
 type Stage = 'intent' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
 const cause: Cause = { kind: 'command', command: 'leave' };
@@ -36,7 +33,7 @@ export class Leaving {
   #farewell: readonly Uint8Array[] = [];
   #repeatsLeft = farewellRepeats;
 
-  /** Leaves; a second call while leaving waits for the first. */
+  /** Starts the leave. A second call during the leave waits for the same result. */
   start(ctx: Context, command: number, isQuick: boolean): void {
     this.#commands.push(command);
     if (ctx.localState === 'left') return this.#finish(ctx);
@@ -56,7 +53,7 @@ export class Leaving {
     ctx.intentBroadcasts.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
   }
 
-  /** Ends a stage whose time is over. */
+  /** Ends a stage of the leave that has timed out. */
   deadline(ctx: Context, stage: string): void {
     this.#proceed(ctx, stage, stage !== 'intent' && stage !== 'dead');
   }
@@ -72,7 +69,7 @@ export class Leaving {
     this.#isComplete &&= isComplete;
     switch (this.#stage) {
       case 'intent':
-        // The last receivers forward the intent at their next gossip interval.
+        // Waits one more gossip interval, so that the last receivers can forward the intent.
         if (ctx.hasPeers) return this.#enter(ctx, 'intent-sent', ctx.options.gossipIntervalMs);
         return this.#broadcastDead(ctx);
       case 'intent-sent':
@@ -128,8 +125,8 @@ export class Leaving {
 }
 
 /**
- * Sends messages directly to every live node, if the cluster is small enough. This avoids forwarding by Go agents,
- * which put the dead message before the intent.
+ * Sends messages directly to every live node, if the cluster is small enough. Direct sending keeps the messages in
+ * order. A Go agent that forwards them would put the dead message before the leave intent.
  * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Context, messages: readonly Uint8Array[]): boolean {

@@ -1,17 +1,17 @@
 /**
- * Limits the rate of log messages that other nodes can cause, so that they cannot fill a disk.
- * Counters in `stats()` still count every case.
+ * Limits the rate of log messages that other nodes can trigger, so that those nodes cannot fill the disk. The counters
+ * in `stats()` still count every occurrence.
  */
 
 /** Minimum interval between two messages with the same key. */
 const everyMs = 60_000;
 
-/** How many different keys are logged within that interval. Messages with further keys are suppressed. */
+/** Maximum number of different keys that are logged per `everyMs`. Messages with further keys are suppressed. */
 const keysMax = 1024;
 
 interface Logged {
   readonly at: number;
-  /** How many messages were suppressed since then. */
+  /** Number of messages that were suppressed since the time `at`. */
   suppressed: number;
 }
 
@@ -28,7 +28,7 @@ export class LogThrottle {
       before.suppressed += 1;
       return undefined;
     }
-    // Re-inserted, so that the oldest keys come first.
+    // The key is deleted and inserted again, so that the oldest keys come first in the map.
     this.#logged.delete(key);
     if (this.#logged.size >= keysMax) this.#forgetOld(now);
     if (this.#logged.size >= keysMax) return undefined;

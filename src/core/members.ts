@@ -1,6 +1,6 @@
 /**
- * Serf's rules for members: how facts from SWIM and intents change a member's state. Intents are ordered by Lamport
- * time. An intent has an effect only if it is newer than the last accepted one.
+ * Serf's rules for members. They decide how SWIM's reports and the join and leave intents change a member's state.
+ * Intents are ordered by Lamport time. An intent has an effect only if it is newer than the last accepted intent.
  */
 
 import { isNewerIntent } from '../machines/order.ts';
@@ -34,10 +34,7 @@ export function nodeUpdated(ctx: Context, name: string, previousTags: Tags): voi
   step(ctx, name, { type: 'node-updated' }, { cause: consequence, previousTags });
 }
 
-/**
- * Called when SWIM reports that a node is gone. It counts as left if it had announced that, else as
- * failed.
- */
+/** Called when SWIM reports that a node is gone. It counts as left after a leave intent, and otherwise as failed. */
 export function nodeGone(ctx: Context, name: string): void {
   step(ctx, name, { type: 'node-gone' }, { cause: consequence });
   if (ctx.pendingPrunes.delete(name)) {
@@ -46,8 +43,8 @@ export function nodeGone(ctx: Context, name: string): void {
 }
 
 /**
- * Takes a join intent.
- * @returns whether it is new and must be rebroadcast
+ * Handles a join intent.
+ * @returns whether the intent is new and must be rebroadcast
  */
 export function handleJoinIntent(
   ctx: Context,
@@ -62,8 +59,8 @@ export function handleJoinIntent(
   if (member === undefined) return buffer(ctx, node, 'join', time);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
-    // Some nodes report the time of a leave intent about this node as its join time. A newer join
-    // intent corrects them.
+    // In a push/pull, some nodes report the time of a leave intent about this node as if it were a join time. This node
+    // corrects them by broadcasting a newer join intent.
     broadcastJoinIntent(ctx);
     return false;
   }
@@ -73,8 +70,7 @@ export function handleJoinIntent(
 }
 
 /**
- * Handles a leave intent. If the intent is about this node and this node is not leaving, a newer join intent refutes
- * it.
+ * Handles a leave intent. This node refutes a false intent about itself by broadcasting a newer join intent.
  * @returns whether the intent is new and must be rebroadcast
  */
 export function handleLeaveIntent(
@@ -89,8 +85,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // Also refutes an intent with the same time as the last join intent, because other nodes may have received the
-    // leave intent first.
+    // A leave intent is refuted even if its Lamport time equals that of the last join intent. Other nodes may have
+    // received the leave intent first.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }
@@ -123,8 +119,8 @@ export function reapMember(
 }
 
 /**
- * Forgets a member on request. A member that SWIM still counts as up is only marked. If it were removed now, it would
- * keep running but stay invisible, because nothing would announce it again.
+ * Removes a member on request. If SWIM still counts the member as up, the removal is postponed. Otherwise the member
+ * would keep running but stay invisible, because nothing would announce it again.
  */
 function pruneMember(ctx: Context, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);

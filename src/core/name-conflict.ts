@@ -1,6 +1,6 @@
 /**
- * Resolves a name conflict by Serf's majority vote. Each member reports which of the two nodes it knows, and a node
- * without a majority shuts down.
+ * Resolves a name conflict by Serf's majority vote. Each member reports which of the two nodes it knows under that
+ * name. A node that gets no majority shuts down.
  */
 
 import { ipFromBytes } from '../model/address.ts';
@@ -11,7 +11,7 @@ import type { Queries } from './queries.ts';
 export class NameVote {
   #isVoting = false;
 
-  /** Starts a vote because another node claimed this node's name, unless one is running. */
+  /** Called when another node claims this node's name. Starts a vote, unless a vote is already running. */
   dispute(ctx: Context, queries: Queries): void {
     ctx.noteThrottled('error', 'another node uses the name of this node', {
       member: ctx.options.name,
@@ -51,7 +51,7 @@ function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
 }
 
 function judge(ctx: Context, matching: number, responses: number): void {
-  // Without any votes this node stays. Serf shuts down in that case, which stops both nodes of a cluster of two.
+  // If nobody votes, this node keeps running. Serf shuts down instead, which stops both nodes of a two-node cluster.
   const isMajority = responses === 0 || matching >= Math.floor(responses / 2) + 1;
   ctx.note(isMajority ? 'info' : 'error', 'name conflict settled', {
     member: ctx.options.name,

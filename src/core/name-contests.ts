@@ -1,7 +1,7 @@
 /**
- * Handles alive messages that use a known name from another address. Usually the process was restarted on another
- * machine, so the new address is accepted once the earlier process is dead. A member that still answers keeps its name,
- * except in a mass move.
+ * Handles alive messages that claim a known name for a different address. Each such case is a _contest_. Usually the
+ * process was restarted on another machine, so the new address is accepted once the earlier process is dead. A member
+ * that still answers keeps its name, except when many members change their addresses at once.
  */
 
 import { sameAddress } from '../model/address.ts';
@@ -15,35 +15,36 @@ import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
 /**
- * How many names can be checked at once. A further name counts as a conflict, unless its member is suspected or gone.
+ * Maximum number of names that are checked concurrently. Beyond this, a claim to the name of an alive member counts as
+ * a name conflict without a check.
  */
 export const contestsMax = 64;
 
 /**
- * How long to wait for the earlier process's dead message, which often follows the alive message
- * and makes a check unnecessary.
+ * How long to wait for a dead message about the earlier process. That message often arrives soon after the new alive
+ * message, and makes the check unnecessary.
  */
 const deadMessageDelayMs = 100;
 
-/** How long a member that has answered is not checked again. */
+/** Minimum time before a member that has answered a check is checked again. */
 const answeredMs = 5_000;
 
-/** How long an alive message waits for the earlier process to be declared dead. */
+/** Maximum time that an alive message waits for the earlier process to be declared dead. */
 const contestMsMax = 60_000;
 
 /**
- * Once this many names have moved, each within {@link contestMsMax} of the previous one, failed members move without a
- * check. Otherwise, when a whole fleet gets new addresses, every node would dial every old address.
+ * After this many address changes in a row, failed members may change their address without a check. The changes must
+ * be at most {@link contestMsMax} apart. Otherwise every node would dial every old address when a whole fleet moves.
  */
 const massMoveNames = 16;
 
 interface Contest {
   latest: ContestedAlive;
   readonly since: number;
-  /** Incarnation of the known member when the contest began. */
+  /** The incarnation of the known member when its name was first claimed for another address. */
   readonly incarnation: number;
   readonly token: number;
-  /** Whether the earlier process is dead: a check has shown it, or the member has been declared dead meanwhile. */
+  /** Whether the earlier process is dead, according to a check or to a recent dead message. */
   isOver: boolean;
   /** Whether the known address has failed its check. */
   isUnanswered: boolean;
@@ -63,7 +64,7 @@ export class NameContests {
     this.#deathChecks = deathChecks;
   }
 
-  /** Called after each step. Starts contests for new messages, and re-evaluates the pending contests. */
+  /** Called after each engine step. Handles new claims to known names, and re-evaluates the pending claims. */
   consider(ctx: Context): void {
     if (ctx.contested.length > 0) {
       for (const contested of ctx.contested.splice(0)) this.#contest(ctx, contested);
@@ -72,7 +73,7 @@ export class NameContests {
     for (const [name, contest] of this.#contests) this.#judge(ctx, name, contest);
   }
 
-  /** Checks the known address, because no dead message came in the meantime. */
+  /** Checks the member's old address, because no dead message has arrived during the wait. */
   due(ctx: Context, name: string, token: number): void {
     const contest = this.#contests.get(name);
     const member = ctx.members.get(name);
@@ -129,13 +130,13 @@ export class NameContests {
       return;
     }
     if (isLive(member)) {
-      // A newer alive message, from either address, has settled the contest.
+      // A newer alive message, from either address, has decided which address has the name.
       if (member.incarnation > incarnation) this.#contests.delete(name);
       return;
     }
     if (member.nodeStateSince >= since) contest.isOver = true;
-    // A message with an old incarnation is not accepted yet. Its sender is told which incarnation to exceed, and soon
-    // sends a newer message.
+    // A message with an old incarnation is not accepted yet. Its sender will learn which incarnation to exceed, and
+    // will then send a newer message.
     if (!contest.isOver || latest.alive.incarnation <= member.incarnation) return;
     this.#move(ctx, latest);
   }
@@ -181,9 +182,7 @@ export class NameContests {
     shortenIfMoved(ctx, member, contest);
   }
 
-  /**
-   * Checks or suspects a member that did not answer but still counts as live. This gives the member a chance to refute.
-   */
+  /** Suspects or rechecks a member that did not answer but still counts as live. The member can still refute this. */
   #accuse(
     ctx: Context,
     { name, incarnation }: Member,
@@ -205,8 +204,8 @@ export class NameContests {
 }
 
 /**
- * Shortens the suspicion of a member whose new process has a higher incarnation. That shows that this node has missed
- * the death of the old process. Nodes that know the new address will never confirm the suspicion.
+ * Shortens the suspicion of a member whose new process has a higher incarnation. In that case, this node has missed the
+ * death of the old process. Waiting is useless, because nodes that know the new address never confirm the suspicion.
  */
 function shortenIfMoved(ctx: Context, member: Member, { latest, isUnanswered }: Contest): void {
   if (isUnanswered && latest.alive.incarnation > member.incarnation)

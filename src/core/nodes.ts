@@ -1,6 +1,6 @@
 /**
- * SWIM's rules for nodes: how alive, suspect and dead messages change their state, ordered by
- * incarnation. False messages about this node are refuted; new information is rebroadcast.
+ * SWIM's rules for nodes. They decide how alive, suspect and dead messages change a node's state. Messages are ordered
+ * by incarnation. This node refutes false messages about itself, and rebroadcasts new information.
  */
 
 import { isNewerIncarnation, mayTakeAddress } from '../machines/order.ts';
@@ -31,13 +31,13 @@ import { vetAlive } from './vetting.ts';
 /** Incarnations are unsigned 32-bit numbers. A node at the maximum can no longer refute accusations. */
 export const incarnationMax = 0xffff_ffff;
 
-/** After this many gossip intervals, a death counts as known to all. */
+/** Number of gossip intervals after which all nodes are assumed to know of a death. */
 const spreadIntervals = 10;
 
 /** Length of a version vector. */
 const versionBytes = 6;
 
-/** Takes an alive message. */
+/** Handles an alive message. */
 export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   const isOwn = ctx.isSelf(alive.node);
   if (isOwn && ctx.localState !== 'alive') return;
@@ -65,10 +65,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
 }
 
-/**
- * Whether an alive message about another node is no newer than the known state and has the same
- * address.
- */
+/** Whether an alive message about another node has the known address and no newer incarnation. */
 export function isStaleAlive(
   ctx: Context,
   name: string,
@@ -89,10 +86,7 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
 
-/**
- * Applies an alive message to the current state, which may have changed while a verdict was
- * pending.
- */
+/** Applies an alive message. The member is read again, because it may have changed during a delegate call. */
 function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';
@@ -116,8 +110,8 @@ export function moveNode(ctx: Context, contested: ContestedAlive): void {
   const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
   if (ctx.now - nodeStateSince > spreadIntervals * ctx.options.gossipIntervalMs) return;
-  // The alive message has replaced the dead message in the queue. The dead message is queued again under another key,
-  // because nodes that have not heard of the death would reject the new address.
+  // The alive message has replaced the dead message in the gossip queue. The dead message is queued again under another
+  // key, because nodes that have not heard of the death would reject the new address.
   ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
@@ -138,7 +132,7 @@ function stepAlive(
   broadcastMessage(ctx, alive.port === address.port ? alive : { ...alive, port: address.port });
 }
 
-/** Takes a suspect message, which starts or confirms a suspicion. */
+/** Handles a suspect message, which starts or confirms a suspicion. */
 export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void {
   const { node, incarnation, from } = suspect;
   if (from.length > nodeNameLengthMax) return ctx.drop('bad-name');
@@ -156,7 +150,7 @@ export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void
   broadcastMessage(ctx, suspect);
 }
 
-/** Takes a dead message: a node was declared failed, or announces that it leaves. */
+/** Handles a dead message. It means that a node was declared failed, or that the node is leaving. */
 export function applyDead(ctx: Context, dead: Dead, cause: Cause): void {
   const { node, incarnation, from } = dead;
   if (from.length > nodeNameLengthMax) return ctx.drop('bad-name');
@@ -185,16 +179,13 @@ export function expireSuspicion(ctx: Context, suspicion: Suspicion): void {
   broadcastMessage(ctx, { kind: 'dead', incarnation, node: name, from });
 }
 
-/** Drops a node that has been gone for long from SWIM's list; Serf may remember it longer. */
+/** Removes a node from SWIM's list after it has been gone for a long time. Serf may still list the member. */
 export function forgetNode(ctx: Context, name: string): void {
   const cause: Cause = { kind: 'expiry', afterMs: ctx.options.gossipToTheDeadMs };
   stepNode(ctx, name, { type: 'forget' }, { cause });
 }
 
-/**
- * Announces this node with a new incarnation, above `seenIncarnation`; `onFinished` is called at the end of
- * the broadcast.
- */
+/** Announces this node with an incarnation above `seenIncarnation`. Calls `onFinished` when the broadcast ends. */
 export function announceSelf(
   ctx: Context,
   seenIncarnation: number,
@@ -242,7 +233,7 @@ export function aliveOf(ctx: Context, member: Member): Alive {
   };
 }
 
-/** Queues a message for gossip; it replaces the queued one about the same node. */
+/** Queues a message for gossip. It replaces any queued message about the same node. */
 export function broadcastMessage(
   ctx: Context,
   message: Alive | Suspect | Dead,
@@ -276,9 +267,9 @@ function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser
 }
 
 /**
- * Whether a node with this version vector could also join by push/pull. memberlist also accepts a missing vector. But
- * then one stray packet can create a record that makes every node refuse push/pulls. All real agents send all six
- * bytes.
+ * Whether a version vector is complete and compatible, as a push/pull requires. memberlist also accepts an alive
+ * message without a vector. But then one stray packet can create a record that makes every node refuse push/pulls. All
+ * real agents send the complete six bytes.
  */
 function hasSaneVersions(bytes: Uint8Array | null): boolean {
   if (bytes?.length !== versionBytes) return false;
@@ -289,7 +280,7 @@ function hasSaneVersions(bytes: Uint8Array | null): boolean {
   );
 }
 
-/** Whether `one` understands what `other` speaks. */
+/** Whether the versions that `other` currently uses are within the ranges that `one` supports. */
 function understands(one: Versions, other: Versions): boolean {
   const { protocolCurrent, delegateCurrent } = other;
   return (
@@ -301,7 +292,7 @@ function understands(one: Versions, other: Versions): boolean {
   );
 }
 
-/** Whether a new address is acceptable without checking the known one first. */
+/** Whether a member may change its address without a check of its old address. */
 function mayMoveNow(ctx: Context, member: Member): boolean {
   const { deadNodeReclaimMs } = ctx.options;
   const isReclaimable =
@@ -330,8 +321,8 @@ interface Details {
 const nothing: readonly NodeFactKind[] = [];
 
 /**
- * Steps the node machine, emits its facts and forwards them to Serf's rules. Returns the kinds of
- * the facts.
+ * Sends an event to the node machine. Emits the resulting facts (recorded changes), and passes them on to Serf's rules.
+ * Returns the kinds of those facts.
  */
 function stepNode(
   ctx: Context,
@@ -418,7 +409,7 @@ function notifySerf(ctx: Context, fact: NodeFact, before: Member | undefined): v
   }
 }
 
-/** Logs a name conflict, at a limited rate. Every conflict also produces a fact. */
+/** Logs a name conflict. The log is rate-limited, but every conflict is still emitted as `name-conflicted`. */
 function warnOfConflict(ctx: Context, fact: NameConflicted): void {
   const { name } = fact;
   const existing = formatAddress(fact.existing);

@@ -1,4 +1,4 @@
-/** The outputs of an engine: actions that its driver carries out, in order. */
+/** The outputs of an engine. They are actions that the driver carries out, in order. */
 
 import type { Address } from '../model/address.ts';
 import type { OwnerHead } from '../model/catalogue-message.ts';
@@ -23,25 +23,22 @@ export type CommandValue =
       readonly joined: readonly JoinTarget[];
       readonly failures: readonly JoinFailure[];
     }
-  /**
-   * `complete`: whether all broadcasts were sent as often as planned, instead of being cut short by
-   * the broadcast timeout.
-   */
+  /** `complete` is false if the broadcast timeout expired before all planned transmissions were sent. */
   | { readonly kind: 'leave'; readonly complete: boolean }
-  /** `known`: whether there was a member of that name. */
+  /** `known` says whether a member with that name existed. */
   | { readonly kind: 'force-leave'; readonly known: boolean }
   | { readonly kind: 'set-tags' }
   | { readonly kind: 'open-catalogue'; readonly epoch: number }
-  /** `complete`: with `awaitSpread`, whether the change was sent as often as planned. */
+  /** `complete` is false if `awaitSpread` was set and the wait timed out before all planned transmissions were sent. */
   | { readonly kind: 'put-services'; readonly version: number; readonly complete: boolean }
-  /** The encoded check outputs; `null`: the owner has no such service. */
+  /** `body` holds the encoded check outputs. It is `null` if the owner has no such service. */
   | { readonly kind: 'fetch-outputs'; readonly body: Uint8Array | null }
-  /** `heads` are the versions that the engine knows now. The driver may not have passed all of them on yet. */
+  /** `heads` has the latest known version of each owner. The main thread may not have received all of them yet. */
   | { readonly kind: 'sync-catalogue'; readonly heads: readonly OwnerHead[] }
   | { readonly kind: 'user-event'; readonly time: LamportTime }
   | { readonly kind: 'query'; readonly summary: QueryOutcome }
   | { readonly kind: 'end-query' }
-  /** Either the time until the ack, or why there was none. */
+  /** Has either the round-trip time (`rttMs`) or the reason why no ack arrived (`fault`). */
   | {
       readonly kind: 'ping';
       readonly rttMs: number | undefined;
@@ -53,13 +50,13 @@ export type CommandValue =
   | { readonly kind: 'respond' }
   | KeyReport;
 
-/** A received user event. Each is emitted once, in the order in which this node received them. */
+/** A received user event. Each event is emitted once, in the order of arrival. */
 export interface ReceivedEvent {
   readonly time: LamportTime;
   readonly name: string;
   readonly payload: Uint8Array;
   readonly coalesce: boolean;
-  /** When it was received, in milliseconds of the node's clock. */
+  /** The arrival time, in milliseconds on the node's clock. */
   readonly at: number;
 }
 
@@ -89,8 +86,8 @@ export interface Note {
 
 export type Output =
   /**
-   * Send a packet: a message or compound, not yet compressed, encrypted or labelled. `checksum`:
-   * whether the receiver is known to understand checksums.
+   * Send a packet. `message` is not yet compressed, encrypted or labelled, and may be a compound message. `checksum`
+   * says whether the receiver is known to support checksums.
    */
   | {
       readonly kind: 'send';
@@ -99,9 +96,9 @@ export type Output =
       readonly checksum: boolean;
     }
   /**
-   * Dial and write `request`. If `expectsReply`, read one message. Then report `exchange-replied` or `exchange-failed`
-   * with the same number. If no reply is expected, only a failure is reported. With `tether`, keep the connection open
-   * under that number if the reply accepts the tether (`holdsTether`).
+   * Open a TCP connection and write `request`. With `expectsReply`, read one message and report `exchange-replied`.
+   * Report any failure as `exchange-failed`. Both inputs carry the number `exchange`. If `tether` is set and the reply
+   * accepts it (`holdsTether`), keep the connection open under that number.
    */
   | {
       readonly kind: 'exchange';
@@ -112,23 +109,21 @@ export type Output =
       readonly timeoutMs: number;
       readonly tether?: number;
     }
-  /** Write the reply to a `stream-request` (`null`: none) and close, or keep the stream open as `tether`. */
+  /** Reply to a `stream-request`, unless `message` is `null`. Then close the stream, unless `tether` is set. */
   | {
       readonly kind: 'stream-reply';
       readonly stream: number;
       readonly message: StreamMessage | null;
       readonly tether?: number;
     }
-  /**
-   * Release a tether and notify the other side. Has no effect on a tether that is closed already.
-   */
+  /** Close a tether (an idle TCP connection) and notify the other node. Does nothing if it is already closed. */
   | { readonly kind: 'release-tether'; readonly tether: number }
   | { readonly kind: 'fact'; readonly fact: Fact }
   | { readonly kind: 'user-event'; readonly event: ReceivedEvent }
   | { readonly kind: 'query'; readonly query: ReceivedQuery }
   /** The query of command `id` was sent and is running. */
   | { readonly kind: 'query-asked'; readonly id: number }
-  /** An ack (`payload` undefined) or a response to the query of command `id`. */
+  /** An ack or a response to the query of the command `id`. For an ack, `payload` is `undefined`. */
   | {
       readonly kind: 'query-progress';
       readonly id: number;
@@ -136,27 +131,18 @@ export type Output =
       readonly payload: Uint8Array | undefined;
     }
   | { readonly kind: 'answered'; readonly id: number; readonly result: CommandResult }
-  /** This node lost its name in a vote: shut it down, without a leave. */
+  /** This node has lost the vote on a name conflict. Shut the node down without a graceful leave. */
   | {
       readonly kind: 'name-lost';
       readonly matching: number;
       readonly responses: number;
     }
-  /** Ask the user's delegate; the verdict comes back as a `verdict` input of the same id. */
+  /** Ask the user's delegate. Pass its answer back as a `verdict` input with the same id. */
   | { readonly kind: 'consult'; readonly id: number; readonly consultation: DelegateRequest }
-  /**
-   * This process was suspended for `forMs`. Emitted after the outputs for data that arrived in the
-   * meantime.
-   */
+  /** This process was suspended for `forMs`. This output follows the outputs for data that arrived during the pause. */
   | { readonly kind: 'paused'; readonly forMs: number; readonly at: number }
-  /**
-   * The services of this owner changed. The driver reads them from the engine when it passes the
-   * change on.
-   */
+  /** The services of `owner` have changed. The driver reads them from the engine later, when it reports the change. */
   | { readonly kind: 'catalogue-changed'; readonly owner: string }
-  /**
-   * Collect the check outputs of this node's service `id`; the answer is a `check-outputs` input of
-   * the same `stream`.
-   */
+  /** Collect the check outputs of the local service `id`. Pass them back as a `check-outputs` input for `stream`. */
   | { readonly kind: 'outputs-wanted'; readonly stream: number; readonly id: string }
   | { readonly kind: 'note'; readonly note: Note };

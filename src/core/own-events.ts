@@ -1,6 +1,6 @@
 /**
- * Sends this node's user events. While too many queued events are still unsent, callers wait;
- * otherwise gossip could not keep up and members would miss events.
+ * Sends this node's user events. Callers must wait while too many queued events are still unsent. Otherwise gossip
+ * could not keep up, and members would miss events.
  */
 
 import type { ErrorRecord } from '../model/error.ts';
@@ -10,12 +10,12 @@ import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
 
 /**
- * Callers wait while this many queued events, from any node, have never been sent. A member that lags behind by this
- * many events still accepts them, because its event window is much larger.
+ * Maximum number of queued events, from any node, that have never been sent. At this limit, callers must wait. A member
+ * that lags behind by this many events still accepts them, because it accepts much older Lamport times.
  */
 const eventsUnsentMax = 128;
 
-/** Callers that can wait at once. */
+/** Maximum number of callers that can wait to send an event. */
 export const eventsWaitingMax = 512;
 
 type Answer = (result: CommandValue | ErrorRecord) => void;

@@ -1,4 +1,4 @@
-/** Tracks the queries of this node: the expected members, their acks and responses, and the end. */
+/** Tracks this node's running queries: which members should answer, and which have acked or responded. */
 
 import { randomInteger } from '../model/random.ts';
 import { queryFlags } from '../model/serf-message.ts';
@@ -10,7 +10,7 @@ import { isLive } from './context.ts';
 import { internalQueries } from './internal-query-names.ts';
 import { queryTimeoutMs } from './scaling.ts';
 
-/** A query to send. If `timeoutMs` is `undefined`, Serf's formula applies. */
+/** A query to send. If `timeoutMs` is `undefined`, Serf's default timeout for the cluster size applies. */
 export interface QueryRequest {
   readonly name: string;
   readonly payload: Uint8Array | null;
@@ -72,7 +72,7 @@ export class OwnQueries {
     return this.#running.size;
   }
 
-  /** Registers a query before it goes out. */
+  /** Registers a query before it is sent. */
   register(ctx: Context, prepared: PreparedQuery, handlers: QueryHandlers): void {
     const { query, timeoutMs } = prepared;
     const time = query.time as number;
@@ -135,7 +135,7 @@ export class OwnQueries {
   }
 }
 
-/** The live members that the filters select, by the tags that this node knows. */
+/** The live members that match the query's filters, according to the tags that this node knows. */
 function expectedAnswers(ctx: Context, query: Query): Set<string> {
   const names = new Set<string>();
   for (const member of ctx.members.values()) {

@@ -1,4 +1,4 @@
-/** Passes the messages from packets and one-way streams to the parts of the engine. */
+/** Dispatches the messages from packets and one-way streams to the engine's components. */
 
 import type { Address } from '../model/address.ts';
 import { formatAddress, ipFromBytes, isIpAllowed } from '../model/address.ts';
@@ -32,10 +32,10 @@ import type { Relays } from './relays.ts';
 import { receiveUserEvent } from './user-events.ts';
 import type { UserPings } from './user-pings.ts';
 
-/** For how many names this node remembers when it last answered a stale accusation. */
+/** Maximum number of entries in `ctx.staleAnsweredAt`, which rate-limits the replies to outdated accusations. */
 const staleNamesMax = 1024;
 
-/** The parts of an engine that receive messages. */
+/** The engine's components that receive messages. */
 export interface Receivers {
   readonly prober: Prober;
   readonly demandProbes: DemandProbes;
@@ -48,7 +48,6 @@ export interface Receivers {
   readonly catalogue: CatalogueSync;
 }
 
-/** Takes the messages of a packet. */
 export function receivePacket(
   ctx: Context,
   receivers: Receivers,
@@ -56,7 +55,7 @@ export function receivePacket(
   from: Address,
 ): void {
   const origin: Origin = { kind: 'gossip', from };
-  // Dead messages come last: a leave intent in the same packet shows that the node has not failed.
+  // Dead messages are handled last, because a leave intent in the same packet shows that the node has not failed.
   for (const message of messages) {
     if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
   }
@@ -103,7 +102,7 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
   }
 }
 
-/** Takes a Serf message of a packet. */
+/** Handles a Serf message from a packet. */
 function receiveSerf(
   ctx: Context,
   receivers: Receivers,
@@ -117,8 +116,8 @@ function receiveSerf(
 }
 
 /**
- * Takes a Serf message from a stream.
- * @returns whether it is a request, which the responsible part answers
+ * Handles a Serf message from a stream.
+ * @returns whether the message is a request; if so, the catalogue sends the reply
  */
 export function receiveSerfStream(
   ctx: Context,
@@ -186,7 +185,7 @@ function takeSerf(
     case 'conflict-response':
     case 'key-request':
     case 'key-response':
-      // These are only valid inside other messages.
+      // These message types are valid only inside other messages.
       return ctx.drop('unknown-type');
     case 'catalogue-deltas':
     case 'catalogue-digest':
@@ -202,14 +201,13 @@ function takeSerf(
   }
 }
 
-/** Whether a ping is for this node: it has this node's name, or none. */
+/** Whether a ping is for this node. A ping without a name is for any node. */
 export function isPingForUs(ctx: Context, ping: Ping): boolean {
   return ping.node === '' || ctx.isSelf(ping.node);
 }
 
 function answerPing(ctx: Context, ping: Ping, from: Address): void {
-  // The ping is for a node that had this address before. An ack would make the sender believe that
-  // it is still alive.
+  // The ping is for a node that had this address before. An ack would wrongly show that old node as alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
   sendWithBroadcasts(ctx, replyAddress(ping, from), ctx.codec.encode(ack));
@@ -217,8 +215,8 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Tells the sender of a ping that this node counts it as gone, so that the sender can refute this at once. The sender
- * may be a new process with the old name, which joined through a node that had not heard of the death.
+ * If this node lists the sender of a ping as failed or left, sends it a dead message that it can refute at once. The
+ * sender may be a new process with the old name, which joined through a node that had not heard of the death.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
@@ -229,14 +227,14 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Answers an accusation that was already refuted. The accuser has missed the refutation, so it is sent the member's
- * newer alive message. Otherwise it would keep its outdated view until the next push/pull.
+ * Answers a suspect or dead message that was already refuted. The sender has missed the refutation, so this node sends
+ * it the member's newer alive message. Otherwise the sender would keep its outdated view until the next push/pull.
  */
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);
   if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
-  // Accusations of another member are answered once per interval. Accusations of this node are answered once per
-  // interval and accuser.
+  // Replies about another member are limited to one per gossip interval. Replies about this node itself are limited to
+  // one per gossip interval for each sender.
   const about = ctx.isSelf(member.name) ? formatAddress(from) : member.name;
   const last = ctx.staleAnsweredAt.get(about) ?? -Infinity;
   if (ctx.now - last < ctx.options.gossipIntervalMs) return;

@@ -3,13 +3,13 @@
 import { distance } from '../coordinates/coordinate.ts';
 import type { Context } from './context.ts';
 
-/** The payload of this node's acks; `null` when it keeps no coordinate. */
+/** The payload of this node's acks. `null` if coordinates are turned off. */
 export function ackPayload(ctx: Context): Uint8Array | null {
   return ctx.coordinates === undefined ? null : ctx.codec.encodeCoordinate(ctx.coordinates.own);
 }
 
 /**
- * Handles the coordinate in the ack to a direct ping. An invalid coordinate is counted and ignored; the ack still
+ * Handles the coordinate in the ack to a direct ping. An invalid coordinate is counted and ignored, but the ack still
  * proves that the node is alive.
  */
 export function takeAckPayload(
@@ -19,7 +19,7 @@ export function takeAckPayload(
   rttMs: number,
 ): void {
   if (ctx.coordinates === undefined || payload === null || payload.length === 0) return;
-  // The sender may have been pruned already. Its coordinate would then never be removed.
+  // Ignores a sender that is no longer a member, because its coordinate would never be removed.
   if ((ctx.members.get(name)?.memberState ?? 'none') === 'none') return;
   const coordinate = ctx.codec.decodeCoordinate(payload);
   if (coordinate === undefined) return ctx.drop('malformed');

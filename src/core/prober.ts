@@ -1,6 +1,6 @@
 /**
- * SWIM's failure detector. Each round pings one member. If it does not answer, it is probed through
- * other members and on a stream; if it stays silent, it is suspected.
+ * SWIM's failure detector. Each probe pings one member. If the member does not answer, it is pinged through other
+ * members and over TCP. If it still does not answer, it becomes suspect.
  */
 
 import type { Address } from '../model/address.ts';
@@ -16,7 +16,7 @@ import { applySuspect, forgetNode } from './nodes.ts';
 import { takeAckPayload } from './ping-payload.ts';
 import type { Timer } from './timer.ts';
 
-/** The memberlist protocol versions from which a node answers stream pings, and from which it sends nacks. */
+/** The minimum memberlist protocol versions for pings over TCP, and for nacks. */
 const streamPingProtocol = 3;
 const nackProtocol = 4;
 
@@ -34,20 +34,17 @@ export interface Probe {
   readonly deadlineAt: number;
   readonly relays: Relay[];
   /**
-   * Whether the direct ack is overdue. A later ack may come through a relay, so its round trip does
-   * not measure the distance to the target.
+   * Whether the direct ack is overdue. A later ack may have come through a relay, so it is not used to measure the
+   * round-trip time.
    */
   isLate: boolean;
   exchange: number | undefined;
 }
 
-/** The detector's state: at most one probe runs at a time. */
+/** The state of the failure detector. At most one probe runs at a time. */
 export class Prober {
   #probe: Probe | undefined;
-  /**
-   * Whether a round fell due while the last probe was still running; the next probe then starts
-   * right after it.
-   */
+  /** Whether the next probe became due during the running probe. If so, it starts when the running probe ends. */
   #isOverdue = false;
 
   /** Starts the next probe, or postpones it until the running one has ended. */
@@ -57,7 +54,7 @@ export class Prober {
     else this.#isOverdue = true;
   }
 
-  /** Probes through other members and on a stream, because the direct ack is overdue. */
+  /** Pings the target through other members and over TCP, because the direct ack is overdue. */
   directTimeout(ctx: Context, sequence: number): void {
     const probe = this.#probe;
     if (probe?.sequence !== sequence) return;
@@ -66,8 +63,8 @@ export class Prober {
   }
 
   /**
-   * Takes an ack: direct, relayed or from a stream.
-   * @returns whether it was for the running probe
+   * Handles an ack that arrived directly, through a relay or over TCP.
+   * @returns whether the ack was for the running probe
    */
   acknowledged(ctx: Context, ack: Omit<Ack, 'kind'>, by: 'packet' | 'stream'): boolean {
     const probe = this.#probe;
@@ -86,7 +83,7 @@ export class Prober {
     return true;
   }
 
-  /** Takes a nack: the target has not answered the relay either. */
+  /** Handles a nack, by which a relay reports that the target has not answered it either. */
   nacked(sequence: number, from: Address): void {
     if (this.#probe?.sequence === sequence) takeNack(this.#probe, from);
   }
@@ -98,11 +95,11 @@ export class Prober {
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
     const received = probe.relays.filter(({ nacked }) => nacked).length;
     const report = reportOf(ctx, probe);
-    // Missing nacks suggest a problem of this node. A silent target alone does not.
+    // Missing nacks suggest that this node has a problem. If only the target is silent, this node is probably healthy.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
     ctx.probesFailed += 1;
     ctx.tally.probed(ctx.now - probe.startedAt);
-    // Accuses the incarnation from the start of the probe, so that an alive message received since then wins.
+    // Uses the incarnation from the start of the probe, so that any newer alive message overrides the suspicion.
     const { name, incarnation } = probe.target;
     const from = ctx.options.name;
     this.#finish(ctx);
@@ -161,7 +158,7 @@ export function newProbe(ctx: Context, target: Member): Probe {
   };
 }
 
-/** Pings the target through other members and on a stream. */
+/** Pings the target through other members and over TCP. */
 export function probeIndirectly(ctx: Context, probe: Probe): void {
   const { sequence } = probe;
   askRelays(ctx, probe);
@@ -187,7 +184,7 @@ export function takeNack(probe: Probe, from: Address): void {
   if (relay !== undefined) relay.nacked = true;
 }
 
-/** A ping from this node, to be answered at its advertised address. */
+/** Builds a ping that asks for the ack to be sent to this node's advertised address. */
 export function pingFor(ctx: Context, target: { readonly name: string }, sequence: number): Ping {
   return {
     kind: 'ping',
@@ -204,8 +201,8 @@ export function addressOf(member: Member): Address {
 }
 
 /**
- * The next live node of the round. When a round ends, the next one starts, and nodes that have long been gone are
- * forgotten.
+ * Returns the next live node to probe. After a full round through the list, starts a new round and forgets the nodes
+ * that have been gone for a long time.
  */
 function nextTarget(ctx: Context): Member | undefined {
   for (let checked = 0; checked <= ctx.roster.size; checked += 1) {
@@ -236,12 +233,11 @@ function startRound(ctx: Context): void {
 function sendPing(ctx: Context, target: Member, sequence: number): void {
   const ping = ctx.codec.encode(pingFor(ctx, target, sequence));
   if (target.nodeState !== 'suspect') return sendWithBroadcasts(ctx, target, ping);
-  // A suspected node gets the suspect message with the ping, and can refute it at once (Lifeguard's
-  // buddy system).
+  // A suspected node gets the suspect message with the ping, so it can refute at once (Lifeguard's buddy system).
   sendMessages(ctx, target, [ping, accusationOf(ctx, target)]);
 }
 
-/** Notifies a node that it is suspected here, so that it can refute this. */
+/** Sends a suspect message directly to the suspected node, so that the node can refute it. */
 export function accuse(ctx: Context, { name }: { readonly name: string }): void {
   const target = ctx.members.get(name);
   if (target !== undefined) sendMessages(ctx, target, [accusationOf(ctx, target)]);

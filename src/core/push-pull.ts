@@ -1,4 +1,4 @@
-/** Push/pull: exchanges the full state with another node and merges the remote one. */
+/** Push/pull: exchanges the full state with another node, and merges that node's state into the local state. */
 
 import type { Address } from '../model/address.ts';
 import { nodeStateNumbers } from '../model/member.ts';
@@ -20,26 +20,26 @@ import type { MergeOptions } from './serf-state.ts';
 import { versionConflict } from './version-check.ts';
 import { foreignTo, vetMerge } from './vetting.ts';
 
-/** An engine that has missed changes makes its first push/pull at once. Other engines start at a random moment. */
+/** Schedules the first push/pull at a random time, or at once if the engine has missed changes. */
 export function armFirstPushPull(ctx: Context, hasMissedChanges: boolean): void {
   const intervalMs = pushPullIntervalMs(ctx.options.pushPullIntervalMs, ctx.roster.size);
   if (intervalMs === 0) return;
   ctx.arm(hasMissedChanges ? 0 : ctx.random() * intervalMs, { kind: 'push-pull' });
 }
 
-/** The periodic exchange with a random member. */
+/** Runs the periodic push/pull with a random member. */
 export function pushPullTick(ctx: Context): void {
   const { pushPullIntervalMs: baseMs } = ctx.options;
   ctx.arm(pushPullIntervalMs(baseMs, ctx.roster.size), { kind: 'push-pull' });
   pushPullWithAnyone(ctx);
 }
 
-/** An extra exchange, if there is still a reason for it ({@link ./early-sync.ts}). */
+/** Runs an extra push/pull if the cluster is still growing fast ({@link ./early-sync.ts}). */
 export function earlyPushPull(ctx: Context): void {
   if (ctx.earlySync.isDue(ctx)) pushPullWithAnyone(ctx);
 }
 
-/** An extra exchange in a large cluster ({@link ./final-sync.ts}). */
+/** Runs an extra push/pull in a large cluster ({@link ./final-sync.ts}). */
 export function finalPushPull(ctx: Context): void {
   if (ctx.finalSync.isDue(ctx)) pushPullWithAnyone(ctx);
 }
@@ -53,10 +53,7 @@ function pushPullWithAnyone(ctx: Context): void {
   startPushPull(ctx, addressOf(member), { kind: 'push-pull', name: member.name });
 }
 
-/**
- * Opens a stream and sends this node's state; the reply comes back as an input with the number of
- * the exchange.
- */
+/** Opens a stream and sends this node's state. The reply arrives as an `exchange-replied` input. */
 export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpose): void {
   ctx.outputs.push({
     kind: 'exchange',
@@ -69,8 +66,8 @@ export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpos
 }
 
 /**
- * Like {@link startPushPull}, but only if the node at the address has the given name. All nodes, including Go agents,
- * ignore a ping for another name.
+ * Like {@link startPushPull}, but first checks by a ping that the node at the address has the given name. This works
+ * because all nodes, including Go agents, ignore a ping for another name.
  */
 export function startPushPullByName(
   ctx: Context,
@@ -93,7 +90,7 @@ export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
-    // An entry cannot say that a suspicion is provisional, so the receiver would start its timeout.
+    // A provisional suspicion (without a timeout) is sent as `alive`. Otherwise the receiver would start a timeout.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
@@ -107,7 +104,7 @@ export interface MergeRefusal {
   readonly text: string;
 }
 
-/** Merges a remote state; `done` is called after that, or with the reason if it was refused. */
+/** Merges a remote state and then calls `done`. If the state is refused, `done` gets the reason. */
 export function mergeState(
   ctx: Context,
   offered: PushPull,
@@ -142,21 +139,21 @@ export function mergeState(
 }
 
 /**
- * Whether the new nodes in a state need no gossip. A newcomer learns only what the cluster knows
- * already, and in a starting fleet every node fetches them itself. Gossip about thousands of nodes
- * would fill all packets for minutes.
+ * Whether this node can skip gossiping about the new nodes in a remote state. A node that has just joined learns only
+ * what the cluster already knows. In a starting fleet, every node fetches the new nodes by its own push/pulls. Gossip
+ * about thousands of nodes would fill all packets for minutes.
  *
- * In a small cluster a newcomer does gossip them, because Go agents that joined just before it rely on
- * that. The exception is a burst of joins, in which the seed has told the others ({@link ./join-batch.ts}).
+ * In a small cluster, a joining node does gossip, because Go agents that joined just before it rely on that gossip. The
+ * exception is a burst of joins, in which the seed has already told the other members ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
   if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
   return !ctx.hasMerged || (!join && ctx.earlySync.isGrowing(ctx));
 }
 
-/** Merges a remote state and only logs a refusal. */
+/** Merges a remote state. If the state is refused, this is only logged. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  // A restarted seed makes no join of its own. It enters the cluster when another node contacts it.
+  // A restarted seed node does not start a join itself. It enters the cluster when another node contacts it.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
   mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {
@@ -177,8 +174,8 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
       return applyDead(ctx, { kind: 'dead', incarnation, node, from: node }, causeOf(origin));
     case nodeStateNumbers.suspect:
     case nodeStateNumbers.failed: {
-      // A remote "failed" only starts a suspicion, because the sender may be the node that is cut off. The member can
-      // then refute it.
+      // A remote "failed" entry only starts a suspicion, because the sender itself may be cut off from the cluster. The
+      // suspected member can then refute the suspicion.
       const from = ctx.options.name;
       return applySuspect(ctx, { kind: 'suspect', incarnation, node, from }, causeOf(origin));
     }

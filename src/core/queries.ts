@@ -1,6 +1,6 @@
 /**
- * Sends and receives queries. Each received one is processed once, answered if its filters select
- * this node, and rebroadcast.
+ * Sends and receives queries. A received query is processed once and rebroadcast. This node answers the query only if
+ * it matches the query's filters.
  */
 
 import type { ErrorRecord } from '../model/error.ts';
@@ -18,7 +18,7 @@ import { LamportWindow } from './lamport-window.ts';
 /** Maximum number of this node's queries that run at once. */
 export const runningQueriesMax = 1024;
 
-/** Maximum work for the filters of all queries in one packet, in steps of about 50 ns. Later filters match nothing. */
+/** Maximum filter work per packet, in steps of about 50 ns. Once the steps are used up, no further filter matches. */
 export const packetFilterStepsMax = 1_000_000;
 
 const queryIdBytes = 4;
@@ -27,7 +27,7 @@ export class Queries {
   readonly #seen: LamportWindow<number>;
   readonly #own = new OwnQueries();
   readonly #received = new ReceivedQueries();
-  /** All messages of a packet are handled at the same time, so they share a budget. */
+  /** The work budget for filters. All messages of a packet have the same `ctx.now`, so they share one budget. */
   #filterBudget = { at: Number.NaN, steps: 0, results: new Map<string, boolean>() };
 
   constructor(slots: number) {
@@ -99,7 +99,7 @@ export class Queries {
     return (query.flags & queryFlags.noBroadcast) === 0;
   }
 
-  /** From now on, queries of times below `time` count as seen. */
+  /** Treats all queries with a Lamport time below `time` as duplicates. */
   ignoreBefore(time: number): void {
     this.#seen.ignoreBefore(time);
   }

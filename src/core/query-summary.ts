@@ -4,7 +4,7 @@ export interface QueryOutcome {
   readonly expected: readonly string[];
   readonly acks: readonly string[];
   readonly responses: readonly string[];
-  /** Answers that came twice (through relays). */
+  /** Number of duplicate answers, which arrive through relays. */
   readonly duplicates: number;
   /** `answered`: all expected members answered; `ended`: the user ended the query early. */
   readonly end: 'answered' | 'timeout' | 'ended';

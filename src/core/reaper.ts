@@ -1,4 +1,4 @@
-/** Housekeeping of Serf's members: reaps those that have been gone for long. */
+/** Removes members from Serf's list after they have been gone for a long time. */
 
 import type { Member } from '../model/member.ts';
 import type { Context } from './context.ts';
@@ -6,7 +6,7 @@ import { isLive } from './context.ts';
 import { sendParts, wrapUserMessage } from './gossip.ts';
 import { reapMember } from './members.ts';
 
-/** Removes the records of members that failed or left long ago, and old intents. */
+/** Removes old intents, and the records of members that failed or left long ago. */
 export function reap(ctx: Context): void {
   const { options, now } = ctx;
   ctx.arm(options.reapIntervalMs, { kind: 'reap' });
@@ -26,8 +26,8 @@ export function reap(ctx: Context): void {
 }
 
 /**
- * Sends the leave intent to a member that counts as leaving but is still up. A member that really leaves ignores the
- * intent. A member that has missed its force-leave refutes it, and so does not stay `leaving` forever.
+ * Sends a leave intent to a member that is listed as `leaving` but is still up. A member that is really leaving ignores
+ * the intent. A member that had missed a force-leave refutes the intent, so it does not stay `leaving` forever.
  */
 function askWhetherLeaving(ctx: Context, member: Member): void {
   const { name: node, statusTime: time } = member;

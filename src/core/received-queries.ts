@@ -1,4 +1,4 @@
-/** Received queries: passes them to the user and sends the responses. */
+/** Passes received queries to the user, and sends the user's responses. */
 
 import { ipFromBytes } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
@@ -9,13 +9,10 @@ import type { Query, QueryResponse } from '../model/serf-message.ts';
 import type { Context } from './context.ts';
 import { sendParts, wrapUserMessage } from './gossip.ts';
 
-/**
- * Queries that can wait for the user's response at once; beyond this, the oldest can no longer be
- * answered.
- */
+/** Maximum number of queries that wait for the user's response. Beyond this, the oldest query is closed. */
 export const openQueriesMax = 4096;
 
-/** memberlist protocol version from which a node relays. */
+/** Minimum memberlist protocol version of a node that can relay responses. */
 const relayProtocol = 5;
 
 interface OpenQuery {
@@ -64,10 +61,7 @@ export class ReceivedQueries {
     return error;
   }
 
-  /**
-   * Drops queries past their deadline, and the oldest ones if there are too many. The map is in
-   * order of arrival.
-   */
+  /** Drops expired queries. If there are still too many, drops the oldest, which come first in the map. */
   #purge(ctx: Context): void {
     for (const [id, { deadlineAt }] of this.#open) {
       if (deadlineAt >= ctx.now && this.#open.size < openQueriesMax) return;
@@ -76,7 +70,7 @@ export class ReceivedQueries {
   }
 }
 
-/** This node's ack (flag `ack`) or response (flag 0) to a query. */
+/** Builds this node's reply to a query. `flags` is `queryFlags.ack` for an ack, and 0 for a response. */
 export function responseTo(
   ctx: Context,
   query: Query,

@@ -1,11 +1,9 @@
-/**
- * Intents about members that are not known yet: gossip may deliver them before the alive message.
- */
+/** Stores join and leave intents about unknown members, because an intent may arrive before the alive message. */
 
 import { isLatestIntent } from '../machines/order.ts';
 import type { LamportTime } from '../model/lamport.ts';
 
-/** Unknown names remembered at once; beyond this, the oldest is dropped. */
+/** Maximum number of unknown members whose intent is stored. Beyond this, the oldest intent is dropped. */
 export const recentIntentsMax = 4096;
 
 export interface RecentIntent {
@@ -21,11 +19,11 @@ export class RecentIntents {
     return this.#byName.get(name);
   }
 
-  /** Stores an intent if it is newer than the stored one; returns whether it was. */
+  /** Stores an intent if it is newer than the stored intent. Returns whether it was stored. */
   upsert(name: string, intent: RecentIntent): boolean {
     const kept = this.#byName.get(name);
     if (!isLatestIntent(intent, kept)) return false;
-    // Re-inserted, so that the map stays in order of arrival.
+    // The entry is deleted and inserted again, so that the map stays in order of arrival.
     this.#byName.delete(name);
     this.#byName.set(name, intent);
     if (this.#byName.size > recentIntentsMax) {

@@ -7,12 +7,12 @@ import type { Context } from './context.ts';
 import { sendWithBroadcasts } from './gossip.ts';
 import { pingFor } from './prober.ts';
 
-/** Probes running for other nodes at once; further requests are dropped and counted. */
+/** Maximum number of concurrent probes for other nodes. Further requests are dropped and counted. */
 export const relaysMax = 1024;
 
 /**
- * A relay sends its nack after this share of the probe timeout (Lifeguard, IV.A). After the full timeout, the nack
- * would reach the prober just too late.
+ * A relay sends its nack after this fraction of the probe timeout (Lifeguard paper, section IV.A). If the relay waited
+ * for the full timeout, the nack would reach the requesting node too late.
  */
 const nackShare = 0.8;
 
@@ -25,7 +25,7 @@ interface Request {
 export class Relays {
   readonly #open = new Map<number, Request>();
 
-  /** Pings the target of `request` from this node, with a sequence number of its own. */
+  /** Pings the target of `request`, using a new sequence number of this node. */
   start(ctx: Context, request: IndirectPing, from: Address): void {
     const ip = ipFromBytes(request.target);
     if (ip === undefined) return ctx.drop('bad-address');
@@ -40,8 +40,7 @@ export class Relays {
   }
 
   /**
-   * Forwards an ack to the requesting node, without its payload, which only makes sense for a
-   * direct probe.
+   * Forwards an ack to the requesting node. The payload is removed, because it is valid only for a direct probe.
    * @returns whether the ack was for a relayed probe
    */
   acknowledged(ctx: Context, sequence: number): boolean {
@@ -64,7 +63,7 @@ export class Relays {
   }
 }
 
-/** The address to which an ack is sent: the address in the ping if there is one, otherwise the source of the packet. */
+/** The address to send an ack to. It is the reply address in the ping, or else the packet's source address. */
 export function replyAddress(ping: ReplyTo, from: Address): Address {
   if (ping.sourceAddress.length === 0 || ping.sourcePort === 0) return from;
   const ip = ipFromBytes(ping.sourceAddress);

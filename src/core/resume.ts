@@ -1,4 +1,4 @@
-/** Resumes from the checkpoint of an engine that died. */
+/** Restarts from a checkpoint (the saved members and clocks) of an engine that has crashed. */
 
 import type { Member } from '../model/member.ts';
 import type { Context } from './context.ts';
@@ -6,9 +6,9 @@ import { broadcastJoinIntent } from './members.ts';
 import { announceSelf } from './nodes.ts';
 
 /**
- * Restores the members of the checkpoint without emitting facts, and announces this node with a
- * higher incarnation. Suspicions start again, because the dead engine's confirmations are lost.
- * @returns whether there was a checkpoint with this node in it
+ * Restores the members from the checkpoint without reporting them as changes. Then announces this node with a higher
+ * incarnation. Suspicions start again from zero, because the crashed engine's confirmations are lost.
+ * @returns whether there was a checkpoint that includes this node
  */
 export function resume(ctx: Context): boolean {
   const members = ctx.options.resume?.members ?? [];
@@ -17,11 +17,11 @@ export function resume(ctx: Context): boolean {
   for (const member of members) {
     if (!ctx.isSelf(member.name)) restore(ctx, member);
   }
-  // The record also has tags that were set after the first start.
+  // The saved record includes any tags that were set after the node's first start.
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });
-  // The members are new to this engine, which has no tethers yet.
+  // Counts as a membership change, so that the new engine opens its tethers (idle TCP connections).
   ctx.liveChanges += 1;
   ctx.hasMerged = members.length > 1;
   if (ctx.options.resume?.isCurrent === true) ctx.earlySync.synced(ctx, 0);

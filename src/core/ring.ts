@@ -1,15 +1,15 @@
 /**
- * The ring: the live nodes, sorted by name. All nodes of a settled cluster compute the
- * same ring, so each knows its neighbours without exchanging messages.
+ * The ring is the list of live nodes, sorted by name. While the membership is stable, all nodes compute the same ring.
+ * So each node knows its neighbours without exchanging messages.
  */
 
 /**
- * Clusters up to this size rebuild the ring at each change, which is cheap. A node applies a join or failure before it
- * forwards it. So all forwarding nodes use the same ring, and the broadcast reaches every node.
+ * Maximum cluster size at which the ring is rebuilt after every change. A node applies a join or failure before it
+ * forwards the message. So all forwarding nodes use the same ring, and the broadcast reaches every node.
  */
 export const rebuiltAtOnceMax = 64;
 
-/** Larger clusters rebuild the ring once more than this share of its nodes has come or gone. */
+/** A large cluster rebuilds the ring when more than this fraction of its nodes has come up or gone down. */
 const changedShareMax = 0.05;
 
 /** A cluster counts as settled after this long without a node coming up or going down. */
@@ -67,9 +67,8 @@ export function indexAfter(ring: readonly string[], name: string): number {
 }
 
 /**
- * The indices to which the node at `index` forwards a broadcast. From any origin it reaches
- * all `size` nodes in at most ⌈log(size) / log(degree)⌉ hops, and each node receives it from at
- * most `degree` others.
+ * The ring indices to which the node at `index` forwards a broadcast. From any origin, the broadcast reaches all `size`
+ * nodes in at most ⌈log(size) / log(degree)⌉ hops. Each node receives it from at most `degree` other nodes.
  *
  * M. Imase and M. Itoh, "Design to minimize diameter on building-block network" (1981).
  */
@@ -83,8 +82,8 @@ export function relayIndexes(index: number, size: number, degree: number): numbe
 }
 
 /**
- * The index that gets transmission number `step` (from 1) of the node at `index`. Steps beyond `degree` go to further
- * nodes. When all nodes have taken the same number of steps, each node has been the target equally often.
+ * The ring index to which the node at `index` sends its transmission number `step` (counted from 1). Steps beyond
+ * `degree` go to further nodes. If all nodes take the same number of steps, all receive the same number of messages.
  */
 export function relayIndex(
   index: number,
@@ -93,7 +92,7 @@ export function relayIndex(
   return (size - ((degree * index + step) % size)) % size;
 }
 
-/** Compares by code units, not by locale: every node must get the same order. */
+/** Compares by code units and not by locale, because every node must get the same order. */
 function compareCodeUnits(one: string, other: string): number {
   if (one === other) return 0;
   return one < other ? -1 : 1;

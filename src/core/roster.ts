@@ -1,4 +1,4 @@
-/** The names that SWIM knows, in the random order in which they are probed. */
+/** The names of the nodes that SWIM knows, in the random order in which they are probed. */
 
 import type { Random } from '../model/random.ts';
 import { randomInteger, shuffle } from '../model/random.ts';

@@ -1,19 +1,19 @@
 /** How the protocol's times and counts grow with the cluster: memberlist's and Serf's formulas. */
 
-/** How often a broadcast is sent: `mult × ceil(log10(n + 1))`, where `n` is the number of known nodes. */
+/** How many times a broadcast is sent: `mult × ceil(log10(n + 1))`, where `n` is the number of known nodes. */
 export function retransmitLimit(mult: number, nodes: number): number {
   return mult * Math.ceil(Math.log10(nodes + 1));
 }
 
-/** Shortest suspicion in ms: `mult × max(1, log10 n) × interval`, the log cut to three decimals. */
+/** Minimum suspicion timeout: `mult × max(1, log10 n) × interval`. The logarithm is truncated to three decimals. */
 export function suspicionTimeoutMs(mult: number, nodes: number, intervalMs: number): number {
   const scale = Math.max(1, Math.log10(Math.max(1, nodes)));
   return Math.floor((mult * Math.floor(scale * 1000) * intervalMs) / 1000);
 }
 
 /**
- * How long a suspicion lasts when it has `confirmations` out of `wanted` (Lifeguard). The time falls logarithmically
- * from `maxMs` to `minMs`, so the first confirmations count most.
+ * The suspicion timeout after `confirmations` of the `wanted` confirmations have arrived (Lifeguard). The timeout falls
+ * logarithmically from `maxMs` to `minMs`, so the first confirmations shorten it most.
  */
 export function suspicionLengthMs(
   confirmations: number,
@@ -26,10 +26,10 @@ export function suspicionLengthMs(
   return Math.max(length, range.minMs);
 }
 
-/** Above this many nodes push/pulls become rarer. */
+/** The cluster size above which push/pulls become less frequent. */
 const pushPullScaleThreshold = 32;
 
-/** Push/pull interval: unchanged to 32 nodes, doubled to 64, tripled to 128, … */
+/** Scales the push/pull interval: × 1 for up to 32 nodes, × 2 for up to 64, × 3 for up to 128, and so on. */
 export function pushPullIntervalMs(intervalMs: number, nodes: number): number {
   if (nodes <= pushPullScaleThreshold) return intervalMs;
   const steps = Math.ceil(Math.log2(nodes) - Math.log2(pushPullScaleThreshold));

@@ -1,6 +1,6 @@
 /**
- * Serf's part of a push/pull: clocks, status times, members that left, and the events kept for
- * replay.
+ * Serf's part of a push/pull. It carries the Lamport clocks, the time of each member's last intent, the members that
+ * have left, and the recent user events.
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -16,7 +16,7 @@ import { handleUserEvent, receiveUserEvent } from './user-events.ts';
 
 export interface MergeOptions {
   readonly ignoreOldEvents: boolean;
-  /** Whether this node enters a cluster, whose clocks may be any distance ahead of its own. */
+  /** Whether this node is entering a cluster. If so, remote clocks are accepted however far ahead they are. */
   readonly isEntering: boolean;
 }
 
@@ -25,8 +25,8 @@ export function localSerfState(ctx: Context): Uint8Array {
   const statusTimes = new Map<string, Uint64>();
   const leftMembers: string[] = [];
   for (const member of ctx.members.values()) {
-    // A leaving member is omitted. Its status time is the time of its leave intent, but receivers treat status times as
-    // join intents. A receiver would then ignore the real leave intent as old.
+    // A leaving member is omitted. Its `statusTime` comes from its leave intent, but receivers treat each `statusTime`
+    // as a join intent. A receiver would then ignore the real leave intent as old.
     if (member.memberState === 'none' || member.memberState === 'leaving') continue;
     statusTimes.set(member.name, member.statusTime);
     if (member.memberState === 'left') leftMembers.push(member.name);
@@ -42,9 +42,7 @@ export function localSerfState(ctx: Context): Uint8Array {
   });
 }
 
-/**
- * Merges a remote Serf state. Nothing is rebroadcast, because the content is only new to this node.
- */
+/** Merges a remote Serf state. Nothing is rebroadcast, because the other nodes already know the content. */
 export function mergeSerfState(
   ctx: Context,
   { userState, nodes }: PushPull,
@@ -92,11 +90,11 @@ function mergeIntents(
   retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
-    // Each push/pull raises the time of a leave, so an old leave could overtake the join of the member's next process.
+    // Skips a member that has returned. Each push/pull raises a leave's time, so the old leave could beat the new join.
     if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');
-    // The leave gets the remote status time plus one, so that it also counts if this node has the same status time.
+    // Adds 1 to the remote time, so that the leave is accepted even if this node has stored the same time.
     else
       handleLeaveIntent(ctx, { kind: 'leave-intent', time: time + 1, node, prune: false }, origin);
   }
@@ -105,7 +103,7 @@ function mergeIntents(
   }
 }
 
-/** A remote clock is one ahead of the latest time that the remote node has seen. */
+/** Advances a local clock. It subtracts 1, because a remote clock is one ahead of the latest time it has seen. */
 function witnessClock(
   ctx: Context,
   clock: LamportClock,

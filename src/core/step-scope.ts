@@ -1,6 +1,5 @@
 /**
- * The part of the engine's context that the objects inside the context need. They cannot import the context itself
- * without a cycle.
+ * The subset of `Context` for the objects that `Context` itself contains. Importing `Context` there would be a cycle.
  */
 
 import type { Random } from '../model/random.ts';

@@ -1,4 +1,4 @@
-/** The running suspicions: their accusers and timeouts (SWIM's suspicion, Lifeguard's timeout). */
+/** Tracks the running SWIM suspicions, with the nodes that confirm each. The timeouts follow Lifeguard. */
 
 import type { Suspect } from '../model/message.ts';
 import type { StepScope } from './step-scope.ts';
@@ -10,14 +10,14 @@ type Accusation = Omit<Suspect, 'kind'>;
 export interface Suspicion {
   readonly name: string;
   readonly incarnation: number;
-  /** Whether only a probe on demand has failed so far. Such a suspicion has no timeout. */
+  /** Whether the suspicion comes only from an on-demand probe, not a regular one. Such a suspicion has no timeout. */
   readonly isProvisional: boolean;
-  /** How many further accusers shorten the timeout to its minimum. */
+  /** Number of confirmations from other nodes that shortens the timeout to its minimum. */
   readonly wanted: number;
-  /** `minMs` is the timeout with all wanted accusers, and `maxMs` is the timeout without any. */
+  /** `minMs` is the timeout with all `wanted` confirmations. `maxMs` is the timeout without any confirmation. */
   readonly minMs: number;
   maxMs: number;
-  /** The first accuser started the suspicion and does not count as a confirmation. */
+  /** The nodes that suspect the member. The first node started the suspicion, so it is not a confirmation. */
   accusers: readonly string[];
   startedAt: number;
   token: number;
@@ -35,7 +35,7 @@ export class Suspicions {
   start(ctx: StepScope, accusation: Accusation): void {
     const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = ctx.options;
     const nodes = ctx.roster.size;
-    // With too few other nodes, waiting for confirmations would only take time.
+    // In a very small cluster, too few nodes could confirm the suspicion, so no confirmations are expected.
     const wanted = nodes - 2 < suspicionMult - 2 ? 0 : suspicionMult - 2;
     const minMs = suspicionTimeoutMs(suspicionMult, nodes, probeIntervalMs);
     const { node: name, incarnation, from, isProvisional = false } = accusation;
@@ -55,9 +55,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the suspicion if its member should now be told directly. That is the case when the minimum timeout has
-   * passed without enough confirmations. The suspect message may have been lost in a partition, and a node can refute
-   * only what it hears.
+   * Returns the suspicion if the suspected member should now be notified directly. That is the case when the minimum
+   * timeout has passed without enough confirmations. The gossiped suspect message may have been lost in a partition,
+   * and the member cannot refute a message that it never received.
    */
   dueToAccuse(
     ctx: StepScope,
@@ -70,7 +70,7 @@ export class Suspicions {
     return suspicion;
   }
 
-  /** Whether an accusation would start a suspicion or confirm the running one. */
+  /** Whether a suspect message would start a suspicion or confirm the running suspicion. */
   isNewAccuser({ node, from, isProvisional }: Accusation): boolean {
     const suspicion = this.#running.get(node);
     if (suspicion === undefined) return true;
@@ -79,18 +79,18 @@ export class Suspicions {
     return suspicion.accusers.length - 1 < suspicion.wanted && !suspicion.accusers.includes(from);
   }
 
-  /** Adds an accuser, which shortens the timeout. The timeout of a provisional suspicion only starts now. */
+  /** Adds a confirmation, which shortens the timeout. For a provisional suspicion, this starts the timeout. */
   confirm(ctx: StepScope, accusation: Accusation): void {
     const suspicion = this.#running.get(accusation.node);
     if (suspicion === undefined) return;
     const { incarnation, isProvisional } = suspicion;
-    // The timeout must name the incarnation in the member's record, which a confirmation does not change.
+    // Keeps the original incarnation. The timeout must match the member's record, which a confirmation does not update.
     if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
     suspicion.accusers = suspicion.accusers.concat(accusation.from);
     this.#arm(ctx, suspicion);
   }
 
-  /** Gives a suspicion the timeout of a fully confirmed one. */
+  /** Shortens a suspicion's timeout to the minimum, as if all confirmations had arrived. */
   shorten(ctx: StepScope, name: string): void {
     const suspicion = this.#running.get(name);
     if (suspicion === undefined || suspicion.maxMs === suspicion.minMs) return;
@@ -103,13 +103,13 @@ export class Suspicions {
     this.#running.delete(name);
   }
 
-  /** The suspicion that a timer belongs to, unless the suspicion has ended or got a new timer since. */
+  /** Returns the suspicion for a timer. Returns `undefined` if the suspicion has ended or has a newer timer. */
   due(name: string, token: number): Suspicion | undefined {
     const suspicion = this.#running.get(name);
     return suspicion?.token === token ? suspicion : undefined;
   }
 
-  /** Extends every suspicion by `byMs`, the time for which this process could not receive refutations. */
+  /** Extends every suspicion by `byMs`, because this process was paused that long and could not receive refutations. */
   postpone(ctx: StepScope, byMs: number): void {
     for (const suspicion of this.#running.values()) {
       suspicion.startedAt += byMs;

@@ -8,28 +8,28 @@ import type { HistogramCounts } from '../model/histogram.ts';
 import { Sampler } from '../model/samples.ts';
 import type { Samples } from '../model/samples.ts';
 
-/** Metrics of Serf and memberlist that the other numbers in `stats()` do not cover. */
+/** The metrics of Serf and memberlist that are not among the other fields of `stats()`. */
 export interface EngineMeasures {
-  /** Accepted alive, suspect and dead messages, including this node's own. */
+  /** Numbers of accepted alive, suspect and dead messages, including this node's own messages. */
   readonly claimsAlive: number;
   readonly claimsSuspect: number;
   readonly claimsDead: number;
-  /** Acks and responses to queries of this node, one of each per member. */
+  /** Numbers of acks and responses to this node's queries. Duplicates from the same member are not counted. */
   readonly queryAcks: number;
   readonly queryResponses: number;
   readonly queryDuplicateAcks: number;
   readonly queryDuplicateResponses: number;
-  /** Round trips shorter than the clock's resolution. */
+  /** Number of round trips that were shorter than the clock's resolution. */
   readonly zeroRoundTrips: number;
-  /** Probes with an extended deadline, because of this node's local health. */
+  /** Number of probes whose deadline was extended because this node was unhealthy. */
   readonly probesDegraded: number;
-  /** Members declared failed with fewer confirmations of the suspicion than wanted. */
+  /** Number of suspicions that timed out with fewer confirmations than expected. */
   readonly suspicionsUnconfirmed: number;
-  /** How long probes took, answered or not, in ms. */
+  /** The durations of all probes in ms, whether they were answered or not. */
   readonly probeMs: Samples;
   /** The durations of `probeMs`, counted in buckets. */
   readonly probeTimes: HistogramCounts;
-  /** Suspicions of other members that were refuted by a newer alive message. */
+  /** Number of suspicions of other members that a newer alive message has refuted. */
   readonly suspicionsRefuted: number;
   /** Bytes of each Serf message in packets and streams. */
   readonly messageBytesReceived: Samples;
@@ -39,9 +39,7 @@ export interface EngineMeasures {
   readonly coordinateMovedMs: Samples;
 }
 
-/**
- * Bucket limits in ms. They range from a round trip inside one machine to the longest deadline of an unhealthy node.
- */
+/** Histogram bucket limits in ms, from a round trip within one machine to the longest probe deadline. */
 const probeLimitsMs = [0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000];
 
 export class Tally {
@@ -61,7 +59,7 @@ export class Tally {
   readonly messageBytesSent = new Sampler();
   readonly coordinateMovedMs = new Sampler();
 
-  /** If the fact results from an accepted message, counts that message. */
+  /** If an accepted alive, suspect or dead message has caused this change, counts that message. */
   fact({ kind }: Fact): void {
     const type = messageTypeOf.get(kind);
     if (type !== undefined) this.#messages[type] += 1;
@@ -98,7 +96,7 @@ export class Tally {
 
 type MessageType = 'alive' | 'suspect' | 'dead';
 
-/** The type of message from which each fact results. Confirmations of a suspicion are not counted, as in memberlist. */
+/** Maps each kind of change to the message that causes it. As in memberlist, confirmations are not counted. */
 const messageTypeOf: ReadonlyMap<Fact['kind'], MessageType> = new Map([
   ['node-joined', 'alive'],
   ['node-refreshed', 'alive'],

@@ -1,11 +1,11 @@
 /**
  * Tethers are idle TCP connections between Folkmoot nodes that reveal the death of a process (docs/internals/adr/0011).
- * When a process dies, its kernel closes its tethers, and the nodes at the other ends check what happened ({@link
- * ./death-checks.ts}).
+ * When a process dies, the kernel closes its tethers. The nodes at the other ends then check whether the process is
+ * dead ({@link ./death-checks.ts}).
  *
- * Each node dials the next Folkmoot nodes on the ring, and both ends watch the connection. The dialler asks for a
- * tether with an ordinary stream ping that has an extra field. A Go agent ignores that field and answers as usual, and
- * is not asked again.
+ * Each node dials the next Folkmoot nodes on the ring (the live nodes, sorted by name). Both ends watch the connection.
+ * The dialling node asks for a tether with an ordinary TCP ping that has an extra field. A Go agent ignores that field
+ * and answers as usual, so it is not asked again.
  */
 
 import { backOffMs } from '../model/back-off.ts';
@@ -22,34 +22,34 @@ import { addressOf, pingFor } from './prober.ts';
 /** The version of the tether protocol. */
 const tethersVersion = 1;
 
-/** How many other nodes a node dials. */
+/** Number of tethers (idle TCP connections) that each node opens to other nodes. */
 export const tethersDialled = 2;
 
-/** The most tethers that a node accepts. Usually it has about as many as it dials, but more while the ring changes. */
+/** Maximum number of incoming tethers. A node usually has about {@link tethersDialled}, but more during churn. */
 export const tethersAcceptedMax = 16;
 
 /**
- * A node dials as soon as it has joined, because processes often die while they start. In a burst of
- * joins it waits this long, so that the dials do not delay the other joins.
+ * Delay before the first dials of a node that joined in a burst of joins, so that the dials do not slow the other
+ * joins. Other nodes dial as soon as they have joined, because processes often die while they start.
  */
 const burstDelayMs = 25;
 
-/** How soon a node with fewer than {@link tethersDialled} tethers dials after nodes came or went. */
+/** Delay from a membership change to the next dial, if the node has fewer than {@link tethersDialled} tethers. */
 const firstDelayMs = 200;
 
 /**
- * The same delay for a node that has enough tethers. It is longer, so that a growing cluster does not dial
- * continuously.
+ * Delay from a membership change to the next dial, if the node has enough tethers. This delay is longer, so that a
+ * growing cluster does not dial continuously.
  */
 const reviewDelayMs = 1_000;
 
-/** Surplus tethers are only released once no node has come or gone for this long. */
+/** Minimum time without a membership change before surplus tethers are closed. */
 const settledMs = 500;
 
-/** Delay from the end of one dial, successful or not, to the next. */
+/** Delay from the end of one connection attempt, successful or not, to the next attempt. */
 const nextDelayMs = 50;
 
-/** The delay before a node that was unreachable or had no room is dialled again. */
+/** The back-off before this node dials a peer again that was unreachable or had too many tethers. */
 const retry = { firstMs: 10_000, maxMs: 60 * 60 * 1_000 } as const;
 
 interface Tether {
@@ -57,7 +57,7 @@ interface Tether {
   readonly isDialled: boolean;
 }
 
-/** A node that is not dialled until a given time. For a node that does not support tethers, that time is `Infinity`. */
+/** A node to skip when dialling, until the time `until`. `until` is `Infinity` if the node does not support tethers. */
 interface PassedOver {
   readonly incarnation: number;
   readonly failures: number;
@@ -85,10 +85,7 @@ export class Tethers {
     if (!ctx.hasPeers) this.#isNewcomer = true;
   }
 
-  /**
-   * Called after each step: reacts to nodes that came or went, and releases all tethers once this
-   * node has left.
-   */
+  /** Called after each engine step. Reacts to membership changes. Closes all tethers after this node has left. */
   consider(ctx: Context): void {
     const hasLeft = ctx.localState === 'left';
     if (ctx.liveChanges === this.#changesSeen && !(hasLeft && this.#held.size > 0)) return;
@@ -112,7 +109,7 @@ export class Tethers {
     }
     const { ring } = ctx;
     const hasSettled = ring !== undefined && ctx.now - this.#changedAt >= settledMs;
-    // The neighbours are only final once the cluster has settled. Until then any node will do.
+    // The ring neighbours are final only when the membership is stable. Until then, any node is good enough.
     const wanted = this.#next(ctx, ring ?? ctx.roster.names);
     const missing = wanted.filter(({ name }) => !this.#holds(name));
     const dialled = hasSettled ? missing : missing.slice(0, this.#lacking);
@@ -126,7 +123,7 @@ export class Tethers {
     }
   }
 
-  /** Takes the reply of a dialled node. */
+  /** Handles a node's reply to the request for a tether. */
   replied(
     ctx: Context,
     asked: { readonly name: string; readonly tether: number },
@@ -162,17 +159,14 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // The dialler has lost its end of any earlier tether; otherwise it would not dial again.
+    // Closes any earlier tether from the same node. That node has lost its end, or it would not dial again.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
     return { ack: { ...ack, tethers: tethersVersion }, tether: this.#last };
   }
 
-  /**
-   * Called when a tether closed. Returns the name of the node at the other end, unless this node
-   * had released the tether.
-   */
+  /** Called when a tether has closed. Returns the peer's name, or `undefined` if this node closed the tether itself. */
   closed(ctx: Context, tether: number): string | undefined {
     const closed = this.#held.get(tether);
     if (closed === undefined) return undefined;
@@ -181,15 +175,12 @@ export class Tethers {
     return closed.name;
   }
 
-  /** The names of the nodes at the other ends. */
+  /** The names of the nodes to which this node has a tether (an idle TCP connection). */
   get names(): ReadonlySet<string> {
     return new Set(Array.from(this.#held.values(), ({ name }) => name));
   }
 
-  /**
-   * How many more tethers this node needs so that its death is noticed. Tethers that other nodes have dialled count
-   * too.
-   */
+  /** How many more tethers this node needs, so that its death would be noticed. Incoming tethers count too. */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
   }
@@ -199,9 +190,7 @@ export class Tethers {
     return false;
   }
 
-  /**
-   * The nodes to hold tethers with: the next ones on the ring, except those that are passed over.
-   */
+  /** The nodes that this node should have tethers to: its successors on the ring, except those in `#passedOver`. */
   #next(ctx: Context, ring: readonly string[]): readonly Member[] {
     const next: Member[] = [];
     const first = indexAfter(ring, ctx.options.name);
@@ -219,7 +208,7 @@ export class Tethers {
 
   #passedOverUntil({ name, incarnation }: Member): number {
     const passed = this.#passedOver.get(name);
-    // A node with a newer incarnation may be another process.
+    // A node with a newer incarnation may have restarted, so it is tried again at once.
     return passed === undefined || passed.incarnation !== incarnation ? 0 : passed.until;
   }
 
@@ -227,7 +216,7 @@ export class Tethers {
     const { name } = member;
     if (this.#dialling.has(name)) return;
     this.#dialling.add(name);
-    // A node accepts tethers only from nodes that it knows, and gossip may not have reached it yet.
+    // Sends this node's alive message first. The peer accepts only known nodes, and gossip may not have reached it yet.
     if (this.#isNewcomer) sendMessages(ctx, member, [ctx.codec.encode(aliveOf(ctx, ctx.self))]);
     this.#last += 1;
     const tether = this.#last;

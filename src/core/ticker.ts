@@ -6,7 +6,7 @@ import type { Timer } from './timer.ts';
 /** Ticks once per gossip interval. */
 export class Ticker {
   readonly #timer: Timer;
-  /** Ticks keep a random offset, so that nodes that started together do not send at the same moments. */
+  /** The time of the next tick. It has a random offset, so that nodes that started together do not send together. */
   #nextAt = 0;
   #isArmed = false;
 

@@ -1,4 +1,4 @@
-/** User events: each is accepted once, emitted to the user, kept for replay and rebroadcast. */
+/** Handles user events. Each new event is passed to the user, stored for replay, and rebroadcast. */
 
 import type { ErrorRecord } from '../model/error.ts';
 import type { UserEventMessage } from '../model/serf-message.ts';
@@ -8,8 +8,8 @@ import type { Context } from './context.ts';
 import { gossipBytesMax } from './gossip.ts';
 
 /**
- * Takes a user event.
- * @returns whether it is new and must be rebroadcast
+ * Handles a user event.
+ * @returns whether the event is new and must be rebroadcast
  */
 export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean {
   const { time, name, payload, coalesce } = event;
@@ -28,10 +28,7 @@ export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean 
   return true;
 }
 
-/**
- * Takes a user event of another node. During a join that ignores old events, the event is held
- * until the join has ended.
- */
+/** Handles a user event from another node. During a join with `ignoreOld`, holds the event until the join ends. */
 export function receiveUserEvent(
   ctx: Context,
   event: UserEventMessage,
@@ -41,10 +38,7 @@ export function receiveUserEvent(
   else if (!ctx.heldEvents.hold(event, settle)) ctx.drop('overload');
 }
 
-/**
- * Processes the held events after a join that ignores old events; only then is it known which of
- * them are new.
- */
+/** Processes the held events after a join with `ignoreOld`. Only then is it known which events are new. */
 export function releaseHeldEvents(ctx: Context): void {
   for (const { event, settle } of ctx.heldEvents.joinEnded()) settle(handleUserEvent(ctx, event));
 }
@@ -53,7 +47,7 @@ export function releaseHeldEvents(ctx: Context): void {
 export interface UserEventRequest {
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Whether receivers may replace several events of this name by the last one. */
+  /** Whether receivers may deliver only the latest of several events with this name. */
   readonly coalesce: boolean;
 }
 

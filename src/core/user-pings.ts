@@ -1,6 +1,6 @@
 /**
- * Pings on the user's request, which test whether packets and streams of a given size reach a
- * member, and whether its acks come back.
+ * Sends pings that the user requests. They test whether UDP packets and TCP messages of a given size reach a member,
+ * and whether the member's acks come back.
  */
 
 import type { ErrorRecord } from '../model/error.ts';
@@ -11,10 +11,10 @@ import type { Command, ExchangeFailure } from './input.ts';
 import type { CommandValue } from './output.ts';
 import { addressOf, pingFor } from './prober.ts';
 
-/** User pings running at once; further ones are refused. */
+/** Maximum number of concurrent pings that the user has requested. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** Bytes that the padding field needs in addition to the padding: its name, and a length of up to 64 KiB. */
+/** The overhead of the padding field. It covers the field's name and a length prefix for up to 64 KiB. */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;
@@ -27,12 +27,10 @@ interface Open {
 }
 
 export class UserPings {
-  /** By the sequence number of the ping. */
+  /** The running pings, by sequence number. */
   readonly #open = new Map<number, Open>();
 
-  /**
-   * Pings a member; the command is answered with the outcome. Returns an error if no ping was sent.
-   */
+  /** Pings a member, and later completes the command with the outcome. Returns an error if no ping was sent. */
   start(ctx: Context, command: number, request: Request): ErrorRecord | undefined {
     const { name, over, bytes, timeoutMs } = request;
     const member = ctx.members.get(name);

@@ -2,8 +2,8 @@
  * Checks whether a remote state and the local state can form one cluster. Every node must speak protocol versions that
  * all other nodes understand.
  *
- * memberlist tolerates missing version vectors. Folkmoot requires all six bytes, and ranges that overlap. A memberlist
- * application without them could not join a Serf cluster either.
+ * memberlist tolerates a missing version vector. Folkmoot requires all six bytes of the vector, and version ranges that
+ * overlap. A memberlist application that fails these rules could not join a Serf cluster either.
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -21,9 +21,9 @@ interface Speaker {
 }
 
 /**
- * memberlist's version negotiation. The allowed range lies between the highest minimum and the
- * lowest maximum of all alive nodes, remote and local. Every node's current version, alive or not,
- * must be in it, for the protocol and for the delegate.
+ * Applies memberlist's version check. The allowed range goes from the highest minimum version to the lowest maximum
+ * version of all alive nodes, remote and local. The current version of every node, alive or not, must be in that range.
+ * The rule applies to both the memberlist protocol and the Serf (delegate) protocol.
  * @returns why the states are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
@@ -35,8 +35,7 @@ export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): str
     const versions = versionsFromBytes(bytes);
     if (versions === ownVersions) continue;
     const speaker = { name, versions };
-    // Stops at the first version that this node does not understand, because a stranger may send a
-    // very long list.
+    // Stops at the first unsupported version, because an untrusted sender may send a very long list.
     const conflict = outside(speaker, ownRange);
     if (conflict !== undefined) return conflict;
     speakers.push(speaker);

@@ -1,4 +1,4 @@
-/** Asks the user's delegates before nodes are accepted, if delegates are configured. */
+/** Asks the user's delegates (optional callbacks) before nodes are accepted. */
 
 import type { Address } from '../model/address.ts';
 import { formatAddress, ipFromBytes } from '../model/address.ts';
@@ -43,8 +43,8 @@ export function vetAlive(
 }
 
 /**
- * Why the member list of a join does not belong to this node's Consul pool. `undefined` if it does, or if this node is
- * in no pool.
+ * Returns why the member list of a join does not belong to this node's Consul pool. Returns `undefined` if the list
+ * belongs to the pool, or if this node is in no pool.
  */
 export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
   const { consulPool } = ctx.options;
@@ -55,7 +55,7 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
   return foreignPool(consulPool, found);
 }
 
-/** Approximate bytes of a node that waits for a verdict, tags included. */
+/** Approximate memory size of a node's data, including tags, while the data waits for a delegate's answer. */
 const nodeBytes = 1024;
 
 /**

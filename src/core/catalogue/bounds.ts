@@ -1,4 +1,4 @@
-/** Keeps the catalogue within what its messages can carry. */
+/** Keeps the catalogue within the size limits of its wire format. */
 
 import { capableEpoch } from '../../catalogue/capability.ts';
 import { epochMax } from '../../catalogue/order.ts';
@@ -11,7 +11,7 @@ import type { Context } from '../context.ts';
 
 const { nameBytesMax, outputsBytesMax } = catalogueBounds;
 
-/** The configured limits, lowered where a message cannot carry that much. */
+/** Returns the configured limits, each capped at the maximum of the wire format. */
 export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
   return {
     ...limits,
@@ -21,16 +21,13 @@ export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
   };
 }
 
-/**
- * The epoch of a member that takes part. A member whose name does not fit into the messages cannot
- * take part.
- */
+/** The member's epoch. `undefined` if the member has no catalogue, or if its name is too long for the messages. */
 export function epochOfMember(ctx: Context, member: Member): number | undefined {
   const epoch = capableEpoch(member.tags);
   return epoch !== undefined && isCarried(ctx, member.name) ? epoch : undefined;
 }
 
-/** The error if a catalogue cannot be opened with this name and epoch. */
+/** Returns an error if this node's name or the epoch does not fit the wire format. */
 export function openingRefusal(
   ctx: Context,
   { epoch }: Pick<OwnerHead, 'epoch'>,
@@ -41,7 +38,7 @@ export function openingRefusal(
   return wrong('epoch', epoch, `a whole number up to ${epochMax}`);
 }
 
-/** The error if messages cannot carry this instance id. */
+/** Returns an error if an instance id does not fit the wire format. */
 export function idRefusal(ctx: Context, id: string): ErrorRecord | undefined {
   return isCarried(ctx, id) ? undefined : wrong('id', id, `1 to ${nameBytesMax} bytes`);
 }
@@ -52,8 +49,7 @@ export function carriedOutputs(body: Uint8Array | null): Uint8Array | null {
 }
 
 function isCarried(ctx: Context, name: string): boolean {
-  // UTF-8 takes at most three bytes per UTF-16 code unit, so most names need not be encoded to be
-  // checked.
+  // UTF-8 takes at most three bytes per UTF-16 code unit, so a short name can be accepted without encoding it.
   if (3 * name.length <= nameBytesMax) return name !== '';
   return ctx.codec.encodeText(name).length <= nameBytesMax;
 }

@@ -1,7 +1,7 @@
 /**
- * Tracks the peers whose services are still unknown, and answers the commands that wait for those services. The peer
- * that answers a pull may be a newcomer with incomplete knowledge. So its answer names the owners that it is unsure
- * about, and this node then asks those owners.
+ * Tracks the peers whose services are still unknown, and completes the commands that wait for those services. The peer
+ * that answers a pull may itself be new and lack some data. So its answer lists the owners whose services it may lack.
+ * This node then asks those owners directly.
  */
 
 import type { OwnerHead } from '../../model/catalogue-message.ts';
@@ -9,18 +9,18 @@ import { sample } from '../../model/random.ts';
 import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Failed pulls after which a peer is no longer waited for. */
+/** Maximum number of failed pulls from a peer. After that, this node stops waiting for the peer's services. */
 const failuresMax = 3;
 
 /**
- * Versions before 0.3.0 do not name the owners that they are unsure about. This many of their answers count as
- * complete.
+ * Number of answers from releases before 0.3.0 that together count as complete. One answer is not enough, because those
+ * releases do not list the owners whose services they may lack.
  */
 const olderAnswersWanted = 2;
 
 /**
- * The longest wait for a peer, unless the stream timeout is longer. By then, pushes and digests have delivered the
- * services of a working peer.
+ * How long to wait for a peer's services. The stream timeout applies instead if it is longer. By then, pushes and
+ * digests have delivered the services of any working peer.
  */
 const settleMsMin = 10_000;
 
@@ -31,13 +31,13 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** What the answer to a complete pull says about its completeness. */
+/** Describes which owners the answer to a complete pull covers. */
 export interface Coverage {
   /** The owners that the pull listed. */
   readonly asked: readonly OwnerHead[];
-  /** The owners whose services may be missing from the answer; `undefined` in answers of versions before 0.3.0. */
+  /** The owners whose services may be missing from the answer. Releases before 0.3.0 do not send this list. */
   readonly unsure: readonly string[] | undefined;
-  /** The owners of which only the narrow part arrived. */
+  /** The owners for which only the services within the limits of releases before 0.3.0 have arrived. */
   readonly narrowed: readonly string[];
 }
 
@@ -45,7 +45,7 @@ export class CatalogueCatchUp {
   readonly #state: CatalogueState;
   readonly #pulls: CataloguePulls;
   readonly #unknown = new Map<string, Unknown>();
-  /** The waiting commands. Each has the peers whose services were unknown when the command arrived. */
+  /** For each waiting command, the peers whose services were unknown when the command arrived. */
   readonly #waiting = new Map<number, readonly string[]>();
   #isArmed = false;
 
@@ -72,7 +72,7 @@ export class CatalogueCatchUp {
     );
   }
 
-  /** Answers the command once the services of each current peer are known, or could not be fetched. */
+  /** Completes the command when the services of each current peer have arrived, or fetching them has failed. */
   wait(command: number): void {
     this.#waiting.set(command, [...this.#unknown.keys()]);
     this.proceed();
@@ -96,13 +96,13 @@ export class CatalogueCatchUp {
     if (unknown !== undefined) unknown.failures += 1;
   }
 
-  /** Called by the timer, so that a peer that hangs does not hold up the others. */
+  /** Called by the timer. Asks another peer, so that one hanging peer does not delay the commands. */
   due(): void {
     this.#isArmed = false;
     this.proceed();
   }
 
-  /** Answers the commands that are complete, and starts a pull for the remaining ones. */
+  /** Completes the commands whose services have arrived. Starts a pull for the remaining commands. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

@@ -1,6 +1,7 @@
 /**
- * Compares the catalogue with random peers, to find changes that no push has delivered. The peers exchange hashes, then
- * the heads of the owners that differ, then the missing data. The cost does not depend on the number of changes.
+ * Compares the catalogue with random peers, to find changes that no push has delivered. The peers first exchange
+ * hashes, then the latest versions of the owners that differ, and then the missing data. The cost of a digest does not
+ * depend on the number of changes.
  */
 
 import type { Address } from '../../model/address.ts';
@@ -11,20 +12,17 @@ import type { CataloguePulls } from './pulls.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Gossip intervals between two digests: one digest each second in a LAN. */
+/** Number of gossip intervals between two digests. With the LAN profile, that is one digest per second. */
 const digestEveryGossips = 5;
 
-/** Packets in answer to one message; larger answers go over a stream. */
+/** Maximum number of packets in the answer to one message. A larger answer is sent over TCP. */
 const answerPacketsMax = 4;
 
 /** Roughly how many nodes compare their catalogue with a member that has returned. */
 const comparersWanted = 3;
-/** The comparison waits for a random delay of at most this long. */
+/** Maximum random delay before the comparison with a member that has returned. */
 const comparisonDelayMsMax = 300;
-/**
- * Returned members that can wait for their comparison; further ones are left to the regular
- * digests.
- */
+/** Maximum number of returned members that wait for a comparison. The regular digests cover any others. */
 const returnedMax = 64;
 
 export class CatalogueDigests {
@@ -54,8 +52,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Schedules a comparison with a member that has returned, so that both sides get their missed changes before the next
-   * regular digest.
+   * Schedules a catalogue comparison with a member that has returned. Both nodes then get the changes that they have
+   * missed, without waiting for the next regular digest.
    */
   memberReturned(name: string): void {
     if (this.#returned.size >= returnedMax) return;
@@ -76,10 +74,7 @@ export class CatalogueDigests {
     this.#compareWith(peer);
   }
 
-  /**
-   * Takes a node's hashes and answers with the known heads of all owners in the buckets that
-   * differ.
-   */
+  /** Handles another node's digest. Replies with the latest known version of each owner in the buckets that differ. */
   received(hashes: Uint8Array, from: Address): void {
     const { peers, ctx } = this.#state;
     const heads = this.#state.catalogue.headsThatDiffer(hashes);
@@ -93,7 +88,9 @@ export class CatalogueDigests {
     return this.#send(from, [packets[randomInteger(ctx.random, packets.length)] as Uint8Array]);
   }
 
-  /** Handles the heads of another node: pulls the owners that are newer there, and sends those that are newer here. */
+  /**
+   * Compares another node's owner versions with the local ones. Pulls newer data, and sends what the other node lacks.
+   */
   noticed({ heads, isReply }: CatalogueNotice, from: Address): void {
     const { catalogue, peers } = this.#state;
     const peer = peers.at(from);
@@ -123,8 +120,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Sends as many of the missing deltas as fit into the packets. For the rest it sends only the heads, so that the
-   * other node pulls them.
+   * Sends as many of the missing deltas as fit into the packets. For the remaining owners it sends only the version
+   * numbers, so that the other node pulls the data.
    */
   #answer(
     to: Address,
@@ -157,7 +154,7 @@ export class CatalogueDigests {
     this.#send(to, this.#noticePackets(announced, true).slice(0, room));
   }
 
-  /** Splits heads into messages that each fit into one packet. */
+  /** Splits a list of heads (latest owner versions) into messages that each fit into one packet. */
   #noticePackets(heads: readonly OwnerHead[], isReply: boolean): Uint8Array[] {
     const state = this.#state;
     const { codec } = state.ctx;

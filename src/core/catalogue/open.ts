@@ -1,4 +1,4 @@
-/** An open catalogue: passes messages, timers and facts to its parts. */
+/** The running catalogue. It dispatches messages, timers and membership changes to its components. */
 
 import { capableEpoch } from '../../catalogue/capability.ts';
 import { resumeVersionSkip } from '../../catalogue/order.ts';
@@ -26,7 +26,7 @@ import type { Timer } from '../timer.ts';
 /** How often old tombstones are removed. */
 const collectEveryMs = 60_000;
 
-/** Minimum interval between two notices to owners that came back with an outdated epoch. */
+/** Minimum interval between two messages that tell a returning owner that its epoch is outdated. */
 const notifyEveryMsMin = 100;
 
 export class OpenCatalogue implements CatalogueView {
@@ -96,8 +96,7 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Announces the capability, restores the known state and starts. Returns an error, or
-   * `undefined`.
+   * Announces the catalogue in this node's tags, restores any saved state and starts the timers. May return an error.
    */
   begin(resume: readonly OwnerDelta[] | undefined): ErrorRecord | undefined {
     const state = this.#state;
@@ -114,7 +113,7 @@ export class OpenCatalogue implements CatalogueView {
     return undefined;
   }
 
-  /** Takes a message that needs no reply on a stream. */
+  /** Handles a catalogue message, except for requests that need a reply over TCP. */
   receive(message: CatalogueMessage, from: Address): void {
     const state = this.#state;
     const peer = state.peers.at(from);
@@ -138,7 +137,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Answers a pull. If the requesting node knows newer versions, they are pulled in turn. */
+  /** Answers a pull. If the requesting node knows newer versions, this node then pulls those versions. */
   answer(stream: number, pull: Extract<CatalogueMessage, { kind: 'catalogue-pull' }>): void {
     const state = this.#state;
     const payload = state.encode(answerToPull(state, pull, (name) => this.catchUp.isKnown(name)));
@@ -229,8 +228,8 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Warns that services are left out because a limit is lower on this node than on their owner. Without the warning,
-   * users would hardly find the cause.
+   * Warns that some services are omitted, because this node has a lower limit than their owner. Without the warning,
+   * the cause would be hard to find.
    */
   #warnOfLeftOut(owner: string): void {
     const { ctx, catalogue } = this.#state;
@@ -245,8 +244,8 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Called when a peer sends this node's services back without the wide entries. Such a peer runs an older version and
-   * cannot warn by itself.
+   * Warns that a peer lacks this node's wide entries (those beyond the limits of releases before 0.3.0). The peer runs
+   * such an old release, so it cannot log the warning itself.
    */
   #warnOfOlderPeer(name: string | undefined): void {
     const text =
@@ -261,7 +260,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Tells an owner to start a newer epoch, because it has come back with an older epoch than it left with. */
+  /** Tells an owner to start a newer epoch, if the owner has returned with an older epoch than it had before. */
   #notifyOwner(head: OwnerHead): void {
     const state = this.#state;
     const { now } = state.ctx;
@@ -278,7 +277,7 @@ export class OpenCatalogue implements CatalogueView {
     if (this.#state.ctx.isSelf(name)) return undefined;
     switch (fact.kind) {
       case 'node-joined': {
-        // If the member's services are still known, it was only cut off and had not left.
+        // If the member's services are still stored, the member was only unreachable and had not left.
         const isBack = this.#state.catalogue.head(name) !== undefined;
         this.#refresh(name);
         return isBack ? this.#digests.memberReturned(name) : undefined;
@@ -306,10 +305,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /**
-   * Updates the catalogue to the state of a member: whether it takes part, its epoch, and whether
-   * it is up.
-   */
+  /** Updates the catalogue after a member has changed its tags, its epoch or its status. */
   #refresh(name: string): void {
     const { ctx, catalogue, peers } = this.#state;
     if (ctx.isSelf(name)) return;
@@ -344,9 +340,7 @@ export class OpenCatalogue implements CatalogueView {
     this.#state.changed(owner);
   }
 
-  /**
-   * Restores what the main thread knew before the engine crashed, except for owners that have announced a newer epoch.
-   */
+  /** Restores the main thread's copy of the catalogue after an engine crash. Skips owners that have a newer epoch. */
   #restore(known: readonly OwnerDelta[]): void {
     const { ctx, catalogue } = this.#state;
     const { owner, epoch } = this.self;
@@ -364,9 +358,7 @@ export class OpenCatalogue implements CatalogueView {
   }
 }
 
-/**
- * The epoch to start with. It is never lower than an epoch that this node has announced, or that the main thread knows.
- */
+/** The epoch to start with. It is at least the epoch that this node last announced or the main thread has saved. */
 function epochOf(ctx: Context, { epoch, resume }: CatalogueStart): number {
   if (resume === undefined) return epoch;
   const own = resume.find(({ owner }) => ctx.isSelf(owner));

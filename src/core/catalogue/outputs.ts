@@ -1,6 +1,5 @@
 /**
- * Check outputs: fetches them from the owner of a service on a stream, and serves those of this
- * node's services.
+ * Fetches the outputs of health checks from a service's owner over TCP. Also answers such requests from other nodes.
  */
 
 import type { ErrorRecord } from '../../model/error.ts';
@@ -11,12 +10,12 @@ import { isLive } from '../context.ts';
 import type { ExchangeFailure } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
-/** How many requests can wait for check outputs at once. Further requests get no answer. */
+/** Maximum number of pending requests for check outputs. Further requests get no answer. */
 const requestsMax = 256;
 
 export class CatalogueOutputs {
   readonly #ctx: Context;
-  /** The streams to answer; commands of this node are stored as negative numbers. */
+  /** The ids of the streams that wait for an answer. Local commands are stored too, with their id negated. */
   readonly #requests = new Set<number>();
 
   constructor(ctx: Context) {
@@ -49,14 +48,14 @@ export class CatalogueOutputs {
     });
   }
 
-  /** Takes the request of another node. */
+  /** Handles another node's request for check outputs. */
   asked(stream: number, id: string): void {
     if (this.#want(stream, id)) return;
     this.#ctx.drop('overload');
     this.#ctx.outputs.push({ kind: 'stream-reply', stream, message: null });
   }
 
-  /** Takes the outputs for a service of this node and answers the request. */
+  /** Answers a pending request with the check outputs of a local service. */
   answered(stream: number, body: Uint8Array | null): void {
     if (!this.#requests.delete(stream)) return;
     if (stream < 0) return this.#finish(-stream, body);

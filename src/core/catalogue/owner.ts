@@ -1,7 +1,7 @@
 /**
- * This node's own services: applies changes at once and publishes them, several together if they
- * come too fast; answers the commands that wait for them; and raises the epoch if the cluster knows
- * a later one.
+ * Manages this node's own services. Changes are applied at once and then published, in batches if they come too fast.
+ * This module also completes the commands that wait for a change to spread. It raises this node's epoch if the cluster
+ * knows a later epoch.
  */
 
 import { capabilityKey, capabilityOf } from '../../catalogue/capability.ts';
@@ -20,17 +20,15 @@ import type { CatalogueState } from './state.ts';
 import type { Command } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
-/** Commands that wait for their change to spread. */
+/** Maximum number of commands that wait for their change to spread. */
 const putsWaitingMax = 1024;
 
-/**
- * Minimum interval between two raises of the epoch: each one costs an announcement to all members.
- */
+/** Minimum interval between two increases of the epoch, because each increase is announced to all members. */
 const raiseEveryMsMin = 1_000;
 
 /**
- * Maximum of the random number that is added when the epoch is raised: an earlier process of this
- * node may have raised its epoch from the same value, and not every node may have heard of it.
+ * Maximum random amount that is added when the epoch is raised. It avoids a collision with an earlier process of this
+ * node. That process may have raised its epoch from the same value, without every node hearing of it.
  */
 const raiseSkipMax = 2 ** 20;
 
@@ -38,7 +36,7 @@ export class CatalogueOwner {
   readonly #state: CatalogueState;
   readonly #push: CataloguePush;
   readonly #changeSets: TokenBucket;
-  /** The commands that wait for a version to spread, with that version. */
+  /** Maps each waiting command to the version that must spread before the command completes. */
   readonly #puts = new Map<number, number>();
   /** Changes after this version are not published yet. */
   #unpublishedSince: number | undefined;
@@ -81,17 +79,15 @@ export class CatalogueOwner {
     }
   }
 
-  /**
-   * Answers a command whose change did not spread in time. The change stays and goes on spreading.
-   */
+  /** Completes a command whose change did not spread in time. The change stays in effect and keeps spreading. */
   deadline(command: number): void {
     const version = this.#puts.get(command);
     if (version !== undefined) this.#answer(command, version, false);
   }
 
   /**
-   * Takes a version of this node's services that other nodes know. If it is later than this node's
-   * current one, an earlier process of this node has used it, and the epoch is raised above it.
+   * Handles a version of this node's services that another node reports. A version later than the current one must come
+   * from an earlier process of this node. In that case, this node raises its epoch above the reported epoch.
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;
@@ -156,7 +152,7 @@ export class CatalogueOwner {
     const waitMs = this.#changeSets.waitMs(1, ctx.now);
     if (waitMs > 0) {
       this.#isPublishArmed = true;
-      // Whole milliseconds, because a driver's clock may not be more precise.
+      // Rounds up to whole milliseconds, because the driver's clock may have no finer resolution.
       return this.#state.arm(Math.ceil(waitMs), 'publish');
     }
     this.#changeSets.spend(1, ctx.now);
@@ -181,7 +177,7 @@ export class CatalogueOwner {
   }
 }
 
-/** Writes this node's epoch into its tags, unless it is there already. */
+/** Writes this node's epoch into its tags, unless the tags already have that epoch. */
 export function announceEpoch(state: CatalogueState): ErrorRecord | undefined {
   const { ctx, catalogue } = state;
   const capability = capabilityOf(catalogue.own.head.epoch);

@@ -1,4 +1,4 @@
-/** The live members that take part in the catalogue: the targets of pushes, digests and pulls. */
+/** The peers: the live members that take part in the catalogue. Pushes, digests and pulls go to them. */
 
 import { sameAddress, unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
@@ -15,12 +15,12 @@ interface Peer {
 
 export class CataloguePeers {
   readonly #self: string;
-  /** The ring of the members that take part, this node included. */
+  /** The peers and this node, sorted by name. Pushes are routed along this ring. */
   readonly #ring = new Ring();
   readonly #names: string[] = [];
   /** At most one entry per member. */
   readonly #peers = new Map<string, Peer>();
-  /** Names by port and then by IP, so that no address has to be formatted. */
+  /** The peers' names by port and then by IP address. Two levels avoid building an address string for each lookup. */
   readonly #byAddress = new Map<number, Map<string, string>>();
 
   constructor(self: string) {
@@ -69,9 +69,9 @@ export class CataloguePeers {
   }
 
   /**
-   * The peer on the ring that gets transmission number `step` (from 1) of a change. If all nodes follow the same steps,
-   * every node is reached. Returns `undefined` if there is no common ring or that peer is gone; the caller may then
-   * choose any peer.
+   * Returns the peer on the ring that gets transmission number `step` (counted from 1) of a change. If all nodes follow
+   * this rule, the change reaches every node. Returns `undefined` if the ring is unstable or that peer is gone. The
+   * caller may then choose any peer.
    */
   next({
     step,

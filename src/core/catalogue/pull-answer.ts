@@ -1,4 +1,4 @@
-/** Answers the pull of another node. */
+/** Answers another node's request for catalogue data (a pull). */
 
 import { isAhead } from '../../catalogue/order.ts';
 import { catalogueBounds } from '../../model/catalogue-message.ts';
@@ -12,8 +12,8 @@ import { randomInteger } from '../../model/random.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * The size limit of an answer. An answer has only complete owners, and the next digest finds the owners that did not
- * fit.
+ * Maximum size of an answer. An owner's data is included completely or not at all. The next digest reveals the owners
+ * that did not fit.
  */
 const answerBytesMax = 16 * 1024 * 1024;
 
@@ -35,7 +35,7 @@ export function answerToPull(
   return { kind: 'catalogue-deltas', deltas, unsure };
 }
 
-/** The deltas that the requesting node lacks: complete owners, as many as fit into an answer. */
+/** The deltas that the requesting node lacks, as many as fit into an answer. An owner's delta is never split. */
 function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull): OwnerDelta[] {
   const { catalogue, ctx } = state;
   const asked = new Map(heads.map((head) => [head.owner, head]));
@@ -50,7 +50,7 @@ function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull)
     const delta = owedDelta(state, owner, asked.get(owner));
     if (delta === undefined) continue;
     const bytes = ctx.codec.deltaBytes(delta);
-    // The notice of wide entries counts as one more entry.
+    // Reserves one entry for the marker that announces wide entries (see narrow-part.ts).
     const entries = delta.entries.length + 1;
     if (bytes > bytesFree || entries > entriesFree) continue;
     bytesFree -= bytes;

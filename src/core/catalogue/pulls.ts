@@ -1,6 +1,6 @@
 /**
- * Pulls missing data from peers on streams. Requests are collected for a moment, because a push may
- * bring the data first.
+ * Fetches missing catalogue data from peers over TCP. Each pull is delayed briefly, because a push may bring the data
+ * first.
  */
 
 import { catalogueBounds } from '../../model/catalogue-message.ts';
@@ -9,7 +9,7 @@ import type { StreamMessage } from '../../model/message.ts';
 import { isAhead } from '../../catalogue/order.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Pulls at once, each from another peer. */
+/** Maximum number of concurrent pulls. Each pull goes to a different peer. */
 const pullsMax = 4;
 
 /** Range of the random delay before missing data is pulled. */
@@ -17,12 +17,12 @@ const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * After an answer that was larger than a packet, its owner is not pulled again for a while; the pause grows with the
- * answer. Otherwise all nodes would pull nonstop while an owner keeps registering.
+ * The pause before an owner is pulled again, after an answer that was larger than a packet. A larger answer causes a
+ * longer pause. Without the pause, all nodes would pull nonstop while an owner keeps registering services.
  */
 const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
-/** How many complete pulls must succeed at the start, and how many peers are tried for them. */
+/** How many pulls of the whole catalogue must succeed at startup, and the maximum number of peers to try. */
 const completePulls = 2;
 const completeAttemptsMax = 6;
 
@@ -32,7 +32,7 @@ interface Wanted {
   readonly peer: string | undefined;
 }
 
-/** What a pull asks for: everything, all owners that differ, or the announced versions. */
+/** What a pull asks for: the whole catalogue, the owners whose versions differ, or specific announced versions. */
 type Purpose = 'all' | 'difference' | 'wanted';
 
 interface Running {
@@ -47,15 +47,15 @@ interface Started extends Running {
 
 /** The answer to a pull. */
 export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
-  /** The heads that were sent, if the pull was a complete one. */
+  /** The owner versions that the request listed. Set only for a pull of the whole catalogue. */
   readonly asked: readonly OwnerHead[] | undefined;
-  /** Whether to push the deltas on. Most nodes already have what a complete pull or a comparison brings. */
+  /** Whether to forward the deltas. False after a complete pull or a comparison, because most nodes have that data. */
   readonly shouldForward: boolean;
 }
 
 export class CataloguePulls {
   readonly #state: CatalogueState;
-  /** By owner; at most one entry per member that takes part. */
+  /** The versions that still have to be pulled, by owner. There is at most one entry per member. */
   readonly #wanted = new Map<string, Wanted>();
   readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
@@ -68,7 +68,7 @@ export class CataloguePulls {
     this.#state = state;
   }
 
-  /** When the latest complete pull that still runs was started; `-Infinity` if none runs. */
+  /** The start time of the latest running pull of the whole catalogue. `-Infinity` if no such pull is running. */
   get askingForAllSince(): number {
     const all = [...this.#running.values()].filter(({ purpose }) => purpose === 'all');
     return Math.max(...all.map(({ at }) => at));
@@ -78,14 +78,14 @@ export class CataloguePulls {
     return this.#running.has(peer);
   }
 
-  /** Starts a complete pull, unless too many pulls are open. */
+  /** Starts a pull of the whole catalogue, unless too many pulls are running. */
   askForAll(peer: string): void {
     const heads = [...this.#state.catalogue.heads()];
     const isStarted = this.#start(peer, heads, { purpose: 'all', wanted: [] });
     if (isStarted && this.#completeLeft > 0) this.#askedForAll.add(peer);
   }
 
-  /** Requests a newer version of an owner, preferably from `peer`. */
+  /** Schedules a pull of a newer version of an owner's services, preferably from `peer`. */
   want(head: OwnerHead, peer: string | undefined): void {
     const state = this.#state;
     if (!state.catalogue.isWanted(head, state.ctx.now)) return;
@@ -96,42 +96,38 @@ export class CataloguePulls {
     this.#arm();
   }
 
-  /** Plans a complete pull if one is still needed and there is a peer. */
+  /** Schedules a pull of the whole catalogue, if such a pull is still needed and a peer exists. */
   consider(): void {
     if (this.#completeLeft > 0 && this.#running.size === 0 && this.#state.peers.size > 0) {
       this.#arm();
     }
   }
 
-  /** Called by the timer: starts the collected pulls. */
+  /** Called by the timer. Starts the scheduled pulls. */
   due(): void {
     this.#isArmed = false;
     this.#pullAll();
     this.#pullWanted();
   }
 
-  /** Compares owners with a peer on a stream, because their heads are too many for packets. */
+  /** Compares owner versions with a peer over TCP, because there are too many versions for UDP packets. */
   compare(peer: string, heads: readonly OwnerHead[]): void {
     this.#start(peer, heads, { purpose: 'difference', wanted: [] });
   }
 
-  /**
-   * Pulls the complete state of an owner whose services were left out here, because there may be
-   * room for them now.
-   */
+  /** Pulls all services of an owner again. Some were omitted because of a local limit, and may fit now. */
   refill({ owner, epoch }: OwnerHead): void {
     const known = [{ owner, epoch, version: 0 }];
     this.#start(owner, known, { purpose: 'difference', wanted: [] });
   }
 
-  /** Takes the answer to a pull; `undefined` if it cannot be read. */
+  /** Handles the answer to a pull. Returns `undefined` if the answer cannot be decoded. */
   replied(peer: string, message: StreamMessage): PullAnswer | undefined {
     const running = this.#end(peer);
     const answer = this.#read(message);
     const owners = new Set(answer?.deltas.map(({ owner }) => owner));
     for (const { head } of running?.wanted ?? []) {
-      // A peer that has left out services of an owner sends nothing about it. The owner itself has
-      // them all.
+      // A peer sends nothing about an owner if it has omitted some of that owner's services. So the owner is asked.
       const { owner } = head;
       if (!owners.has(owner) && owner !== peer && this.#state.peers.has(owner)) {
         this.want(head, owner);
@@ -153,7 +149,7 @@ export class CataloguePulls {
     this.#end(peer);
   }
 
-  /** Plans the next pulls after an answer was processed or a pull failed. */
+  /** Schedules the next pulls, after a pull has succeeded or failed. */
   proceed(): void {
     if (this.#wanted.size > 0) this.#arm();
     this.consider();
@@ -177,7 +173,7 @@ export class CataloguePulls {
     }
     const isNew = (name: string): boolean => !this.#askedForAll.has(name);
     const [peer] = peers.sample(1, ctx.random, isNew);
-    // All peers were asked. Digests compare with those that join from now on.
+    // All current peers have been asked. The periodic digests cover peers that join later.
     if (peer === undefined && this.#askedForAll.size > 0) this.#completeLeft = 0;
     if (peer !== undefined) this.askForAll(peer);
   }
@@ -207,14 +203,14 @@ export class CataloguePulls {
     }
   }
 
-  /** The peer to ask: the one that announced the version, else the owner, else a random one. */
+  /** Chooses whom to ask. The peer that announced the version is preferred, then the owner, then a random peer. */
   #holder(owner: string, peer: string | undefined): string | undefined {
     const { peers, ctx } = this.#state;
     if (peer !== undefined && peers.has(peer)) return peer;
     return peers.has(owner) ? owner : peers.sample(1, ctx.random)[0];
   }
 
-  /** Opens a pull, unless too many are open; requests then wait until one ends. */
+  /** Starts a pull, unless too many are running. In that case, the request waits until another pull ends. */
   #start(peer: string, known: readonly OwnerHead[], running: Running): boolean {
     const state = this.#state;
     const { ctx } = state;
@@ -240,7 +236,7 @@ export class CataloguePulls {
     return true;
   }
 
-  /** Ends a pull and removes its requests. If data did not arrive, a digest will reveal that. */
+  /** Ends a pull and forgets the versions that it asked for. A later digest reveals any data that is still missing. */
   #end(peer: string): Started | undefined {
     const running = this.#running.get(peer);
     this.#running.delete(peer);

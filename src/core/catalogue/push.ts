@@ -1,10 +1,10 @@
 /**
- * Pushes changes of the catalogue in packets. The first round is sent at once, and then one round per gossip interval.
- * A change is sent as often as memberlist sends a broadcast, along a ring that reaches every node. This node's own
- * changes come first. A change that does not fit into a packet is only announced.
+ * Pushes changes of the catalogue in UDP packets. The first round is sent at once, and then one round per gossip
+ * interval. A change is sent as many times as a memberlist broadcast, along a ring that reaches every node. This node's
+ * own changes come first. If a change does not fit into a packet, only its version is announced.
  *
- * When a fleet starts, the first states of all owners (the _bulk_) far exceed the budget. The bulk may use only a part
- * of the budget, so that later changes overtake it. Digests fetch the rest on streams.
+ * When a fleet starts, the initial states of all owners (the _bulk_) far exceed the bandwidth budget. The bulk may use
+ * only a part of the budget, so that later changes overtake it. The rest is found by digests and pulled over TCP.
  */
 
 import type { EncodedPush, PendingPush } from '../../catalogue/pending-pushes.ts';
@@ -12,20 +12,17 @@ import { Ticker } from '../ticker.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/** The first push waits for a random delay of at most this long, so that changes made together are sent together. */
+/** Maximum random delay before the first push. The delay lets changes that are made together be sent together. */
 const firstPushMsMax = 15;
 
-/** How many first states of other owners can wait to be pushed. Beyond this, the most-sent and oldest are dropped. */
+/** Maximum number of other owners' initial states in the push queue. The most-sent and oldest are dropped first. */
 const bulkMax = 64;
 
 export class CataloguePush {
   readonly #state: CatalogueState;
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
-  /**
-   * Whether the changes of other owners come first. Alternates while own changes fill most of a
-   * packet.
-   */
+  /** Whether other owners' changes go first in a packet. Alternates while this node's changes fill most of a packet. */
   #areOthersFirst = false;
 
   constructor(state: CatalogueState) {
@@ -36,7 +33,7 @@ export class CataloguePush {
     this.#rounds.start(this.#state.ctx);
   }
 
-  /** Starts pushing the changes of an owner after version `from`. With 0, it pushes the complete state. */
+  /** Starts pushing an owner's changes after version `from`. If `from` is 0, pushes the complete state. */
   spread(owner: string, from: number): void {
     const state = this.#state;
     state.pendingPushes.add(owner, from);
@@ -58,7 +55,7 @@ export class CataloguePush {
     if (state.pendingPushes.size > 0) this.#rounds.arm(state.ctx);
   }
 
-  /** Called soon after a change: a round with only the changes that were never sent. */
+  /** Called soon after a change. Sends one round that has only the changes that were never sent. */
   firstPush(): void {
     this.#isFirstPushArmed = false;
     const unsent = new Set(this.#state.pendingPushes.inOrder(({ transmits }) => transmits === 0));
@@ -69,7 +66,7 @@ export class CataloguePush {
     const state = this.#state;
     const { ctx, pendingPushes, peers } = state;
     if (pendingPushes.size === 0) return;
-    // A peer that joins later pulls everything anyway.
+    // Without peers, the pending pushes are dropped. A peer that joins later pulls everything anyway.
     if (peers.size === 0) return pendingPushes.clear();
     const { gossipNodes: degree } = ctx.options;
     for (const anybody of peers.sample(degree, ctx.random)) {
@@ -127,7 +124,7 @@ export class CataloguePush {
     return this.#areOthersFirst ? [...others, own] : [own, ...others];
   }
 
-  /** The encoded changes of an owner, or only its head if the changes do not fit into a packet. */
+  /** Encodes an owner's changes. If they do not fit into a packet, encodes only the owner's latest version number. */
   #encoded(push: PendingPush): EncodedPush | undefined {
     const { catalogue, packetBytesMax, ctx } = this.#state;
     const head = catalogue.head(push.owner);
@@ -137,7 +134,7 @@ export class CataloguePush {
     const before = push.encoded;
     if (before?.from === from && before.epoch === epoch && before.to === to) return before;
     if (from === to) return undefined;
-    // `undefined` if services are left out here; then only the head is sent.
+    // `delta` is `undefined` if this node has omitted some of the services. Then only the version number is sent.
     const delta = catalogue.sendableSince(push.owner, { epoch, version: from });
     const frame = ctx.codec.catalogueFrameBytes('catalogue-deltas', 1);
     const isFitting =

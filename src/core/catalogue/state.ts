@@ -1,7 +1,4 @@
-/**
- * State shared by the parts of an open catalogue: the data, the peers, the pending pushes, the
- * budget and the counters.
- */
+/** The state that the catalogue's components share: data, peers, pending pushes, bandwidth budget and counters. */
 
 import { Catalogue } from '../../catalogue/catalogue.ts';
 import { PendingPushes } from '../../catalogue/pending-pushes.ts';
@@ -15,9 +12,7 @@ import { compoundPartBytes, packetBudget, sendParts } from '../gossip.ts';
 import { retransmitLimit } from '../scaling.ts';
 import type { CatalogueTask } from '../timer.ts';
 
-/**
- * Overhead of a message in a packet: memberlist's type byte, and the compound's overhead per part.
- */
+/** Overhead of each message in a packet: memberlist's type byte plus the length field in the compound message. */
 export const partBytes = compoundPartBytes + 1;
 
 export class CatalogueState {
@@ -42,12 +37,12 @@ export class CatalogueState {
     this.budget = new TokenBucket(budget, ctx.now);
   }
 
-  /** How often this node sends each change. */
+  /** How many times this node sends each change. */
   get transmitsMax(): number {
     return retransmitLimit(this.ctx.options.retransmitMult, this.peers.size + 1);
   }
 
-  /** Bytes available for all messages of one packet, each counted with {@link partBytes}. */
+  /** The bytes available for the messages of one packet. Each message costs {@link partBytes} extra. */
   get packetBytesMax(): number {
     return packetBudget(this.ctx);
   }
@@ -57,7 +52,9 @@ export class CatalogueState {
     return this.budget.available(this.ctx.now) > 0;
   }
 
-  /** Whether more than half of the burst budget is left. The other half is reserved for changes. */
+  /**
+   * Whether the budget allows pushing other owners' initial states. Half of the burst is reserved for later changes.
+   */
   get hasBudgetForBulk(): boolean {
     return this.budget.available(this.ctx.now) > this.catalogue.limits.burstBytesMax / 2;
   }

@@ -8,8 +8,8 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * UDP counts as blocked after this many digest intervals without a packet. On average one digest arrives per interval,
- * so a false alarm has a chance of 1 in 22,000.
+ * Number of digest intervals without a packet after which UDP counts as blocked. On average, one digest arrives per
+ * interval. So the chance of a false alarm is 1 in 22,000.
  */
 const silentTicksMax = 10;
 
@@ -33,8 +33,8 @@ export class StreamFallback {
   }
 
   /**
-   * Called at each digest. A node that receives no packets at all compares over TCP every time. Other nodes do so once
-   * per push/pull interval, because UDP may be blocked between two parts of a cluster.
+   * Called at each digest interval. A node that receives no packets at all compares over TCP at every call. Other nodes
+   * compare over TCP once per push/pull interval, because UDP may be blocked between two parts of a cluster.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;

@@ -22,13 +22,13 @@ export type CatalogueCommand = Extract<
   { kind: 'open-catalogue' | 'put-services' | 'fetch-outputs' | 'sync-catalogue' }
 >;
 
-/** The requests to the catalogue on streams. */
+/** The catalogue requests that arrive over TCP. */
 export type CatalogueRequest = Extract<
   CatalogueMessage,
   { kind: 'catalogue-pull' | 'check-outputs-request' }
 >;
 
-/** The exchanges that the catalogue starts. */
+/** The TCP requests that the catalogue sends. */
 export type CatalogueExchange = Extract<
   ExchangePurpose,
   { kind: 'catalogue-pull' | 'fetch-outputs' }
@@ -54,7 +54,7 @@ export class CatalogueSync {
     return this.#open === undefined ? {} : { catalogue: this.#open.stats() };
   }
 
-  /** Opens the catalogue at the start of the engine, if the options say so. */
+  /** Opens the catalogue when the engine starts, if the option `catalogue` is set. */
   start(): void {
     const { catalogue } = this.#ctx.options;
     const error = catalogue === undefined ? undefined : this.#begin(catalogue);
@@ -69,13 +69,13 @@ export class CatalogueSync {
     return this.#open.owner.put(command, request);
   }
 
-  /** Takes a message that needs no reply on a stream. */
+  /** Handles a catalogue message, except for requests that need a reply over TCP. */
   receive(message: CatalogueMessage, from: Address): void {
     if (this.#open === undefined) this.#ctx.drop('unknown-type');
     else this.#open.receive(message, from);
   }
 
-  /** Takes a request on a stream, and answers it now or later. */
+  /** Handles a request that arrived over TCP. The reply may be sent later. */
   request(stream: number, message: CatalogueRequest): void {
     if (this.#open === undefined) {
       this.#ctx.drop('unknown-type');
@@ -84,7 +84,7 @@ export class CatalogueSync {
     else this.#outputs.asked(stream, message.id);
   }
 
-  /** Takes the check outputs of a service of this node. */
+  /** Answers a pending request with the check outputs of a local service. */
   checkOutputs(stream: number, body: Uint8Array | null): void {
     this.#outputs.answered(stream, body);
   }
