@@ -290,7 +290,7 @@ export class Catalogue {
     return this.#surplus(log, delta).size < log.leftOut;
   }
 
-  /** Whether a later version was known before the owner left. */
+  /** Whether the owner had a later version than `head` before it left. */
   #isOutdated(head: OwnerHead): boolean {
     return this.laterThan(head) !== undefined;
   }

@@ -15,7 +15,7 @@ export const narrowDefaults: NarrowLimits = {
   nodeBytesMax: 64 * 1024,
 };
 
-/** The size of the narrow part of one owner's services. */
+/** Counts the services and bytes in the narrow part: those services of an owner that releases before 0.3.0 receive. */
 export class NarrowPart {
   #services = 0;
   #bytes = 0;

@@ -2,10 +2,10 @@
 
 import type { OwnerHead } from '../model/catalogue-message.ts';
 
-/** A point in an owner's history. */
+/** The position of a change in an owner's history: an epoch and a version within that epoch. */
 export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;
 
-/** The point before all changes. */
+/** The position before an owner's first change. */
 export const noVersion: CatalogueVersion = { epoch: 0, version: 0 };
 
 /**

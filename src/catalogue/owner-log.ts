@@ -22,7 +22,6 @@ interface KeptEntry extends CatalogueEntry {
   readonly isLeftOut?: boolean;
 }
 
-/** The size of a log. */
 export interface LogSize {
   readonly services: number;
   /** Bytes of the encoded records. */

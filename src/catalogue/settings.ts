@@ -35,11 +35,11 @@ export interface CatalogueLimits {
 /** The settings with which a node opens its catalogue. */
 export interface CatalogueStart {
   readonly limits: CatalogueLimits;
-  /** The limits of nodes older than 0.3.0, if they differ from the defaults of those releases. */
+  /** The limits of nodes that run a release before 0.3.0. Set this only if those nodes do not use their defaults. */
   readonly narrow?: NarrowLimits;
   /** The epoch of this process. The engine raises it if the cluster knows a later epoch of this node. */
   readonly epoch: number;
-  /** After a restart of the engine, the catalogue as the main thread knew it, including this node's services. */
+  /** After a restart of the engine, the main thread's copy of the catalogue. It includes this node's own services. */
   readonly resume?: readonly OwnerDelta[];
 }
 

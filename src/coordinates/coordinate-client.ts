@@ -13,7 +13,7 @@ import {
 } from './coordinate.ts';
 import { LatencyFilter } from './latency-filter.ts';
 
-/** The outcome of an update with a coordinate. */
+/** Whether a coordinate was accepted (`taken`), or why it was rejected. */
 export type CoordinateVerdict =
   'taken' | 'wrong-dimensions' | 'not-a-coordinate' | 'round-trip-out-of-range';
 

@@ -9,7 +9,7 @@ export interface CoordinateConfig {
   readonly errorGain: number;
   /** Maximum fraction of the prediction error by which one sample moves the coordinate (c_c in the Vivaldi paper). */
   readonly forceGain: number;
-  /** Number of samples that the adjustment is averaged over; 0 turns it off. */
+  /** Number of samples that the adjustment term is averaged over. The value 0 turns the adjustment off. */
   readonly adjustmentWindow: number;
   /** Minimum Vivaldi height: the part of the latency that all paths to a node share. */
   readonly heightMinSeconds: number;

@@ -60,7 +60,7 @@ export function distance(a: Coordinate, b: Coordinate): number {
   return cutToNanoseconds(adjusted > 0 ? adjusted : raw);
 }
 
-/** As {@link distance}, without adjustments and in full precision. */
+/** Like {@link distance}, but without the adjustments and without truncation. */
 export function rawDistance(a: Coordinate, b: Coordinate): number {
   return magnitude(difference(a.vec, b.vec)) + a.height + b.height;
 }

@@ -1,4 +1,4 @@
-/** The network coordinates that one node knows. It measures its own coordinate, and the other members report theirs. */
+/** The network coordinates that this node knows. It measures its own coordinate, and other members report theirs. */
 
 import type { Random } from '../model/random.ts';
 import { CoordinateClient } from './coordinate-client.ts';
@@ -51,7 +51,7 @@ export class Coordinates {
     return this.#rejected;
   }
 
-  /** Handles the ack to a ping: its round-trip time, and the coordinate that `name` reports. */
+  /** Updates the coordinates from an ack, using the round-trip time and the coordinate that `name` reports. */
   learn(name: string, coordinate: Coordinate, rttSeconds: number): CoordinateVerdict {
     const verdict = this.#client.update(name, coordinate, rttSeconds);
     if (verdict !== 'taken') {

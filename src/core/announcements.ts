@@ -26,7 +26,7 @@ export class Announcements {
     ctx.memberClock.increment();
     const intent = { kind: 'leave-intent', time, node, prune } as const;
     handleLeaveIntent(ctx, intent, { kind: 'command', command: 'force-leave' });
-    // As in Serf, nothing is sent if the only other live member is the target. The reaper sends the intent later.
+    // As in Serf, nothing is sent if the target is the only other live member. reaper.ts sends the intent later.
     if (!prune && !ctx.isSelf(node) && ctx.liveNodes === 2 && isLive(ctx.members.get(node))) {
       return finish(ctx, command, { ok: true, value: { kind: 'force-leave', known } });
     }

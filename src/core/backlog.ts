@@ -29,7 +29,7 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
-/** The key includes the time, so that a later intent does not replace an earlier one. */
+/** The queue key of a join intent. It includes the time, so that a later intent does not replace an earlier intent. */
 export function joinKey(name: string, time: Uint64): string {
   return `${time} ${name}`;
 }

@@ -69,7 +69,7 @@ export class Commands {
       case 'probe':
         return this.#parts.demandProbes.ask(ctx, id, command.name);
       case 'keep-gone':
-        // Has no effect if the member has returned or was forgotten meanwhile.
+        // The command has no effect if the member has returned or was removed in the meantime.
         if (ctx.members.get(command.name)?.goneSince !== undefined) {
           ctx.keepGoneMs.set(command.name, command.forMs);
         }

@@ -42,7 +42,7 @@ export type LocalState = 'idle' | 'alive' | 'leaving' | 'left';
 export interface EngineDependencies {
   readonly codec: Codec;
   readonly random: Random;
-  /** The keyring that key queries change; absent if encryption is off. */
+  /** The keyring that Serf's key operations modify. Absent if encryption is off. */
   readonly keyring?: KeyringAccess;
 }
 

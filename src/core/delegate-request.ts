@@ -18,7 +18,7 @@ export type DelegateRequest =
   /** Asks whether to accept a node that is new, has returned, has moved, or has changed its tags. */
   | { readonly kind: 'alive'; readonly candidate: Candidate; readonly via: string };
 
-/** The verdict of a delegate; `reason` is reported to the caller of the join. */
+/** A delegate's decision. The `reason` for a refusal is reported to the caller of the join. */
 export type Verdict =
   { readonly accept: true } | { readonly accept: false; readonly reason: string };
 

@@ -106,7 +106,7 @@ export class DemandProbes {
 /** Sends the next ping. Indirect probes start with the second ping, because a healthy member answers the first. */
 function ping(ctx: Context, probe: DemandProbe): void {
   const { target, sequence } = probe;
-  // No broadcasts are added: their transmissions would be wasted on a machine that is probably gone.
+  // No gossip is added to this packet, because it would be wasted on a machine that is probably gone.
   sendMessages(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))]);
   probe.pings += 1;
   if (probe.pings === 2) probeIndirectly(ctx, probe);

@@ -61,7 +61,6 @@ export class EarlySync {
     return this.#isIncomplete || this.#hasGrown(ctx);
   }
 
-  /** Whether the cluster has grown by enough since the last push/pull. */
   #hasGrown(ctx: StepScope): boolean {
     const nodes = this.#nodesAtSync;
     return ctx.roster.size >= nodes + Math.max(2, nodes * growthMin);

@@ -133,12 +133,12 @@ export class Engine {
       this.#firstGossip.consider(ctx);
     }
     if (ctx.roster.size > 1 && hasBroadcasts(ctx)) this.#gossipRounds.arm(ctx);
-    // Drops the timers of an answered probe, so that they do not wake the process.
+    // Removes the timers of a finished probe, so that they do not wake the process.
     while (this.#prober.isStale(ctx.deadlines.first)) ctx.deadlines.takeDue(Infinity);
     return ctx.outputs;
   }
 
-  /** When to call `step({ kind: 'timer' }, …)` at the latest; `Infinity` if no timer is armed. */
+  /** The latest time at which the driver must call `step({ kind: 'timer' }, …)`. `Infinity` if no timer is set. */
   get deadline(): number {
     return this.#ctx.deadlines.next;
   }

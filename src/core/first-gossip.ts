@@ -28,7 +28,7 @@ const roundsPerInterval = 4;
 const largeClusterNodes = 320;
 
 export class FirstGossip {
-  /** The time at which a full burst is available again. Each round moves it later. */
+  /** The time at which a full burst of gossip rounds is allowed again. Each round postpones this time. */
   #restedAt = 0;
   #isArmed = false;
   /** The end of the pause that follows a round in which no broadcast fitted into a packet. */

@@ -31,7 +31,7 @@ const batchJoinsMax = 128;
 /** Maximum size of the Serf state in a batched join. A join with a larger state is answered at once. */
 const stateBytesMax = 4_096;
 
-/** A node that has joined in a burst delays its join intent for this long. */
+/** A node that has joined during a burst of joins delays its join intent for this long. */
 export const burstMs = 1_000;
 
 interface JoinRequest {

@@ -188,7 +188,8 @@ export class Joins {
 
 /**
  * Returns the reason why a remote state lists no other live node, or `undefined` if it lists such a node. The answering
- * node always lists itself. So a state with only this node means that this node has dialled itself, for example by NAT.
+ * node always lists itself. So if the state lists only this node, then this node has dialled itself. That can happen
+ * through a load balancer or a translated address.
  */
 function emptyStateFailure(
   ctx: Context,

@@ -96,7 +96,7 @@ export function handleLeaveIntent(
   return true;
 }
 
-/** Broadcasts that this node is a member, at the current time of the member clock. */
+/** Broadcasts a join intent for this node, with the current Lamport time. */
 export function broadcastJoinIntent(ctx: Context): void {
   const intent: JoinIntent = {
     kind: 'join-intent',

@@ -47,7 +47,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   const ip = ctx.codec.ipText(alive.address);
   if (ip === undefined) return ctx.drop('bad-address');
   if (alive.node === '' || alive.node.length > nodeNameLengthMax) return ctx.drop('bad-name');
-  // Larger metadata would not fit into a packet, but every push/pull would carry it.
+  // Larger metadata is refused, because it would not fit into a packet but would inflate every push/pull.
   if ((alive.meta?.length ?? 0) > metaBytesMax) return ctx.drop('too-large');
   const address = { ip, port: portOf(ctx, alive) };
   const member = ctx.members.get(alive.node);
@@ -258,7 +258,7 @@ function refuteAccusation(ctx: Context, accusation: Suspect | Dead, state: NodeS
 }
 
 function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser: string): void {
-  // Having to refute is a sign that this node answers slowly (Lifeguard).
+  // A node that must refute a message about itself probably answers too slowly (Lifeguard).
   ctx.awareness.apply(1);
   ctx.refutations += 1;
   const fields = { claim: state, accuser, incarnation: seenIncarnation };

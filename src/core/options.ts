@@ -127,6 +127,6 @@ export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
   readonly resume?: Checkpoint;
   /** Opens the catalogue of services at the start. `tags` must already contain the registry's tag. */
   readonly catalogue?: CatalogueStart;
-  /** The clocks of an earlier process of this node. The new clocks start no lower. */
+  /** The Lamport clocks of an earlier process of this node. The new clocks start at these values or higher. */
   readonly startClocks?: Clocks;
 }

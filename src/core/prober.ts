@@ -175,7 +175,7 @@ export function probeIndirectly(ctx: Context, probe: Probe): void {
   });
 }
 
-/** Records that the relay at `from` got no ack either. */
+/** Records a nack: the relay at `from` got no ack from the target either. */
 export function takeNack(probe: Probe, from: Address): void {
   const relay = probe.relays.find(
     ({ address, nacked }) =>

@@ -95,7 +95,7 @@ export class Queries {
       if (isInternalQuery(query.name)) answerInternal(ctx, query);
       else this.#received.emit(ctx, query);
     } else if (this.#filterBudget.steps <= 0) ctx.drop('too-large');
-    // Rebroadcast even if the filters exclude this node, because they may select others.
+    // The query is rebroadcast even if its filters exclude this node, because they may match other nodes.
     return (query.flags & queryFlags.noBroadcast) === 0;
   }
 

@@ -6,6 +6,8 @@ export interface QueryOutcome {
   readonly responses: readonly string[];
   /** Number of duplicate answers, which arrive through relays. */
   readonly duplicates: number;
-  /** `answered`: all expected members answered; `ended`: the user ended the query early. */
+  /**
+   * Why the query ended. `answered` means that all expected members answered. `ended` means that the user stopped it.
+   */
   readonly end: 'answered' | 'timeout' | 'ended';
 }

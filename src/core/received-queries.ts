@@ -25,7 +25,6 @@ export class ReceivedQueries {
   readonly #open = new Map<number, OpenQuery>();
   #last = 0;
 
-  /** Emits a query to the user. */
   emit(ctx: Context, query: Query): void {
     this.#last += 1;
     const deadlineAt = ctx.now + Number(query.timeoutNs) / 1_000_000;

@@ -1,4 +1,4 @@
-/** How the protocol's times and counts grow with the cluster: memberlist's and Serf's formulas. */
+/** The formulas of memberlist and Serf that scale timeouts and counts with the size of the cluster. */
 
 /** How many times a broadcast is sent: `mult × ceil(log10(n + 1))`, where `n` is the number of known nodes. */
 export function retransmitLimit(mult: number, nodes: number): number {

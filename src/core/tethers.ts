@@ -97,9 +97,7 @@ export class Tethers {
     if (!hasLeft && ctx.hasPeers) this.#reviewSoon(ctx);
   }
 
-  /**
-   * Called by the timer: dials missing neighbours and releases tethers that are no longer needed.
-   */
+  /** Called by the timer. Opens missing tethers (idle TCP connections), and closes those that are no longer needed. */
   review(ctx: Context): void {
     if (ctx.now < this.#reviewAt) return;
     this.#reviewAt = Infinity;
@@ -147,8 +145,8 @@ export class Tethers {
   }
 
   /**
-   * Answers a ping on a stream. If the ping asks for a tether and there is room, also returns the number of the new
-   * tether.
+   * Answers a TCP ping. If the ping requests a tether (an idle connection to keep open) and the limit allows it, also
+   * returns the id of the new tether.
    */
   answer(ctx: Context, ping: Ping): { readonly ack: Ack; readonly tether: number | undefined } {
     const ack: Ack = { kind: 'ack', sequence: ping.sequence, payload: null };

@@ -26,7 +26,7 @@ export type Timer =
   | { readonly kind: 'probe-deadline'; readonly sequence: number }
   /** Time for the next step of a probe on demand. */
   | { readonly kind: 'demand-probe'; readonly sequence: number }
-  /** A probe on behalf of another node was not answered: send a nack. */
+  /** A probe for another node was not answered, so a nack is due. */
   | { readonly kind: 'relay-timeout'; readonly sequence: number }
   /** A ping that the user requested was not answered. */
   | { readonly kind: 'ping-timeout'; readonly sequence: number }
@@ -62,7 +62,7 @@ export type Timer =
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
   /** Time to retry a join target, because the target still listed an earlier process of this node. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
-  /** The targets of a join have been silent for a while: try more of them at once. */
+  /** No join target has answered for a while, so more targets are dialled concurrently. */
   | { readonly kind: 'join-more'; readonly command: number }
   /** Time to check whether the waiting joins should be answered. */
   | { readonly kind: 'join-batch' }

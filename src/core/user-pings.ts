@@ -22,7 +22,7 @@ type Request = Extract<Command, { kind: 'ping' }>;
 interface Open {
   readonly command: number;
   readonly startedAt: number;
-  /** The stream exchange, for a ping on a stream. */
+  /** The id of the TCP exchange. `undefined` for a UDP ping. */
   readonly exchange: number | undefined;
 }
 
@@ -63,8 +63,8 @@ export class UserPings {
   }
 
   /**
-   * Handles an ack, by packet or on a stream.
-   * @returns whether it was for a user ping
+   * Handles an ack that arrived by UDP or TCP.
+   * @returns whether the ack was for a ping that the user requested
    */
   acknowledged(ctx: Context, sequence: number): boolean {
     const open = this.#open.get(sequence);

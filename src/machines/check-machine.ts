@@ -36,7 +36,10 @@ export interface CheckMachineInput {
   readonly rise: number;
   /** Number of consecutive critical results after which a check becomes critical. */
   readonly fall: number;
-  /** Number of consecutive critical results after which a passing check changes to `warning`. Default: never. */
+  /**
+   * Number of consecutive critical results after which a passing check changes to `warning`. The check becomes critical
+   * when `fall` is reached. Default: never.
+   */
   readonly fallToWarning?: number | undefined;
   /**
    * Maximum number of quick retries, {@link checkRetryMs} apart, while the check has never been passing or warning.
@@ -82,7 +85,7 @@ export interface CheckMachineContext extends CheckMachineInput {
 }
 
 export type CheckMachineEvent =
-  /** For a check with a TTL: a report from the program that is checked. */
+  /** A report from the checked program. Only checks with a TTL use this event. */
   | { readonly type: 'report'; readonly status: CheckStatus; readonly output: string }
   /** A new result. The machine raises this event itself. */
   | { readonly type: 'judged'; readonly status: CheckStatus; readonly output: string };

@@ -15,12 +15,12 @@ export interface Step<S extends string, F extends string> {
   readonly remembers: boolean;
 }
 
-/** A machine as a table: the same transitions, without actors. */
+/** A state machine compiled into a lookup table. It has the machine's transitions, but needs no actor. */
 export interface StepTable<S extends string, E extends { type: string }, C, F extends string> {
   readonly initial: S;
   /** The transition taken, or `undefined` if the event is ignored in this state. */
   step(state: S, event: E, context: C): Step<S, F> | undefined;
-  /** The context after a step whose `remembers` is true. */
+  /** Returns the updated context. Call this after a step whose `remembers` is true. */
   remember(context: C, event: E): C;
 }
 
@@ -48,7 +48,7 @@ export type FactOf<M extends AnyStateMachine> =
     ? Exclude<Action['type'], typeof rememberAction>
     : never;
 
-/** The table of a machine. */
+/** The type of the lookup table that `compile` returns for a machine. */
 export type TableOf<M extends AnyStateMachine> = StepTable<
   StateValueFrom<M> & string,
   EventFrom<M>,
@@ -96,7 +96,7 @@ class Table implements StepTable<string, { readonly type: string }, unknown, str
   readonly initial: string;
   readonly #rows: ReadonlyMap<string, Row>;
   readonly #assignment: Assignment;
-  /** Guards are pure, so one argument object serves all calls. */
+  /** All calls share this argument object. That is safe because guards are pure. */
   readonly #args: Args = { context: undefined, event: { type: '' } };
 
   constructor(source: Source, rows: ReadonlyMap<string, Row>) {
@@ -139,7 +139,7 @@ interface Source {
 /** A part of the machine's configuration that has not been validated yet. */
 type Config = Readonly<Record<string, unknown>>;
 
-// These lists name the allowed keys, so features that later versions of XState add are rejected too.
+// Only the listed keys are allowed. So any feature that a later version of XState adds is rejected too.
 const machineKeys = new Set(
   'id version description meta types schemas initial context states'.split(' '),
 );

@@ -20,7 +20,7 @@ export type FreezeState = 'steady' | 'frozen';
 
 /** Why the registry is frozen. */
 export type FreezeReason =
-  /** More than `freezeShare` of the members failed within `freezeWindowMs`, or are about to. */
+  /** More than the fraction `freezeShare` of the members failed within `freezeWindowMs`, or are about to fail. */
   | 'mass-failure'
   /** This process was paused, so members may wrongly appear to have failed. */
   | 'paused';
@@ -47,7 +47,7 @@ export interface FreezeContext extends FreezeOptions {
   readonly freezes: number;
 }
 
-/** Times are milliseconds of one clock. */
+/** The events of `freezeMachine`. All times are in milliseconds, and must come from the same clock. */
 export type FreezeEvent =
   /**
    * A member has failed. The field `failed` counts all failures within the window. It includes the currently suspected
@@ -148,7 +148,7 @@ export const freezeMachine = setup({
   },
 });
 
-/** When a freeze ends if nothing else happens. */
+/** The time at which the current freeze ends, if no further event occurs. */
 export function thawsAt(context: FreezeContext): number {
   const { since, lastAt, freezeWindowMs, freezeMsMax } = context;
   return Math.min(lastAt + freezeWindowMs, since + freezeMsMax);

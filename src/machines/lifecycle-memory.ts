@@ -15,7 +15,7 @@ export interface LifecycleContext {
   readonly node: NodeState;
   /** Incarnation of the last accepted message. 0 if there was none, or if SWIM has forgotten the node. */
   readonly incarnation: number;
-  /** The address of the node, if an alive message had one. */
+  /** The node's address, if any alive message has included an address. */
   readonly address: string | undefined;
   /** Lamport time of the last accepted intent; 0 if there was none. */
   readonly statusTime: LamportTime;
@@ -77,7 +77,7 @@ export function keptOf({ type, time }: Intent): LifecycleContext['intent'] {
   return { kind: type === 'leave-intent' ? 'leave' : 'join', time };
 }
 
-/** How an accepted intent changes the context. */
+/** Returns the changes to the context for an accepted intent. */
 export function advanced(context: LifecycleContext, event: Intent): Partial<LifecycleContext> {
   const { statusTime } = memberTable.remember(context, event);
   // A join intent cancels an earlier request to prune the member.
@@ -99,7 +99,7 @@ export function heardBySwim(
   return heard === undefined ? undefined : nodeTable.step(context.node, heard, context);
 }
 
-/** How an accepted message changes the context. */
+/** Returns the changes to the context for an accepted message. */
 export function believed(
   context: LifecycleContext,
   event: LifecycleEvent,

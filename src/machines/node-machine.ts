@@ -28,7 +28,7 @@ export type NodeMachineEvent =
   | { readonly type: 'dead'; readonly incarnation: number; readonly isOwn: boolean }
   /** Nobody refuted the suspicion of this incarnation in time. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
-  /** The node has been gone for so long that it need not be remembered. */
+  /** The node has been gone for so long that SWIM can forget it. */
   | { readonly type: 'forget' };
 
 // This value is never read at run time. XState infers the machine's types from it.

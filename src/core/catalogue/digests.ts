@@ -88,9 +88,7 @@ export class CatalogueDigests {
     return this.#send(from, [packets[randomInteger(ctx.random, packets.length)] as Uint8Array]);
   }
 
-  /**
-   * Compares another node's owner versions with the local ones. Pulls newer data, and sends what the other node lacks.
-   */
+  /** Compares the owners' versions with another node's. Pulls what is newer there, and sends what is newer here. */
   noticed({ heads, isReply }: CatalogueNotice, from: Address): void {
     const { catalogue, peers } = this.#state;
     const peer = peers.at(from);

@@ -70,7 +70,7 @@ export class CatalogueOwner {
     this.#publishOrWait();
   }
 
-  /** Answers the commands whose changes have spread, or all of them if there are no peers. */
+  /** Completes the commands whose changes have spread. Without any peers, completes all commands. */
   consider(): void {
     if (this.#puts.size === 0) return;
     const { peers } = this.#state;

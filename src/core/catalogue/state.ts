@@ -52,9 +52,7 @@ export class CatalogueState {
     return this.budget.available(this.ctx.now) > 0;
   }
 
-  /**
-   * Whether the budget allows pushing other owners' initial states. Half of the burst is reserved for later changes.
-   */
+  /** Whether other owners' initial states may be pushed now. Half of the burst budget is reserved for later changes. */
   get hasBudgetForBulk(): boolean {
     return this.budget.available(this.ctx.now) > this.catalogue.limits.burstBytesMax / 2;
   }

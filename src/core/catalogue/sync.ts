@@ -49,7 +49,6 @@ export class CatalogueSync {
     return this.#open;
   }
 
-  /** For the engine's `stats()`. */
   stats(): { readonly catalogue?: CatalogueStats } {
     return this.#open === undefined ? {} : { catalogue: this.#open.stats() };
   }
