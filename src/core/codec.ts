@@ -1,7 +1,4 @@
-/**
- * Encoding and decoding, as the engine needs it. Implemented in `wire/`; the engine itself never
- * interprets bytes.
- */
+/** The engine's interface for encoding and decoding. `wire/` implements it, so the engine never parses bytes. */
 
 import type { Coordinate } from '../coordinates/coordinate.ts';
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
@@ -13,7 +10,7 @@ import type { Tags } from '../model/member.ts';
 export type Decoded<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly reason: DropReason };
 
-/** Why something from the network was dropped; each has a counter in `stats()`. */
+/** The reasons for dropping data from the network. Each reason has a counter in `stats()`. */
 export type DropReason =
   /** An empty packet, packet part or stream. */
   | 'empty'
@@ -25,7 +22,7 @@ export type DropReason =
   | 'truncated'
   /** A packet with a wrong CRC-32. */
   | 'checksum'
-  /** Data that no installed key decrypts, because it has another key or was changed or truncated. */
+  /** Data that no installed key can decrypt. It was encrypted with another key, modified or truncated. */
   | 'undecryptable'
   /** An unencrypted packet or stream, although a key is set. */
   | 'not-encrypted'
@@ -35,25 +32,25 @@ export type DropReason =
   | 'label'
   /** Compressed data that cannot be decompressed. */
   | 'compression'
-  /** Too many bytes, parts, nodes or items, before or after decompression; or query filters that take too much work. */
+  /** Too many bytes, parts, nodes or items, before or after decompression. Also query filters that cost too much. */
   | 'too-large'
   /** Compound, compressed or relayed messages that are nested too deeply. */
   | 'too-nested'
-  /** An address with a wrong length or port 0, or one that no member can have. */
+  /** An address that has a wrong length or port 0, or that is invalid for a member. */
   | 'bad-address'
   /** Protocol versions that are incomplete, or incompatible with the cluster. */
   | 'bad-versions'
   /** A Lamport time that is more than 2³² ahead, or too large to represent. */
   | 'bad-time'
-  /** An alive, suspect or dead message with an empty or too long name; or a ping addressed to another node. */
+  /** An alive, suspect or dead message whose name is empty or too long. Also a ping for another node. */
   | 'bad-name'
-  /** A message from or about an address outside `allowedCidrs`; or a death report from a node that has no tether to this one. */
+  /** A message from or about an address outside `allowedCidrs`. Also a report from an unknown node. */
   | 'not-allowed'
   /** A response to a query that has ended. */
   | 'late'
   /** A member or a merge that a delegate refused. */
   | 'vetoed'
-  /** Streams, relays, members or responses beyond their limit. */
+  /** Too many streams, relayed probes, members or responses. */
   | 'overload';
 
 export interface Codec {
@@ -61,45 +58,42 @@ export interface Codec {
    * Encodes a memberlist message for a packet: type byte and body. Throws only for values that the engine never sends.
    */
   encode(message: PacketMessage): Uint8Array;
-  /** A Serf message: type byte and body. */
+  /** Encodes a Serf message as a type byte and a body. */
   encodeSerf(message: SerfMessage): Uint8Array;
   /** Reads a Serf message (the payload of a user message). */
   decodeSerf(bytes: Uint8Array): Decoded<SerfMessage>;
-  /** How many bytes a delta takes in `catalogue-deltas`, without encoding it. */
+  /** Computes the size of a delta in a `catalogue-deltas` message, without encoding the delta. */
   deltaBytes(delta: OwnerDelta): number;
-  /** How many bytes a head takes in `catalogue-notice` and `catalogue-pull`. */
+  /** The encoded size of a head (an owner's latest version) in `catalogue-notice` and `catalogue-pull`. */
   headBytes(head: OwnerHead): number;
-  /** How many bytes a catalogue message takes around `items` deltas or heads, type byte included. */
+  /** The overhead in bytes of a catalogue message with `items` entries, including the type byte. */
   catalogueFrameBytes(
     kind: 'catalogue-deltas' | 'catalogue-notice' | 'catalogue-pull',
     items: number,
   ): number;
-  /** Text as the wire carries it: UTF-8, in which invalid bytes survive a round trip. */
+  /** Encodes text as UTF-8. Invalid bytes that `decodeText` has read are written back unchanged. */
   encodeText(text: string): Uint8Array;
   decodeText(bytes: Uint8Array | null): string;
   /**
-   * Formats 4 or 16 address bytes as a string (`undefined` for any other length); the next method does the reverse. The
-   * results are shared and must not be modified.
+   * Formats a 4-byte or 16-byte address as a string. Returns `undefined` for any other length. `ipBytes` does the
+   * reverse. The results are shared, so callers must not modify them.
    */
   ipText(bytes: Uint8Array): string | undefined;
   ipBytes(ip: string): Uint8Array;
-  /** Joins 1…255 encoded messages of at most 65,535 bytes each into one compound. */
+  /** Joins 1 to 255 encoded messages into one compound message. Each may have at most 65,535 bytes. */
   compound(parts: readonly Uint8Array[]): Uint8Array;
-  /** Tags as node meta, magic byte first. */
+  /** Encodes tags as node metadata, starting with the magic byte. */
   encodeTags(tags: Tags): Uint8Array;
-  /** A coordinate as the payload of an ack, version byte first. */
+  /** Encodes a coordinate as the payload of an ack, starting with the version byte. */
   encodeCoordinate(coordinate: Coordinate): Uint8Array;
-  /**
-   * The coordinate in the payload of an ack, not yet validated; `undefined` for an unknown version
-   * of the payload.
-   */
+  /** Decodes the coordinate in an ack, without validating it. Returns `undefined` for an unknown payload version. */
   decodeCoordinate(payload: Uint8Array): Coordinate | undefined;
   /**
-   * Decodes node meta as tags. Meta without the tags encoding becomes the value of the tag `role`. Equal input gives
-   * the same objects.
+   * Decodes node metadata as tags. Metadata that is not encoded as tags becomes the value of the tag `role`. Equal
+   * input returns the same objects.
    */
   readMeta(meta: Uint8Array | null): { readonly bytes: Uint8Array; readonly tags: Tags };
-  /** A query filter as the wire carries it. */
+  /** Encodes a query filter. */
   encodeFilter(filter: QueryFilter): Uint8Array;
   /** Whether all filters of a query select a node with this name and these tags. */
   matchesFilters(
@@ -109,9 +103,9 @@ export interface Codec {
   ): boolean;
 }
 
-/** The work that regular expressions may still cause, in steps of about 50 ns. Matching subtracts from it. */
+/** The remaining work budget for regular expressions, in steps of about 50 ns. Each match uses up some steps. */
 export interface FilterBudget {
   steps: number;
-  /** The results so far, so that a filter that many queries share is paid for once. */
+  /** Caches the results, so that a filter that many queries share is evaluated only once. */
   readonly results: Map<string, boolean>;
 }
