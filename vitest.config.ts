@@ -43,8 +43,8 @@ const compiledSource: Plugin = {
   },
 };
 const isCompiled = process.env['FOLKMOOT_TEST_COMPILED'] === 'true';
-/** Files that end in `.long.ts` are run by `npm run stress`. */
-const suffix = process.env['FOLKMOOT_TEST_LONG'] === 'true' ? 'long' : 'test';
+/** `npm run stress -- large-clusters` also runs the files that end in `.long.ts`. */
+const suffix = process.env['FOLKMOOT_TEST_LONG'] === 'true' ? '{long,test}' : 'test';
 
 const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
   plugins: isCompiled ? [compiledSource] : [],

@@ -15,8 +15,8 @@ import { root, show } from './run.mjs';
 const projects = ['unit', 'property', 'sim', 'integration', 'interop'];
 /** Tracks run beside each other, and the projects of a track one after the other. */
 const tracks = [
-  { names: ['unit', 'sim'], isShownAtEnd: true },
-  { names: ['integration', 'property'], isShownAtEnd: false },
+  { names: ['unit', 'sim', 'property'], isShownAtEnd: true },
+  { names: ['integration'], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
 ];
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */

@@ -1,4 +1,4 @@
-/** The simulator's tests with a hundred and with a thousand nodes, which take five minutes of CPU time. */
+/** All tests of the simulator, with more seeds and with the files that are too long for `npm test`. */
 
 import { join } from 'node:path';
 import { root, show } from '../scripts/run.mjs';

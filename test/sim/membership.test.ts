@@ -111,7 +111,8 @@ describe('a crash', () => {
       story('restart with memory', [
         ...boot(10),
         { kind: 'mark' },
-        { kind: 'crash', nodes: ['n3'] },
+        // The main thread holds the port meanwhile, so no connection is refused.
+        { kind: 'crash', nodes: ['n3'], host: true },
         { kind: 'run', forMs: 300 },
         { kind: 'restart', node: 'n3', memory: 'checkpoint' },
         converged(20_000),
@@ -279,7 +280,7 @@ it('lets a user write a test without a scenario', () => {
   sim.runUntilConverged();
   const seen: string[] = [];
   sim.node('n1').onEvent(({ kind, name }) => seen.push(`${kind} ${name}`));
-  sim.crash('n5');
+  sim.crash('n5', { host: true });
   sim.runUntil(() => sim.node('n1').statusOf('n5') === 'failed');
   expect(seen).toEqual(['member-suspect n5', 'member-failed n5']);
   sim.runUntilConverged();

@@ -253,7 +253,7 @@ describe('a test of simulated servers', () => {
     await expect(start({ snapshot: 'here' })).rejects.toThrow(/snapshot[^]*no files/);
     await expect(start({ bind: '127.0.0.1:1' })).rejects.toThrow(/address of its own/);
     await expect(startCluster({ nodes: 0 }, () => null)).rejects.toThrow(/nodes/);
-    await expect(startCluster({ nodes: ['a', 'a'] }, () => null)).rejects.toThrow(/each once/);
+    await expect(startCluster({ nodes: ['a', 'a'] }, () => null)).rejects.toThrow(/unique names/);
   });
 
   it('leaves the globals as they were', async () => {

@@ -8,8 +8,8 @@ import type { TestSpecification } from 'vitest/node';
 
 /** Files that take more than about 25 s. */
 const longest = [
-  'sim/first-gossip',
-  'sim/young-cluster',
+  'sim/faults',
+  'sim/process-death',
   'property/catalogue/replication',
   'integration/registry/distributed-log',
   'integration/registry/churn',

@@ -82,7 +82,7 @@ const blockBytes = 4_096;
 async function makeFullDisk(): Promise<FullDisk> {
   if (!isRoot) return makeClosedFolder();
   const place = await makeSmallDisk(4 * blockBytes);
-  await writeFile(place.path, comments(blockBytes));
+  await writeFile(place.path, emptySnapshot(blockBytes));
   const filler = join(place.folder, 'filler');
   await writeFile(filler, new Uint8Array(4 * blockBytes)).catch(() => undefined);
   expect((await stat(filler)).size).toBeGreaterThan(0);
@@ -91,7 +91,7 @@ async function makeFullDisk(): Promise<FullDisk> {
 
 async function makeClosedFolder(): Promise<FullDisk> {
   const place = await makePlace();
-  await writeFile(place.path, comments(64 * blockBytes));
+  await writeFile(place.path, emptySnapshot(64 * blockBytes));
   await chmod(place.folder, 0o555);
   return withRoom(place, () => chmod(place.folder, 0o755));
 }
@@ -108,9 +108,9 @@ function withRoom(place: Place, makeRoom: () => Promise<void>): FullDisk {
   };
 }
 
-/** Lines that say nothing, filling exactly so many bytes. */
-function comments(bytes: number): string {
-  return `#${'.'.repeat(62)}\n`.repeat(bytes / 64);
+/** A snapshot without members, of exactly so many bytes. A file of comments alone would be refused. */
+function emptySnapshot(bytes: number): string {
+  return `clock: 0\n#${'.'.repeat(53)}\n${`#${'.'.repeat(62)}\n`.repeat(bytes / 64 - 1)}`;
 }
 
 async function rejection(promise: Promise<unknown>): Promise<FolkmootError> {

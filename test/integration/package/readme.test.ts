@@ -79,9 +79,11 @@ describe.concurrent('the README', () => {
     await using two = paste('eager.mjs', eager, second, first);
     await expectLine(one, `hello from web-${second}`);
     two.signal('SIGSTOP');
-    await expectLine(one, 'no answer: ERR_INSTANCE_LOST');
     const heard = one.lines.length;
-    await waitFor(() => one.lines.slice(heard).includes(`hello from web-${first}`));
+    // Without failover, about twenty of these requests would go to the stopped server.
+    await waitFor(() => one.lines.length > heard + 40);
+    expect(one.lines.slice(-10)).toEqual(Array(10).fill(`hello from web-${first}`));
+    expect(one.text()).not.toContain('no answer');
   });
 
   it('runs a machine', async () => {

@@ -63,7 +63,8 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
     });
 
     it('joins, and both list both', async () => {
-      const [a, b] = await pair();
+      // A tether would be a second stream.
+      const [a, b] = await pair({ engine: { tethers: false } });
       expect(a.recorder.named('alive')).toEqual(['a', 'b']);
       expect(b.recorder.named('alive')).toEqual(['a', 'b']);
       const { members, streamsDialled } = await a.runtime.stats();
