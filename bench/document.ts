@@ -47,7 +47,7 @@ const introduction = `# Benchmarks
 
 This page compares Folkmoot with HashiCorp Serf's own agent. Less is better, except for figures with an arrow (↑).
 
-Agents are processes of \`serf agent\` and \`folkmoot agent\` with the same flags, on loopback, and the same client observes them over RPC. The sides take turns (Go, Folkmoot, mixed, Go, …), because the speed of a shared machine changes from minute to minute. Figures are medians. The pictures show the ranges, as ratios to the Go agents' median where there is one. The line below each table gives its command, the date, the commit that was measured, and the load average before the runs.
+Agents are processes of \`serf agent\` and \`folkmoot agent\` with the same flags, on loopback, and the same client observes them over RPC. The sides take turns (Go, Folkmoot, mixed, Go, …), because the speed of a shared machine changes from minute to minute. Figures are medians. The pictures show the ranges, as ratios to the Go agents' median where there is one. The paragraph below each picture says how and when it was measured. The load average is the machine's, just before each run.
 
 \`\`\`
 npm run bench # everything; takes hours
@@ -61,7 +61,7 @@ const settingHead = 'Measured, unless a section says otherwise, with ';
 
 /** The page keeps the line of its first run; a section says what is otherwise. */
 function settingOf({ environment: { machine, versions } }: Documented): string {
-  return `${settingHead}${versions.replace(/^Folkmoot \w+, /, '')}, ${machine}.`;
+  return `${settingHead}${versions.replace(/^Folkmoot [\w.]+, /, '')}, ${machine}.`;
 }
 
 function sectionOf(documented: Documented, setting: string): string {
@@ -70,12 +70,12 @@ function sectionOf(documented: Documented, setting: string): string {
   const load = spreadOf(loads);
   const { versions, command } = environment;
   const own = settingOf(documented);
-  const otherwise = own === setting ? '' : ` ${own.slice(settingHead.length)}`;
+  const otherwise = own === setting ? '' : ` This run used ${own.slice(settingHead.length)}`;
   return [
     headOf(scenario) + scenario.about,
     pageTableOf(scenario, result),
     `![Ranges](${pictureOf(scenario)})`,
-    `\`${[command, scenario.name, ...filters].join(' ')} --repeats ${repeats}\`, ${startedAt.slice(0, 10)}, ${versions.split(',', 1)[0]}, load ${numberText(load.median)} (${numberText(load.min)}–${numberText(load.max)}).${otherwise}`,
+    `This was measured on ${startedAt.slice(0, 10)} with a build of ${versions.split(',', 1)[0]}, by \`${[command, scenario.name, ...filters].join(' ')} --repeats ${repeats}\`. The load average was between ${numberText(load.min)} and ${numberText(load.max)}.${otherwise}`,
     ...(failures.length === 0
       ? []
       : [`Broke off, and not counted: ${failures.map((text) => `\`${text}\``).join('; ')}.`]),

@@ -1,6 +1,6 @@
 /** What a run says about itself: machine, versions, command. */
 
-import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import type { Peer } from '../test/support/peer-records.ts';
 import { machineText } from './machine.ts';
 
@@ -11,10 +11,11 @@ export interface Environment {
 }
 
 export function environmentOf(peer: Peer): Environment {
-  const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' });
+  const manifest = readFileSync(new URL('../package.json', import.meta.url), 'utf8');
+  const { version } = JSON.parse(manifest) as { version: string };
   return {
     machine: machineText(),
-    versions: `Folkmoot ${commit.trim()}, Node ${process.versions.node}, Serf ${peer.version}`,
+    versions: `Folkmoot ${version}, Node ${process.versions.node}, Serf ${peer.version}`,
     command: 'npm run bench --',
   };
 }

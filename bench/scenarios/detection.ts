@@ -17,7 +17,7 @@ export const detection: Scenario = {
   name: 'detection',
   title: 'Process death: `kill -9` until it is known',
   about:
-    'One member after another is killed. The table shows the time until the first survivor, half of the survivors, and all of them report the failure.',
+    'One member after another is killed. The table shows three times: until the first survivor reports the failure, until half of the survivors do, and until all do.',
   kinds: ['go', 'released', 'ours', 'mixed'],
   figures: { first: seconds, half: seconds, all: seconds },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(10, 'local'), sized(30, 'local')],

@@ -19,7 +19,7 @@ export const start: Scenario = {
   name: 'start',
   title: 'Start',
   about:
-    'From the start of the process until it answers on its RPC port, and until a Go agent that it joins lists it.',
+    'Times begin when the process starts. "RPC ready" ends when the agent answers on its RPC port. "Joined" ends when the seed, a Go agent, lists the new member.',
   kinds: ['go', 'ours', 'embedded'],
   figures: {
     'RPC ready': { unit: 'ms', better: 'lower' },

@@ -92,7 +92,7 @@ it('writes a section for what was run, and keeps the others', async () => {
     expect(both).toContain('| RPC ready, ms | 8 | 16 |');
     expect(both).toContain('| Go agents / Folkmoot | N = 1, lan | N = 10, lan |');
     expect(both).toContain('| resident memory, MB | 8 / 16 | 9 / – |');
-    expect(both).toContain('Folkmoot abc, load 1 (1–1). Node 20, 4 cores.');
+    expect(both).toContain('was between 1 and 1. This run used Node 20, 4 cores.');
     await writeDocument(folder, []);
     expect(await readFile(path, 'utf8')).toBe(both);
   } finally {
