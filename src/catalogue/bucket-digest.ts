@@ -1,7 +1,8 @@
 /**
- * A digest of the known versions of all owners, in 16 buckets. Each owner's epoch and version are hashed. The hashes in
- * a bucket are combined by XOR, so an update only has to remove one hash and add another. The digest detects accidental
- * differences, but is not secure against an attacker.
+ * A digest (a short summary) of the catalogue, which nodes compare to find differences. The epoch and version of each
+ * owner (a member that offers services) are hashed into one of 16 buckets. The hashes in a bucket are combined by XOR,
+ * so an update only has to remove one hash and add another. The digest detects accidental differences, but is not
+ * secure against an attacker.
  */
 
 import type { CatalogueVersion } from './order.ts';
@@ -43,7 +44,7 @@ export class BucketDigest {
   #bytes: Uint8Array | undefined;
 
   /**
-   * Adds an owner's epoch and version to the digest. A second call with the same values removes them. Version 0 has no
+   * Adds an owner's epoch and version to the digest, or removes them if they were already added (XOR). Version 0 has no
    * effect.
    */
   toggle({ bucket, low, high }: OwnerKey, known: CatalogueVersion): void {
@@ -54,7 +55,7 @@ export class BucketDigest {
     this.#words[at + 1] = (this.#words[at + 1] as number) ^ versionHash(high, known);
   }
 
-  /** The hashes in wire format: big-endian, with the low lane first. Callers must not modify the result. */
+  /** Returns the bucket hashes in wire format: big-endian, low word first. Callers must not modify the result. */
   toBytes(): Uint8Array {
     if (this.#bytes !== undefined) return this.#bytes;
     const bytes = new Uint8Array(digestBytes);

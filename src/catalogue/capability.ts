@@ -1,4 +1,4 @@
-/** The member tag that announces that a member takes part in the catalogue. It also carries the member's epoch. */
+/** The member tag by which a member announces that it has a service catalogue. The tag also carries its epoch. */
 
 import type { Tags } from '../model/member.ts';
 import { epochMax } from './order.ts';
@@ -16,7 +16,7 @@ export function capabilityOf(epoch: number): string {
   return `${catalogueVersion}:${epoch.toString(36)}`;
 }
 
-/** Caches the epoch, which is needed at every change of a member. This is safe because `Tags` are immutable. */
+/** Caches the parsed epoch, which is read at every change of a member. `Tags` are immutable, so this is safe. */
 const epochs = new WeakMap<Tags, number>();
 
 /** The epoch in a member's tags. `undefined` if the member does not speak this version of the protocol. */

@@ -9,29 +9,29 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** After a version was refused, this node waits this long before it requests that version again. */
+/** Time that this node waits before it requests an owner's version again, after refusing that version. */
 const refusedRetryMs = 60_000;
 
 /**
- * Maximum distance (a hundred years) by which an epoch that other nodes report may exceed the epoch that the owner
- * announced. Without this limit, one hostile packet could use up all epochs.
+ * Maximum amount (a hundred years) by which a reported epoch may exceed the epoch that its owner announced. Without
+ * this limit, one hostile packet could use up all epochs.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
-/** Maximum number of one owner's records that this node may omit: all services, plus the node record. */
+/** Maximum number of records of one owner that can be omitted: all its services, plus its node record. */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
- * The outcome of applying a delta.
+ * The outcome of applying a delta (a set of changes to one owner's services).
  * - `old`: the delta has nothing new.
  * - `gap`: an earlier change is missing.
  * - `refused`: too many services would exceed this node's limits.
  * - `stranger`: the owner is not known to take part in the catalogue.
- * - `narrowed`: the delta lacks the wide entries, which versions before 0.3.0 skip.
+ * - `narrowed`: the delta lacks the entries that releases before 0.3.0 skip (the "wide" entries).
  */
 export type DeltaOutcome = 'taken' | 'old' | 'gap' | 'refused' | 'stranger' | 'narrowed';
 
-/** A limit that a change of this node's services would exceed. */
+/** Describes the size limit that this node's services would exceed after a change. */
 export interface ExceededLimit {
   readonly limit: 'recordBytesMax' | 'servicesPerNodeMax' | 'nodeBytesMax' | 'catalogueBytesMax';
   readonly value: number;
@@ -104,7 +104,7 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** The heads (latest versions) of all owners in the buckets where `hashes` differs from the local digest. */
+  /** The latest version of each owner whose digest bucket differs between this node and the peer's `hashes`. */
   headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
     const buckets = this.#digest.differing(hashes);
     if (buckets.size === 0) return [];
@@ -131,8 +131,8 @@ export class Catalogue {
   }
 
   /**
-   * Removes the services of an owner that has left or no longer takes part in the catalogue. This follows from the
-   * membership alone, without any catalogue message.
+   * Removes the services of an owner that has left or no longer takes part in the catalogue. The member list alone
+   * triggers the removal, so no catalogue message is needed.
    * @returns whether any version of the owner was known
    */
   drop(owner: string): boolean {
@@ -153,7 +153,7 @@ export class Catalogue {
     return wasKnown;
   }
 
-  /** Whether an owner's version on another node is newer than the local version, and should be pulled. */
+  /** Whether this node should fetch `head`, an owner's version on another node, because the local copy is older. */
   isWanted(head: OwnerHead, now: number): boolean {
     const log = this.#logs.get(head.owner);
     if (log === undefined || log === this.own || !isPlausible(head, log)) return false;
@@ -161,8 +161,8 @@ export class Catalogue {
   }
 
   /**
-   * Returns the version that the owner had when it left, if the owner has come back with an older version. Such an
-   * owner is ignored until it starts a later epoch.
+   * Detects an owner that has returned with an older version than it had when it left, and returns the version from
+   * when it left. Such an owner is ignored until it starts a later epoch.
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -170,7 +170,7 @@ export class Catalogue {
     return { owner, epoch: gone.epoch, version: gone.version };
   }
 
-  /** Applies a delta atomically. Only services that exceed a local limit are omitted. */
+  /** Applies a delta atomically, except that services which exceed a local limit are omitted. */
   take(delta: OwnerDelta, now: number): DeltaOutcome {
     const { owner, epoch, to } = delta;
     const log = this.#logs.get(owner);
@@ -242,7 +242,7 @@ export class Catalogue {
     if (log !== this.own) log.markIncomplete();
   }
 
-  /** The owners that have services which were omitted because of a limit, but which may fit now. */
+  /** The owners whose services were partly omitted because of a size limit, and may fit within the limit now. */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     const isFull = this.#bytes >= catalogueBytesMax;
@@ -259,7 +259,7 @@ export class Catalogue {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }
 
-  /** Forgets old tombstones. */
+  /** Removes old tombstones (the markers of deleted services). */
   collect(now: number): void {
     for (const log of this.#logs.values()) if (log.tombstones > 0) this.#collect(log, now);
   }
@@ -282,7 +282,7 @@ export class Catalogue {
     );
   }
 
-  /** Whether a delta repeats the known version, and some previously omitted services fit into the limits now. */
+  /** Whether a delta has no new version, but brings omitted services that now fit within the limits. */
   #isRefill(log: OwnerLog, delta: OwnerDelta): boolean {
     const { epoch, version } = log.head;
     if (log.leftOut === 0 || delta.from !== 0) return false;

@@ -1,7 +1,7 @@
 /**
- * Keeps a part of an owner's services, the _narrow_ part, within the limits of Folkmoot before 0.3.0. Folkmoot 0.1.0
- * rejects a whole delta that exceeds its limits, and keeps showing outdated services. So the owner marks the entries
- * beyond those limits as _wide_. Wide entries are sent in a field that the old releases skip.
+ * Keeps an owner's services readable for Folkmoot before 0.3.0, which has lower limits. Folkmoot 0.1.0 rejects a whole
+ * delta that exceeds its limits, and keeps showing outdated services. So the owner splits its entries: the _narrow_
+ * part fits the old limits, and the rest is _wide_. Wide entries are sent in a field that old releases skip.
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
@@ -20,7 +20,7 @@ export class NarrowPart {
   #services = 0;
   #bytes = 0;
 
-  /** Counts an entry (`by` = 1) or stops counting it (`by` = -1). Ignores entries that are not narrow services. */
+  /** Adds an entry to the totals (`by` = 1) or subtracts it (`by` = -1). Ignores deletions and wide entries. */
   count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
     if (!isNarrow(entry)) return;
     this.#services += by;
@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether the narrow part would stay within the limits at this `version`, with one more record of `addedBytes`. The
-   * marker entry that announces wide entries counts as one service and one byte.
+   * Whether the services that old releases receive would stay within `limits` after adding a record of `addedBytes`. If
+   * `version` allows wide entries, the marker entry that announces them counts as one service and one byte.
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

@@ -5,7 +5,7 @@ import type { OwnerHead } from '../model/catalogue-message.ts';
 /** The position of a change in an owner's history: an epoch and a version within that epoch. */
 export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;
 
-/** The position before an owner's first change. */
+/** The epoch and version of an owner that has not made any change yet. */
 export const noVersion: CatalogueVersion = { epoch: 0, version: 0 };
 
 /**
@@ -23,7 +23,7 @@ export const versionMax = 2 ** 52;
  */
 export const resumeVersionSkip = 2 ** 20;
 
-/** Whether `one` is later than `other`. */
+/** Whether the version `one` is later than the version `other`. */
 export function isAhead(one: CatalogueVersion, other: CatalogueVersion): boolean {
   return one.epoch > other.epoch || (one.epoch === other.epoch && one.version > other.version);
 }

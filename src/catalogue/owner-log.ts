@@ -16,7 +16,7 @@ import type { CatalogueVersion } from './order.ts';
 import type { NarrowLimits } from './settings.ts';
 
 interface KeptEntry extends CatalogueEntry {
-  /** The arrival time of the entry. It is used to expire tombstones. */
+  /** When this node received the entry. Tombstones (markers of deleted services) expire based on this time. */
   readonly receivedAt: number;
   /** Whether the record is left out because of a local limit. Readers do not see such a record. */
   readonly isLeftOut?: boolean;
@@ -24,27 +24,27 @@ interface KeptEntry extends CatalogueEntry {
 
 export interface LogSize {
   readonly services: number;
-  /** Bytes of the encoded records. */
+  /** Total size of the encoded service records, in bytes. */
   readonly bytes: number;
 }
 
-/** Whether a delta can be applied (`new`), needs missing earlier changes (`gap`), or has nothing new (`old`). */
+/** How a delta relates to the log: it can be applied (`new`), follows missing changes (`gap`), or is `old`. */
 export type DeltaRelation = 'new' | 'gap' | 'old';
 
-/** A change that the owner makes itself. */
+/** A change that this node makes to one of its own services. */
 export interface OwnChange {
   readonly id: string;
   readonly body: Uint8Array | null;
 }
 
-/** The time of an owner's changes, and the size limits of releases before 0.3.0 (`narrow`). */
+/** The inputs for applying an owner's own changes: the time, and the size limits of releases before 0.3.0. */
 export interface ChangeContext {
   readonly time: number;
   readonly now: number;
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** Maximum number of entries in a delta. One slot is reserved for the marker that announces wide entries. */
+/** Maximum number of entries in a delta. One slot is reserved for a marker entry (see `narrow-part.ts`). */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** All empty logs share this map, because most members offer no services. It is never modified. */
@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch that the owner itself last announced. */
   announced: number;
   #head: OwnerHead;
-  /** Tombstones up to this version may be missing, because they have expired or were never received. */
+  /** The version up to which deletions may be missing from the log, because they expired or never arrived. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** Up to this version the log may be incomplete, because a crashed engine may have omitted services. */
+  /** The version up to which the log may be incomplete, because a crashed engine may have omitted services. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -96,7 +96,7 @@ export class OwnerLog {
     return this.#leftOut;
   }
 
-  /** The latest entry for an id. It may be a tombstone. */
+  /** The latest entry for a service id. The entry may be a tombstone (the marker of a deleted service). */
   entry(id: string): CatalogueEntry | undefined {
     return this.#entries.get(id);
   }
@@ -119,8 +119,9 @@ export class OwnerLog {
   }
 
   /**
-   * Returns the changes since `known`, as a delta or as the complete state. Returns `undefined` if there are none.
-   * `known` can be later than this log if the owner was forgotten and came back. The result is then the complete state.
+   * Returns the changes after the version `known`, as a delta or as the complete state. Returns `undefined` if there
+   * are no changes. If the owner was forgotten and came back, `known` can be later than this log. The result is then
+   * the complete state.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -141,7 +142,7 @@ export class OwnerLog {
     return epoch === this.#head.epoch && from <= this.#head.version ? 'new' : 'gap';
   }
 
-  /** The ids in a delta that must be left out to keep the log within its limits. */
+  /** The ids of the services in a delta that must be omitted to keep the log within its size limits. */
   surplus(delta: OwnerDelta, fits: (size: LogSize, recordBytes: number) => boolean): Set<string> {
     const isComplete = delta.from === 0;
     let { services, bytes } = isComplete ? { services: 0, bytes: 0 } : this.size;
@@ -161,7 +162,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** The number of services that were omitted because of a limit, and that the delta does not replace. */
+  /** Counts the services that were omitted because of a limit, except those that the given delta replaces. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -187,7 +188,7 @@ export class OwnerLog {
     const { epoch, from, to, entries } = delta;
     if (from === 0) {
       this.#clear();
-      // A complete state has no tombstones. So this node can update older copies only by sending the complete state.
+      // A complete state lists no deletions, so peers with an older version must also get the complete state.
       this.#floor = to;
       this.#incompleteUpTo = 0;
     }
@@ -253,7 +254,7 @@ export class OwnerLog {
     this.#floor = version;
   }
 
-  /** Removes tombstones that arrived before `oldest`. Beyond `tombstonesMax`, also removes the earliest. */
+  /** Removes tombstones that arrived before `oldest`, then the earliest ones until at most `tombstonesMax` remain. */
   collect(bounds: { readonly tombstonesMax: number; readonly oldest: number }): void {
     let surplus = this.tombstones - bounds.tombstonesMax;
     for (const { id, version, body, receivedAt, isLeftOut } of this.#entries.values()) {
@@ -274,7 +275,10 @@ export class OwnerLog {
     this.#head = { owner, epoch, version };
   }
 
-  /** Makes room in the narrow part (what old releases see) for the marker entry, then refills it with wide services. */
+  /**
+   * Redistributes the services between the narrow part, which releases before 0.3.0 receive, and the wide part. The
+   * narrow part first makes room for the marker entry, and is then filled up to its limits.
+   */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);
     for (const entry of this.#entries.values()) {
@@ -312,7 +316,7 @@ export class OwnerLog {
   }
 }
 
-/** Returns 1 for a service and 0 for a deletion. The node record counts as 0, so the service limit never drops it. */
+/** How much an entry counts towards the limit on services: 1 for a service, 0 for a deletion or the node record. */
 export function countOf(id: string, body: Uint8Array | null): number {
   return Number(body !== null && id !== nodeRecordId);
 }

@@ -1,9 +1,9 @@
 /**
- * Tracks, for each owner, which changes must still be pushed and how often each was sent. Only versions are stored. The
- * records are read from the owner's log when a push is sent.
+ * Tracks which service changes of each owner must still be pushed (sent to peers), and how often each was sent. Only
+ * version numbers are stored. The records are read from the owner's log when a push is sent.
  */
 
-/** Maximum number of one owner's changes that have their own transmission counter. Further changes share a counter. */
+/** Maximum number of transmission counters per owner. Each change has one; beyond this number, changes share one. */
 const boundariesMax = 32;
 
 interface Boundary {
@@ -12,7 +12,7 @@ interface Boundary {
   transmits: number;
 }
 
-/** The last encoded push of one owner, cached by the sender. */
+/** The last push message for one owner, in encoded form. The sender caches it to avoid encoding it again. */
 export interface EncodedPush {
   readonly from: number;
   readonly epoch: number;
@@ -53,7 +53,7 @@ class OwnerPush implements PendingPush {
 }
 
 export class PendingPushes {
-  /** At most one push per owner. */
+  /** The pending pushes, keyed by owner name. */
   readonly #pushes = new Map<string, OwnerPush>();
   #added = 0;
 
@@ -85,7 +85,7 @@ export class PendingPushes {
     this.#pushes.clear();
   }
 
-  /** The pending pushes, sorted by fewest transmissions first. Among equals, the newest push comes first. */
+  /** The pending pushes. Those that were sent least often come first, and among those the newest. */
   inOrder(isWanted: (push: PendingPush) => boolean = () => true): PendingPush[] {
     return [...this.#pushes.values()]
       .filter(isWanted)

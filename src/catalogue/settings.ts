@@ -14,9 +14,9 @@ export interface CatalogueLimits {
   readonly bytesPerSecondMax: number;
   /** The UDP traffic that the registry may send at once after an idle period. */
   readonly burstBytesMax: number;
-  /** How many times per second the node pushes its own changes; further changes wait for the next push. */
+  /** Maximum number of times per second that the node sends its own changes; further changes wait. */
   readonly changeSetsPerSecondMax: number;
-  /** How many pushes of its own changes the node may send at once after an idle period. */
+  /** Maximum number of messages with its own changes that the node may send at once after an idle period. */
   readonly changeSetsBurstMax: number;
   /** The maximum size of one encoded service record. */
   readonly recordBytesMax: number;
@@ -26,7 +26,7 @@ export interface CatalogueLimits {
   readonly nodeBytesMax: number;
   /** The maximum total size of the service records of all nodes. */
   readonly catalogueBytesMax: number;
-  /** How many deleted services are remembered for each node. */
+  /** Maximum number of deleted services that are remembered for each node. */
   readonly tombstonesMax: number;
   /** How long a deletion is remembered; a node that has missed an older deletion fetches the complete state. */
   readonly tombstoneTimeoutMs: number;
@@ -37,9 +37,9 @@ export interface CatalogueStart {
   readonly limits: CatalogueLimits;
   /** The limits of nodes that run a release before 0.3.0. Set this only if those nodes do not use their defaults. */
   readonly narrow?: NarrowLimits;
-  /** The epoch of this process. The engine raises it if the cluster knows a later epoch of this node. */
+  /** The epoch: a number that identifies this run of the node. The engine raises it if peers know a later one. */
   readonly epoch: number;
-  /** After a restart of the engine, the main thread's copy of the catalogue. It includes this node's own services. */
+  /** The catalogue to restore after an engine restart: the main thread's copy, including this node's services. */
   readonly resume?: readonly OwnerDelta[];
 }
 

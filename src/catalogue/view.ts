@@ -6,7 +6,7 @@ export interface CatalogueStats {
   /** Number of owners whose services are known, including this node. */
   readonly owners: number;
   readonly services: number;
-  /** Bytes of all encoded records. */
+  /** Total size of all encoded service records, in bytes. */
   readonly bytes: number;
   readonly tombstones: number;
   /** Number of other members that take part in the catalogue. */
@@ -15,9 +15,9 @@ export interface CatalogueStats {
   readonly packetBytesSent: number;
   readonly pulls: number;
   readonly digests: number;
-  /** How often this node had to raise its epoch, because the cluster knew a later one. */
+  /** How often this node had to raise its epoch (the id of its current run), because peers knew a later epoch. */
   readonly epochRaises: number;
-  /** Number of deltas that could not be applied because earlier changes were missing. Each causes a pull. */
+  /** Number of updates that could not be applied because earlier ones were missing. Each triggers a fetch. */
   readonly gaps: number;
   /** Number of records or owners that were refused because of a limit. */
   readonly refused: number;
@@ -30,9 +30,9 @@ export interface CatalogueView {
   heads(): Iterable<OwnerHead>;
   head(owner: string): OwnerHead | undefined;
   /**
-   * Returns an owner's changes since `known`, or `undefined` if there are none. The result is the complete state
-   * instead of a delta if the epoch differs, or if too many changes were forgotten. For an owner that is no longer
-   * known, the result is an empty complete state at epoch 0.
+   * Returns an owner's changes after the version `known`, or `undefined` if there are none. The result is the complete
+   * state instead of a delta if the epoch differs, or if too many changes were forgotten. For an owner that is no
+   * longer known, the result is an empty complete state at epoch 0.
    */
   since(
     owner: string,

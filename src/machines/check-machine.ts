@@ -14,7 +14,7 @@ import { timerMsMax } from '../model/timer.ts';
 /** Maximum delay of a check's timers, unless the machine's input sets `delayMsMax`. */
 export const checkDelayMsMax = timerMsMax;
 
-/** The delay between the runs of a check that is still starting. */
+/** The delay between the quick retries of a new check that has not passed yet. */
 export const checkRetryMs = 250;
 
 /** The result of one run of a check. */
@@ -57,13 +57,13 @@ export interface CheckMachineInput {
   readonly ttlMs: number | undefined;
   /** How long to wait for the first report, if a part of the TTL has passed already. Default `ttlMs`. */
   readonly ttlLeftMs?: number | undefined;
-  /** The longest delay that the clock of the actor system supports. Default {@link checkDelayMsMax}. */
+  /** Maximum timer delay that the clock of the XState actor system supports. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
-  /** The status of a resumed check. The check starts as if earlier results had led to this status. */
+  /** The last status of a check that is resumed. The check starts as if its own results had led to this status. */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */
   readonly seed: number;
-  /** Any value. It is passed to the actors `turn` and `run`, so that one machine can serve many checks. */
+  /** A value of your choice that identifies what to check. It is passed to the actors `turn` and `run`. */
   readonly subject?: unknown;
 }
 
@@ -154,7 +154,7 @@ const configured = setup({
   },
 });
 
-/** This region alternates between waiting and running. A check with a TTL listens for reports instead. */
+/** The region that schedules the check: it alternates between waiting and running. A TTL check awaits reports. */
 const activity = configured.createStateConfig({
   initial: 'choosing',
   states: {
@@ -178,7 +178,7 @@ const activity = configured.createStateConfig({
         },
       },
     },
-    // A round is over when the interval has passed and the run has ended, so runs never overlap.
+    // One run plus the wait for the next. It ends when both the run and the interval are over, so runs never overlap.
     round: {
       type: 'parallel',
       onDone: { target: 'round', reenter: true },
@@ -243,7 +243,7 @@ const activity = configured.createStateConfig({
   },
 });
 
-/** The status that follows from the results. */
+/** The region that tracks the check's status, based on the results of its runs. */
 const verdict = configured.createStateConfig({
   initial: 'choosing',
   states: {

@@ -6,10 +6,10 @@
 import { and, not, or } from 'xstate';
 import type { AnyStateMachine, ContextFrom, EventFrom, StateMachine, StateValueFrom } from 'xstate';
 
-/** A transition. Created once and shared by all steps that take it. */
+/** A transition in the lookup table. It is allocated once, and returned each time the transition is taken. */
 export interface Step<S extends string, F extends string> {
   readonly target: S;
-  /** The kinds of facts (recorded changes) that the transition emits, in order. */
+  /** The names of the transition's actions, in order. Each names a kind of fact (a recorded change) to emit. */
   readonly facts: readonly F[];
   /** Whether the step changes the context. That is the case if `remember` is one of its actions. */
   readonly remembers: boolean;
@@ -75,7 +75,7 @@ export function compile<M extends AnyStateMachine>(machine: M): TableOf<M> {
   return new Table(source, rows) as unknown as TableOf<M>;
 }
 
-/** The argument of guards and of the assignment in `remember`. */
+/** The argument that is passed to guards and to the action `remember`. */
 interface Args {
   context: unknown;
   event: { readonly type: string };
@@ -96,7 +96,7 @@ class Table implements StepTable<string, { readonly type: string }, unknown, str
   readonly initial: string;
   readonly #rows: ReadonlyMap<string, Row>;
   readonly #assignment: Assignment;
-  /** All calls share this argument object. That is safe because guards are pure. */
+  /** One argument object, reused for all guard calls. Reusing it is safe because guards are pure. */
   readonly #args: Args = { context: undefined, event: { type: '' } };
 
   constructor(source: Source, rows: ReadonlyMap<string, Row>) {
@@ -139,7 +139,7 @@ interface Source {
 /** A part of the machine's configuration that has not been validated yet. */
 type Config = Readonly<Record<string, unknown>>;
 
-// Only the listed keys are allowed. So any feature that a later version of XState adds is rejected too.
+// The allowed keys of a machine's config. An allow-list also rejects features that later XState versions add.
 const machineKeys = new Set(
   'id version description meta types schemas initial context states'.split(' '),
 );

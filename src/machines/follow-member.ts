@@ -1,4 +1,4 @@
-/** Turns one member of a running node into an actor, which users can invoke or spawn in their own machines. */
+/** An XState machine that mirrors one member of a running node. Users can invoke or spawn it in their machines. */
 
 import { assign, enqueueActions, fromCallback, setup } from 'xstate';
 import type { Subscribable } from 'xstate';

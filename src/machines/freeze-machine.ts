@@ -1,10 +1,10 @@
 /**
- * Decides when the registry freezes and when the freeze ends. A frozen registry keeps the instances of members that
- * fail.
+ * Decides when the registry freezes and when the freeze ends. A frozen registry keeps the service instances of members
+ * that fail.
  *
- * When many members fail at once, the cause is often the network or the observer itself, such as a broken switch or a
- * laptop that slept. Dropping all those instances would send all traffic to the few that remain, and overload them. A
- * client loses little time on a dead instance, but it can do nothing with an empty list.
+ * When many members fail at once, the cause is often the network or the observing node, such as a broken switch or a
+ * laptop that slept. Dropping the instances of all those members would send all traffic to the few instances that
+ * remain, and overload them. A client loses little time on a dead instance, but it can do nothing with an empty list.
  *
  * Once one member has failed, suspected members also count as failed. This is because a node that is cut off gets few
  * confirmations, so its suspicions time out slowly. If a cluster of 20 loses 18 members, the first is declared failed
@@ -41,7 +41,7 @@ export interface FreezeContext extends FreezeOptions {
   readonly since: number;
   /** Time of the last failure, suspicion or pause. */
   readonly lastAt: number;
-  /** Number of members before the first of the failures. */
+  /** Size of the cluster just before its members began to fail. */
   readonly members: number;
   /** Number of freezes so far. */
   readonly freezes: number;
@@ -66,7 +66,7 @@ export type FreezeEvent =
   | { readonly type: 'returned'; readonly failed: number }
   /** Some members are still suspected, so the failures have not stopped. */
   | { readonly type: 'suspected'; readonly at: number }
-  /** This process was paused for so long that it should distrust its own view. */
+  /** This process was paused for so long that its member list may be wrong. */
   | { readonly type: 'paused'; readonly at: number }
   /** The time {@link thawsAt} has come. The caller must send this event, because the machine has no timer. */
   | { readonly type: 'time-passed'; readonly at: number };
@@ -82,13 +82,14 @@ const types = {} as {
 };
 
 /**
- * Goes from `steady` to `frozen` when too many members fail at once, or when this process was paused. It goes back to
- * `steady` in any of these cases:
+ * The machine that decides whether the registry is frozen (keeps the services of failed members). It goes from `steady`
+ * to `frozen` when too many members fail at once, or when this process was paused. It goes back to `steady` in any of
+ * these cases:
  * - There was no failure or suspicion for `freezeWindowMs`.
  * - Enough members have returned after a mass failure.
  * - `freezeMsMax` has passed.
  *
- * The machine has no timer, so its driver must send `time-passed` at {@link thawsAt}.
+ * The machine has no timer, so the caller must send `time-passed` at {@link thawsAt}.
  */
 export const freezeMachine = setup({
   types,

@@ -41,7 +41,7 @@ export const lifecycleMachine = setup({
     isBelieved: ({ context, event }) => heardBySwim(context, event)?.remembers === true,
     isNewer: ({ context, event }) => isIntent(event) && isNewerIntent(event.time, context),
     isLatest: ({ context, event }) => isIntent(event) && isLatestIntent(event, context.intent),
-    /** A leave intent was received before the member was known. */
+    /** Whether the member had announced its leave (a leave intent) before it became known. */
     isLeaveKept: ({ context }) =>
       memberTable.step('none', joinedWith(context), context)?.target === 'leaving',
     isSuspected: ({ context }) => context.node === 'suspect',
@@ -50,9 +50,9 @@ export const lifecycleMachine = setup({
   },
   actions: {
     ...effects,
-    /** Stores the same data from a message as `nodeMachine` does. */
+    /** Updates the context from an accepted SWIM message, in the same way as `nodeMachine`. */
     believe: assign(({ context, event }) => believed(context, event)),
-    /** Accepts an intent that arrived before the member joined, as the member's first intent. */
+    /** When the member joins, applies the join or leave intent that had arrived earlier, if any. */
     join: assign(({ context }) => memberTable.remember(context, joinedWith(context))),
     advance: assign(({ context, event }) => (isIntent(event) ? advanced(context, event) : {})),
     keep: assign(({ event }) => (isIntent(event) ? { intent: keptOf(event) } : {})),

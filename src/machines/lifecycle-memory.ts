@@ -11,21 +11,21 @@ import { memberTable, nodeTable } from './tables.ts';
 
 /** The data that `lifecycleMachine` stores about a member. */
 export interface LifecycleContext {
-  /** The node's SWIM state. The member's status can hide it: a leaving member may also be suspected. */
+  /** The member's SWIM state. It can differ from the status: a `leaving` member may also be suspected. */
   readonly node: NodeState;
   /** Incarnation of the last accepted message. 0 if there was none, or if SWIM has forgotten the node. */
   readonly incarnation: number;
   /** The node's address, if any alive message has included an address. */
   readonly address: string | undefined;
-  /** Lamport time of the last accepted intent; 0 if there was none. */
+  /** Lamport time of the last accepted join or leave intent; 0 if there was none. */
   readonly statusTime: LamportTime;
-  /** The latest intent received before the node became a member. It takes effect when the node joins. */
+  /** The latest join or leave intent received before the node became a member. It applies when the node joins. */
   readonly intent: { readonly kind: 'join' | 'leave'; readonly time: LamportTime } | undefined;
   /** Whether the member is removed as soon as it is gone, instead of staying listed as `left`. */
   readonly isPruned: boolean;
 }
 
-/** The messages about a member, and its timeouts. */
+/** The events of `lifecycleMachine`: the gossip messages about a member, and timeouts. */
 export type LifecycleEvent =
   /**
    * An alive message. `address` is any string that identifies the node's address, and defaults to the known address.
@@ -65,19 +65,19 @@ export type LifecycleEvent =
   /** An intent that arrived before the node became a member has expired. */
   | { readonly type: 'intent-expired' };
 
-/** An event that is ordered by Lamport time. */
+/** A join or leave intent: a member's announcement that it joins or leaves. Intents are ordered by Lamport time. */
 export type Intent = Extract<LifecycleEvent, { readonly time: LamportTime }>;
 
 export function isIntent(event: LifecycleEvent): event is Intent {
   return event.type === 'join-intent' || event.type === 'leave-intent';
 }
 
-/** The part of an intent that is kept until its node becomes a member. */
+/** The fields of a join or leave intent that are stored until its node becomes a member. */
 export function keptOf({ type, time }: Intent): LifecycleContext['intent'] {
   return { kind: type === 'leave-intent' ? 'leave' : 'join', time };
 }
 
-/** Returns the changes to the context for an accepted intent. */
+/** Returns the context fields to update when a join or leave intent is accepted. */
 export function advanced(context: LifecycleContext, event: Intent): Partial<LifecycleContext> {
   const { statusTime } = memberTable.remember(context, event);
   // A join intent cancels an earlier request to prune the member.
@@ -99,7 +99,7 @@ export function heardBySwim(
   return heard === undefined ? undefined : nodeTable.step(context.node, heard, context);
 }
 
-/** Returns the changes to the context for an accepted message. */
+/** Returns the context fields to update when a SWIM message is accepted. */
 export function believed(
   context: LifecycleContext,
   event: LifecycleEvent,

@@ -15,8 +15,8 @@ export interface LocalNodeEnd {
 }
 
 /**
- * `isLeaving` records that a leave was requested, so that the leave continues after a restart of the worker thread.
- * `end` is set in the state `shutdown`.
+ * The context of `localNodeMachine`. `isLeaving` records that a leave was requested, so that the leave continues after
+ * a restart of the worker thread. `end` is set in the state `shutdown`.
  */
 export interface LocalNodeContext {
   readonly isLeaving: boolean;
@@ -58,9 +58,9 @@ const ends = {
 } as const;
 
 /**
- * The states are starting → alive → leaving → left → shutdown. The node is `restarting` between the crash of a worker
- * thread and the start of the next thread. A node that has left is not restarted, because it would have to join again
- * to answer other nodes. The machine's output is a {@link LocalNodeEnd}.
+ * The lifecycle of the local node: starting → alive → leaving → left → shutdown. The node is `restarting` between the
+ * crash of a worker thread and the start of the next thread. A node that has left is not restarted, because it would
+ * have to join again to answer other nodes. The machine's output is a {@link LocalNodeEnd}.
  */
 export const localNodeMachine = setup({
   types,

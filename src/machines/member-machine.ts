@@ -5,7 +5,7 @@ import type { MemberFactKind } from '../model/fact.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import { isNewerIntent } from './order.ts';
 
-/** `statusTime` is the Lamport time of the last accepted intent, or 0 if there was none. */
+/** The context of `memberMachine`: the Lamport time of the last accepted join or leave intent, or 0 if none. */
 export interface MemberMachineContext {
   readonly statusTime: LamportTime;
 }
@@ -36,8 +36,8 @@ export type MemberMachineEvent =
 const types = {} as { context: MemberMachineContext; events: MemberMachineEvent };
 
 /**
- * Each action names a fact (a recorded change) that the engine emits. The actions do nothing here, but users can
- * replace them with `provide`.
+ * The default action, which does nothing. The engine only reads each action's name, as the kind of change to record.
+ * Users can replace the actions with `provide`.
  */
 const emitted = (): void => {};
 

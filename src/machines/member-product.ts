@@ -12,8 +12,8 @@ export interface MemberPair {
 }
 
 /**
- * The pairs of states that can occur, out of all 25 combinations. A node that is gone for SWIM is also gone for Serf. A
- * node that is up is normally a member. The exception is a pruned member (`none`) that SWIM still knows.
+ * The combinations of SWIM state and Serf state that can occur, out of 25. A node that is gone for SWIM is also gone
+ * for Serf. A node that is up is normally a member. The exception is a pruned member (`none`) that SWIM still knows.
  */
 export const reachablePairs: readonly MemberPair[] = [
   { node: 'unknown', member: 'none' },
@@ -35,7 +35,7 @@ export const reachablePairs: readonly MemberPair[] = [
   { node: 'left', member: 'failed' },
 ];
 
-/** Whether the machines can be in these two states at once. */
+/** Whether a member can have this SWIM state and this Serf state at the same time. */
 export function isReachable(pair: MemberPair): boolean {
   return reachablePairs.some(({ node, member }) => node === pair.node && member === pair.member);
 }

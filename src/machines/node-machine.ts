@@ -4,7 +4,7 @@ import { and, assign, setup } from 'xstate';
 import type { NodeFactKind } from '../model/fact.ts';
 import { isNewerIncarnation } from './order.ts';
 
-/** `incarnation` is the incarnation of the last accepted message, or 0 if there was none. */
+/** The context of `nodeMachine`: the incarnation of the last accepted message, or 0 if there was none. */
 export interface NodeMachineContext {
   readonly incarnation: number;
 }
@@ -35,8 +35,8 @@ export type NodeMachineEvent =
 const types = {} as { context: NodeMachineContext; events: NodeMachineEvent };
 
 /**
- * Each action names a fact (a recorded change) that the engine emits. The actions do nothing here, but users can
- * replace them with `provide`.
+ * The default action, which does nothing. The engine only reads each action's name, as the kind of change to record.
+ * Users can replace the actions with `provide`.
  */
 const emitted = (): void => {};
 
@@ -62,7 +62,7 @@ export const nodeMachine = setup({
   guards: {
     // The message has a new address, but the name still belongs to the node at the old address.
     isConflict: ({ event }) => event.type === 'alive' && event.addressChanged && !event.mayMove,
-    // A permitted change of address is accepted with any incarnation, because the node may have lost its counter.
+    // Whether the node has validly changed its address. Any incarnation is accepted, as the node may have lost its own.
     hasMoved: ({ event }) => event.type === 'alive' && event.addressChanged && event.mayMove,
     isNewer: ({ context, event }) => event.type !== 'forget' && isNewerIncarnation(event, context),
     isCurrent: ({ context, event }) =>

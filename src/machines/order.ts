@@ -3,7 +3,7 @@
 import type { LamportTime } from '../model/lamport.ts';
 import type { NodeState } from '../model/member.ts';
 
-/** An alive message needs a higher incarnation than the known one. Only a node itself raises its incarnation. */
+/** Whether an alive message has a higher incarnation than the known one. Only a node itself raises its incarnation. */
 export function isNewerIncarnation(
   received: { readonly incarnation: number },
   known: { readonly incarnation: number },
@@ -11,7 +11,7 @@ export function isNewerIncarnation(
   return received.incarnation > known.incarnation;
 }
 
-/** A join or leave intent is accepted only if it is later than the last accepted intent. */
+/** Whether a join or leave intent is later than the last accepted intent. Only then is it accepted. */
 export function isNewerIntent(
   time: LamportTime,
   known: { readonly statusTime: LamportTime },
@@ -19,7 +19,7 @@ export function isNewerIntent(
   return time > known.statusTime;
 }
 
-/** While a node is not a member yet, only the latest intent about it is kept. */
+/** Whether an intent is later than the one stored for a node that is not a member yet. Only the latest is kept. */
 export function isLatestIntent(
   intent: { readonly time: LamportTime },
   kept: { readonly time: LamportTime } | undefined,

@@ -45,9 +45,10 @@ const types = {} as {
 };
 
 /**
- * The machine goes from `starting` to `running`. After a crash of the worker, it goes through `backing-off` to
- * `starting` again. A failed first start is not retried, because the user must see the error, such as a port in use.
- * The machine has no timer, so the caller must wait for `context.backoffMs` and then send `backoff-elapsed`.
+ * Supervises the worker thread. The machine goes from `starting` to `running`. After a crash of the worker, it goes
+ * through `backing-off` to `starting` again. A failed first start is not retried, because the user must see the error,
+ * such as a port in use. The machine has no timer, so the caller must wait for `context.backoffMs` and then send
+ * `backoff-elapsed`.
  */
 export const supervisionMachine = setup({
   types,

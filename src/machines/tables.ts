@@ -9,11 +9,11 @@ import type { MemberMachineContext, MemberMachineEvent } from './member-machine.
 import { nodeMachine } from './node-machine.ts';
 import type { NodeMachineContext, NodeMachineEvent } from './node-machine.ts';
 
-/** SWIM's transitions of a node. */
+/** The lookup table of a node's state transitions in SWIM. */
 export const nodeTable: StepTable<NodeState, NodeMachineEvent, NodeMachineContext, NodeFactKind> =
   compile(nodeMachine);
 
-/** Serf's transitions of a member. */
+/** The lookup table of a member's state transitions in Serf. */
 export const memberTable: StepTable<
   MemberState,
   MemberMachineEvent,

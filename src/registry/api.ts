@@ -37,8 +37,8 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   /** The IP address or host name to connect to. It is never empty. */
   readonly address: string;
   /**
-   * The `address` that was passed to `register`. Absent if none was passed, so that the node's address applies. On
-   * Consul, etcd and ZooKeeper, the field is always present.
+   * The `address` that was passed to `register`. If none was passed, this field is absent and the node's address is
+   * used. On Consul, etcd and ZooKeeper, the field is always present.
    */
   readonly givenAddress?: string;
   /** Additional addresses by name. */
@@ -53,15 +53,15 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
    */
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
   /**
-   * Whether the instance is kept although its member has failed or restarted. This happens while the registry is
-   * frozen, and during `restartGraceMs`.
+   * Whether the instance is still listed although its member has failed or restarted. This happens while the registry
+   * is frozen (for example after a mass failure), and during `restartGraceMs`.
    */
   readonly isStale: boolean;
   /** Identifies the current run of the instance's node. The value increases when that node restarts. */
   readonly epoch: number;
-  /** A counter that orders the changes of the instance's node within one `epoch`. */
+  /** The sequence number of the instance's last change, among all service changes of its node in one `epoch`. */
   readonly version: number;
-  /** The Lamport time of the instance's last change, by its node's event clock. It is only meant for display. */
+  /** The Lamport time of the instance's last change, from its node's clock for user events. For display only. */
   readonly time: number;
 }
 
@@ -80,8 +80,8 @@ export interface ResolveOptions {
    */
   readonly healthy?: boolean | 'passing';
   /**
-   * The name of a member, or `true` for this node. Instances are sorted by their estimated round-trip time from it,
-   * nearest first. This option works with the strategies `least-rtt` and `zone-first`.
+   * Sorts the instances by their estimated round-trip time from this member, nearest first. Pass a member's name, or
+   * `true` for this node. This option works with the strategies `least-rtt` and `zone-first`.
    */
   readonly near?: string | true;
   /**
@@ -106,9 +106,9 @@ export interface ChangeSet<Meta = ServiceMeta> {
   readonly revision: number;
   /** All instances that match now, ordered by node and id. */
   readonly instances: readonly ServiceInstance<Meta>[];
-  /** The instances that are new, or that match the watch again. */
+  /** The instances that are new, or that match the watch's filters again. */
   readonly added: readonly ServiceInstance<Meta>[];
-  /** The instances that are gone, or that no longer match the watch. */
+  /** The instances that are gone, or that no longer match the watch's filters. */
   readonly removed: readonly ServiceInstance<Meta>[];
   /** The instances that have changed, in their new state. */
   readonly changed: readonly ServiceInstance<Meta>[];
@@ -135,7 +135,7 @@ export interface WaitForOptions extends ResolveOptions {
 
 /** The instance counts and tags of one service, as `services` and `services$` list them. */
 export interface ServiceSummary {
-  /** The name of the service, with the upper and lower case that its first instance uses. */
+  /** The name of the service, capitalised as in its first instance. */
   readonly service: string;
   /** The number of all known instances. */
   readonly instances: number;
@@ -151,8 +151,8 @@ export type Freeze =
   | {
       readonly isFrozen: true;
       /**
-       * `mass-failure` means that too many members failed at once. `paused` means that this process was suspended, so
-       * its view may be outdated. `disconnected` means that Consul, etcd or ZooKeeper cannot be reached, so the
+       * Why the registry is frozen. `mass-failure`: too many members failed at once. `paused`: this process was
+       * suspended, so its view may be outdated. `disconnected`: Consul, etcd or ZooKeeper cannot be reached, so the
        * registry keeps the last known instances as stale.
        */
       readonly reason: 'mass-failure' | 'paused' | 'disconnected';
@@ -191,8 +191,8 @@ export interface Registration extends AsyncDisposable {
    */
   maintenance(isOn: boolean, reason?: string): Promise<void>;
   /**
-   * Stops all nodes from resolving this instance. Resolves `graceMs` after the change has been broadcast, so that
-   * running requests can finish. The service stays registered.
+   * Takes this instance out of the results of `resolve` on all nodes. The promise resolves `graceMs` after the change
+   * has been broadcast, so that running requests can finish. The service stays registered.
    */
   drain(options?: DrainOptions): Promise<void>;
   /**
@@ -223,7 +223,7 @@ export interface Served extends AsyncDisposable {
 
 /** The options of `registry.follow`. */
 export interface FollowServiceOptions extends FollowOptions, Pick<ResolveOptions, 'tag' | 'zone'> {
-  /** As in `resolve`, but the default is `false`, so critical and draining instances are followed too. */
+  /** Selects instances by state, as in `resolve`. Default `false`, which includes critical and draining instances. */
   readonly healthy?: boolean | 'passing';
 }
 
@@ -241,7 +241,7 @@ export interface RegistryStats extends CatalogueStats {
 
 /** Lets a client that gets no response find out whether the instance is only slow, or its machine is gone. */
 export interface Reachability {
-  /** Milliseconds without a response after which a client should call `isSilent`. 150 with the profile `lan`. */
+  /** Milliseconds without a response after which a client should call `isSilent`. The profile `lan` gives 150. */
   readonly quietMs: number;
   /**
    * Pings a member, directly and through other members. Resolves to `true` if no ack arrives in time (350 ms with the
@@ -263,8 +263,8 @@ export interface Registry extends AsyncDisposable {
   /** Tests whether a member still answers. `undefined` if the registry does not run on gossip. */
   readonly reachability?: Reachability | undefined;
   /**
-   * Whether the registry has received the existing services. Until then, an empty result of `resolve` only means "not
-   * known yet".
+   * Whether the registry has received the cluster's existing services. Until then, an empty result of `resolve` only
+   * means "not known yet".
    */
   readonly isReady: boolean;
   /**

@@ -41,11 +41,11 @@ export class CatalogueReadiness {
     await abortable(this.#first, signal);
   }
 
-  /** Resolves when each current member's services have either arrived or turned out to be unavailable. */
+  /** Waits until the services of every current member have arrived or have turned out to be unavailable. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
     let heads = await abortable(this.#headsOfEngine(), signal);
-    // Wait until this thread has the versions in `heads`, because a large catalogue arrives in several batches.
+    // Wait until the main thread has caught up with the engine, because a large catalogue arrives in several batches.
     await waitUntil(
       {
         changed$: merge(catalogue.owners$, internals.feed.members$),
@@ -62,7 +62,7 @@ export class CatalogueReadiness {
     );
   }
 
-  /** Waits until the node is ready. If another member has a registry, it then waits for the services. */
+  /** Waits until the node is ready. If another member has a registry, also waits for the cluster's services. */
   async #begin(): Promise<void> {
     const { node, internals } = this.#options;
     // Unlike `node.ready()`, this wait does not keep the process alive.
@@ -73,7 +73,7 @@ export class CatalogueReadiness {
     this.#hasCaughtUp = true;
   }
 
-  /** Gets each owner's latest version. The loop is finite: it retries only after a restart, and those are limited. */
+  /** Asks the engine for each owner's latest version. Retries only after an engine restart, so retries are limited. */
   async #headsOfEngine(): Promise<readonly OwnerHead[]> {
     const { commands } = this.#options.internals;
     for (;;) {
@@ -92,7 +92,7 @@ export class CatalogueReadiness {
     return isAhead(head, this.#options.catalogue.store.part(head.owner) ?? noVersion);
   }
 
-  /** The epoch (run id) of a member's registry. `undefined` for this node, a gone member, or one without registry. */
+  /** The epoch (run id) of a member's registry. `undefined` if the member is this node, is gone or has no registry. */
   #epochOf(name: string): number | undefined {
     const { node } = this.#options;
     const member = node.members.get(name);

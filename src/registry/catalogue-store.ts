@@ -11,7 +11,7 @@ export interface KnownService {
   readonly record: ServiceRecord;
 }
 
-/** The services of one owner (the member that offers them), exactly as they were at `(epoch, version)`. */
+/** A snapshot of the services of one owner (the member that offers them), at the given epoch and version. */
 export interface OwnerPart {
   readonly epoch: number;
   readonly version: number;
@@ -27,7 +27,7 @@ interface MutablePart {
   readonly unreadable: Set<string>;
 }
 
-/** Decodes a service record; returns `undefined` if this version cannot read it. */
+/** Decodes a service record. Returns `undefined` if this release of Folkmoot cannot read the record. */
 export type DecodeRecord = (id: string, body: Uint8Array) => ServiceRecord | undefined;
 
 export class CatalogueStore {
@@ -89,7 +89,7 @@ export class CatalogueStore {
     return true;
   }
 
-  /** Replaces all services of an owner. Unchanged services keep their objects, because complete states often repeat. */
+  /** Replaces all services of an owner. Reuses the objects of unchanged services, as the same state often recurs. */
   #replace({ owner, epoch, to, entries }: OwnerDelta, before: OwnerPart | undefined): void {
     const part: MutablePart = {
       epoch,

@@ -1,4 +1,4 @@
-/** Keeps the status of each alias check equal to that of its target service or node. */
+/** Updates alias checks. An alias check is a health check that mirrors the status of another service or node. */
 
 import { merge } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -32,7 +32,7 @@ export function followAliases(
   aliased$: Observable<unknown>,
   targets: AliasTargets,
 ): void {
-  /** The last outcome sent to each alias check. Updating a service creates new keys, so the outcome is sent again. */
+  /** The last outcome sent to each alias check. A service update creates new `Alias` objects, which forces a resend. */
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {
     for (const registration of aliased) {
@@ -50,7 +50,7 @@ export function followAliases(
   });
 }
 
-/** As in Consul, an alias gets the worst status of the target's checks and its node's checks, ignoring `itself`. */
+/** As in Consul, an alias gets the worst status of all checks of its target and the target's node, except `itself`. */
 function aliasOutcome(
   alias: Alias,
   { self, isAlive, instance, nodeRecord }: AliasTargets,

@@ -29,8 +29,11 @@ export class CheckIds {
   }
 
   /**
-   * Assigns an id to each check of a service. The id is the first that is available of: the id that the user gave, the
-   * check's id in `before`, the name that the user gave, and an id in Consul's form, such as `service:web`.
+   * Assigns an id to each check of a service. It takes the first available of these:
+   * - the id that the user gave
+   * - the check's previous id, from `before`
+   * - the name that the user gave
+   * - an id in Consul's form, such as `service:web`
    *
    * @throws FolkmootError `ERR_OPTION` if an id that the user gave belongs to another check.
    */

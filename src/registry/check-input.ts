@@ -13,9 +13,9 @@ export interface CheckOptions {
    * as an id, the default is `service:ID`, or `service:ID:NAME` for a service with several checks.
    */
   readonly id?: string;
-  /** A name for people, which all nodes see. */
+  /** A human-readable name of the check. It is visible on all nodes. */
   readonly title?: string;
-  /** A description for people, which all nodes see. */
+  /** A human-readable description of the check. It is visible on all nodes. */
   readonly notes?: string;
   /** Maximum number of bytes that are kept of the check's output. Default and maximum 4,096. */
   readonly outputBytesMax?: number;
@@ -103,7 +103,7 @@ export type CheckInput = CheckOptions &
     | { readonly eventLoop: true | { readonly warningMs?: number; readonly criticalMs?: number } }
   );
 
-/** The defaults of checks. TTL and alias checks override some. An event-loop check runs every second. */
+/** The default options of health checks. TTL, alias and event-loop checks override some of them. */
 export const checkDefaults: CheckTiming = Object.freeze({
   intervalMs: 10_000,
   timeoutMs: 5_000,

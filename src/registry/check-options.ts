@@ -16,7 +16,7 @@ import { probeOf } from './probe-options.ts';
 import type { OwnAddress } from './probe-options.ts';
 import { isText, limitError, parseText } from './service-values.ts';
 
-/** A check function, which stays on the main thread. */
+/** A health check that the user supplies as a function. It runs on the main thread. */
 export type CheckFunction = (signal: AbortSignal) => CheckResult | Promise<CheckResult>;
 
 export interface ResolvedChecks {
@@ -69,7 +69,7 @@ export function resolveChecks(
   for (const [index, check] of input.entries()) {
     const option = `checks[${index}]`;
     const kind = kindOf(option, check);
-    // The values of the fields are validated where they are read.
+    // The cast is safe, because each field is validated where it is read.
     const given = check as CheckInput;
     const probe = probeOf(kind, option, given, own);
     const timing = isFrom(probe, 'report')

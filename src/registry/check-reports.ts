@@ -14,13 +14,13 @@ interface Report {
 }
 
 export class CheckReports {
-  /** Increases with each registration and report. */
+  /** A counter that increases whenever the checks are registered or a report arrives. */
   revision = 0;
   #byCheck = new Map<string, Report>();
 
   /**
-   * Called when these checks are registered. A check's TTL restarts if the check has changed or is listed in `starts`.
-   * The registrar follows the same rule.
+   * Updates the stored reports when a service's checks are registered. A check's TTL restarts if the check has changed
+   * or is listed in `starts`. The registrar (the scheduler of checks) follows the same rule.
    */
   registered(specs: readonly CheckSpec[], starts: readonly CheckStart[], now: number): void {
     this.revision += 1;
@@ -47,7 +47,7 @@ export class CheckReports {
     return known?.output === output;
   }
 
-  /** The state to save for the checks, given their current statuses. */
+  /** Returns the state of the checks that is saved for a restart. `verdicts` holds their current statuses. */
   saved(verdicts: readonly CheckSummary[]): Pick<SavedService, 'reports' | 'statuses'> {
     const all = verdicts.map(({ name: check, status }) => ({ check, status }));
     return {

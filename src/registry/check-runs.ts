@@ -10,7 +10,7 @@ export const functionOutputLengthMax = 4_096;
 
 export class CheckRuns {
   readonly #find: (id: string, check: string) => CheckFunction | undefined;
-  /** The functions that are still running. The key is the check, because several checks may share one function. */
+  /** The check functions that are still running. Keyed by check, because several checks may share one function. */
   readonly #running = new Map<string, CheckFunction>();
 
   constructor(find: (id: string, check: string) => CheckFunction | undefined) {

@@ -3,7 +3,9 @@
 import { processNow } from '../system/process-now.ts';
 
 export interface Clock {
-  /** The time in Unix milliseconds, by the journal's clock. It does not jump when the system time is changed. */
+  /**
+   * The time in Unix milliseconds, from the same clock as the node's journal. It ignores changes of the system time.
+   */
   now(): number;
   /** Calls `run` once after `ms`, without keeping the process alive. Returns a function that cancels the call. */
   after(ms: number, run: () => void): () => void;

@@ -25,7 +25,7 @@ export interface Difference {
   readonly fields: Readonly<Record<string, FieldDifference>>;
 }
 
-/** The metadata key that marks a copy written by `folkmoot mirror`. Its value is the node of the original instance. */
+/** The metadata key that marks an instance as copied by `folkmoot mirror`. Its value names the original's node. */
 export const mirrorMark = 'mirrored-from';
 
 /** The name of the service that each `folkmoot mirror` registers, so that mirrors can find each other. */
@@ -34,7 +34,7 @@ export const mirrorService = 'folkmoot-mirror';
 /** The services that Consul and the mirrors register for themselves. Each exists in only one of the registries. */
 const ownServices: ReadonlySet<string> = new Set(['consul', mirrorService]);
 
-/** Whether an instance is expected in both registries. */
+/** Whether an instance should exist in both of the compared registries. */
 export function isComparable({ service, nodeStatus, isStale }: ServiceInstance): boolean {
   return (nodeStatus !== 'failed' || isStale) && !ownServices.has(service);
 }
@@ -43,7 +43,7 @@ export function isCopy({ meta }: ServiceInstance): boolean {
   return Object.hasOwn(meta, mirrorMark);
 }
 
-/** The key under which corresponding instances are matched. */
+/** The key (service, address and port) by which instances of the two registries are matched. */
 export function endpointKey({
   service,
   address,
@@ -52,7 +52,7 @@ export function endpointKey({
   return JSON.stringify([nameKey(service), address, port]);
 }
 
-/** The differences, ordered by service, address and port. */
+/** Returns the differences between the instances of two registries, ordered by service, address and port. */
 export function compareInstances(
   from: readonly ServiceInstance[],
   to: readonly ServiceInstance[],
@@ -95,7 +95,7 @@ function compareTexts(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** Chooses one instance for each endpoint. An endpoint may briefly have several, such as a copy and its original. */
+/** Chooses one instance per endpoint. Several may briefly share one, such as a mirrored instance and its original. */
 export function byEndpoint(
   instances: readonly ServiceInstance[],
 ): ReadonlyMap<string, ServiceInstance> {
@@ -111,7 +111,7 @@ export function byEndpoint(
 
 const statusRank = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** Whether `a` should be chosen instead of `b`. The result does not depend on the order of the instances. */
+/** Whether `a` wins over `b` when both have the same endpoint. The winner does not depend on the input order. */
 function isPreferred(a: ServiceInstance, b: ServiceInstance): boolean {
   const rank = (one: ServiceInstance): readonly number[] => [
     isCopy(one) ? 1 : 0,

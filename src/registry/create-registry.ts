@@ -173,7 +173,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
   };
 }
 
-/** Connects the registrations to the feed of the node. Returns a function that disconnects them. */
+/** Passes events from the engine, such as restarts, to the registrations. Returns a function that stops this. */
 function attach(registrations: Registrations, feed: NodeInternals['feed']): () => void {
   const runs = new CheckRuns((id, check) => registrations.checkFunction(id, check));
   feed.runCheck = (run) => runs.run(run);

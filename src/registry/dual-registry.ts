@@ -262,7 +262,7 @@ interface RegistrationTools {
   ended(this: void): void;
 }
 
-/** One service in both registries. `second` is missing if the shadow registry refused the service. */
+/** One service's registrations in both registries. `second` is missing if the shadow registry refused the service. */
 class TwoRegistrations implements Registration {
   readonly #first: Registration;
   readonly #second: Registration | undefined;

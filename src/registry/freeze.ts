@@ -23,7 +23,7 @@ export interface FreezeGuardOptions extends FreezeOptions {
   readonly clock: Clock;
   /** The number of members that are suspected now. */
   suspects(this: void): number;
-  /** Called when a freeze has timed out. The named members are no longer held. */
+  /** Called when a freeze has timed out, with the failed members whose services are no longer kept. */
   thawed(names: readonly string[]): void;
 }
 
@@ -95,7 +95,7 @@ export class FreezeGuard {
     return added;
   }
 
-  /** Holds a failed member if the registry is already frozen. This failure does not count towards a new freeze. */
+  /** Keeps a failed member's services if the registry is already frozen, without counting towards a new freeze. */
   holdIfFrozen(name: string): readonly string[] {
     if (!this.isFrozen) return [];
     this.#held.add(name);
@@ -130,7 +130,7 @@ export class FreezeGuard {
     if (this.#freeze.value !== this.#next) this.#freeze.next(this.#next);
   }
 
-  /** Completes `freeze$`. Members that are held stay held. */
+  /** Completes `freeze$`. The services of failed members that are being kept are not released. */
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer();
@@ -138,7 +138,7 @@ export class FreezeGuard {
     this.#freeze.complete();
   }
 
-  /** Forgets failures before `time`. It stops at the first later failure, because failures are normally in order. */
+  /** Forgets failures before `time`. The scan stops at the first later failure, as failures are normally sorted. */
   #forgetBefore(time: number): void {
     for (const [name, { at }] of this.#failures) {
       if (at >= time) return;
@@ -162,7 +162,7 @@ export class FreezeGuard {
     });
   }
 
-  /** Ends the freeze if too few members are still failed. Returns the members that are no longer held. */
+  /** Ends the freeze if enough members have recovered. Returns the members whose services are no longer kept. */
   #fewerFailed(): readonly string[] {
     this.#send({ type: 'returned', failed: this.#held.size + this.#options.suspects() });
     return this.isFrozen ? [] : this.#thaw();

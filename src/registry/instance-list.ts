@@ -5,7 +5,7 @@ import { isHealthy } from './selection.ts';
 
 export class InstanceList {
   #instances: ServiceInstance[] = [];
-  /** Whether `#instances` was handed to a caller. If so, the next change copies the array first. */
+  /** Whether a caller holds a reference to `#instances`. If so, the array is copied before the next change. */
   #isShared = false;
   #healthy = 0;
   /** The number of instances with each tag. */
@@ -18,7 +18,7 @@ export class InstanceList {
     return this.#instances;
   }
 
-  /** The name of the service, with the upper and lower case that its first instance uses. */
+  /** The name of the service, capitalised as in its first instance. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -45,7 +45,7 @@ export class InstanceList {
     const old = instances[index];
     const isKnown = old !== undefined && byNodeAndId(old, instance) === 0;
     instances.splice(index, isKnown ? 1 : 0, instance);
-    // Count the new instance first. Otherwise a shared tag's count would briefly be 0, which clears `#tags`.
+    // Count the new instance before uncounting the old one, or a shared tag would drop to 0 and clear `#tags`.
     this.#count(instance, 1);
     if (isKnown) this.#count(old, -1);
   }
@@ -83,7 +83,7 @@ export function byNodeAndId(a: InstanceKey, b: InstanceKey): number {
   return a.id < b.id ? -1 : 1;
 }
 
-/** The index of the first instance that does not come before `wanted`. */
+/** Binary search: returns the index of `wanted` in the sorted list, or the index at which to insert it. */
 export function positionOf(wanted: InstanceKey, instances: readonly InstanceKey[]): number {
   let [low, high] = [0, instances.length];
   while (low < high) {

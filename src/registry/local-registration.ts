@@ -1,4 +1,4 @@
-/** One service of this node. It stores the desired state, and sends each change in order to the registrar. */
+/** One service of this node. Sends its changes in order to the registrar, which runs its checks and publishes it. */
 
 import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -55,7 +55,7 @@ export interface RegistrationSetting {
   now(): number;
   /** Why the whole node is in maintenance; `undefined` if it is not. */
   nodeMaintenance(): string | undefined;
-  /** Called and awaited after each change of the state to save. `isRenewal` means that only a TTL was renewed. */
+  /** Called and awaited when the state that is saved for a restart changes. `isRenewal`: only a TTL was renewed. */
   changed(isRenewal: boolean): Promise<void>;
   /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
   watchMain(): Promise<void>;
@@ -79,7 +79,7 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
 /** Extra information about the checks, for creating or editing a registration. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
-  /** The names of checks that were added by `put` or `putCheck`. They are saved in `SavedService.added`. */
+  /** The names of the checks that were added by `put` or `putCheck` of `OwnRegistrations`. */
   readonly added?: readonly string[];
 }
 
@@ -106,7 +106,7 @@ export class LocalRegistration implements Registration {
   readonly #reports = new CheckReports();
   #added: readonly string[] = [];
   #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
-  /** `#wasKnown`: some registrar has accepted the service. `#isKnown`: the current registrar has accepted it. */
+  /** Whether the service was accepted by any registrar (`#wasKnown`), and by the running registrar (`#isKnown`). */
   #wasKnown = false;
   #isKnown = false;
   #hasEnded = false;
@@ -147,20 +147,21 @@ export class LocalRegistration implements Registration {
   }
 
   /**
-   * The state to save, or `undefined` until the service is registered. The object is reused until something changes, so
-   * callers can cache its encoding.
+   * The state that is saved for a restart, or `undefined` until the service is registered. The same object is returned
+   * until something changes, so callers can cache its serialised form.
    */
   get saved(): SavedService | undefined {
     if (!this.#wasKnown) return undefined;
     const isOfNode = this.service === nodeRecordService;
     const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
     const verdicts = this.instance?.checks;
-    // The values that the cache depends on. The options need no entry, because an update raises `revision`.
+    // The cache key of `#saved`. The options are not part of it, because changing them raises `revision`.
     const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
     if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
     const { mode, ...input } = this.input;
     const value = {
-      // Save `draining` only if the user set it as an option. A drain for a graceful stop must end at the restart.
+      // Save `draining` only if it was set as an option, because the drain of a graceful stop must not outlast a
+      // restart.
       input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
       added: this.#added,
       ...(maintenance !== undefined && { maintenance }),
@@ -297,7 +298,7 @@ export class LocalRegistration implements Registration {
     return this.deregister();
   }
 
-  /** Like `deregister`, but does not save the change. With `awaitSpread`, also waits for the broadcast to finish. */
+  /** Deregisters the service, but leaves the saved state as it is. With `awaitSpread`, also awaits the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;

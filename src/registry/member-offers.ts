@@ -37,8 +37,8 @@ export function memberOffers({
 }
 
 /**
- * Whether the services in `part` belong to an earlier run of a member that has restarted. This test hides the old
- * services as soon as the member restarts, because the catalogue removes them only slightly later.
+ * Whether the services in `part` belong to an earlier run of a member that has restarted. Such services are hidden at
+ * once, because the catalogue only removes them slightly later.
  */
 function isOfFormerEpoch(part: OwnerPart, { tags }: Member): boolean {
   const epoch = capableEpoch(tags);

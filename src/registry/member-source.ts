@@ -44,7 +44,7 @@ export function memberSource(options: MemberSourceOptions): RegistrySource {
   };
 }
 
-/** The error for an instance that its owner does not offer. */
+/** The error for a request about an instance that does not exist on the given node. */
 export function noInstance(node: string, id: string): FolkmootError {
   const message = `${node} has no service with the id '${id}'.`;
   return new FolkmootError('ERR_NO_INSTANCE', message, { service: id, known: 0 });

@@ -21,10 +21,10 @@ export class NodeCatalogue {
   readonly #internals: NodeInternals;
   #opening: { readonly limits: CatalogueLimits; readonly done: Promise<void> } | undefined;
   #isTaken = false;
-  /** Stops updating the view of the previous, closed registry. Called when a new registry is created. */
+  /** Disconnects the previous, closed registry from this catalogue. Called when a new registry is created. */
   #release: () => void = () => undefined;
 
-  /** Subscribes to the engine's deltas at once, so that none is missed while no registry is open. */
+  /** Subscribes to the engine's service changes at once, so that no change is missed while no registry is open. */
   constructor(node: NodeInternals) {
     this.#internals = node;
     node.feed.catalogue$.subscribe({

@@ -11,7 +11,7 @@ export interface OwnMode {
   readonly maintenance: string | undefined;
 }
 
-/** Converts the option `mode`. A service that stays in maintenance keeps its maintenance reason. */
+/** Converts the user's option `mode` to an `OwnMode`. A service that stays in maintenance keeps its reason. */
 export function ownModeOf(mode: ServiceMode, before?: OwnMode): OwnMode {
   return {
     isDraining: mode === 'draining',

@@ -1,6 +1,6 @@
 /**
- * The agent's interface to the services and checks of this node. As in Consul, they are created or replaced by id. They
- * can also be saved, so that a later process can resume them.
+ * The interface through which the agent manages the services and checks of this node. As in Consul, services and checks
+ * are created or replaced by id. They can also be saved, so that a later process can resume them.
  */
 
 import { EMPTY, merge } from 'rxjs';
@@ -29,7 +29,7 @@ type Parts = Pick<RegistryParts, 'registrations' | 'view' | 'tools'> &
 
 export class OwnRegistrations {
   readonly #parts: Parts;
-  /** Serialises the changes for each service id, so that each change sees the result of the previous change. */
+  /** Runs the changes to each service one at a time, so that each change sees the result of the previous change. */
   readonly #order = new InOrder();
 
   constructor(parts: Parts) {
@@ -50,7 +50,7 @@ export class OwnRegistrations {
     });
   }
 
-  /** A listener for changes of {@link saved}. A call that changes the state resolves only after the listener. */
+  /** Sets the listener for changes of {@link saved}. Each call that causes a change waits for the listener. */
   set onChange(listener: ChangeListener | undefined) {
     this.#parts.registrations.onChange = listener;
   }
@@ -65,12 +65,12 @@ export class OwnRegistrations {
     return this.#parts.registrations.maintenanceReason;
   }
 
-  /** All registrations: the node's own record, if it exists, and then the services. */
+  /** All registrations: first the record of node-level checks and maintenance, if any, and then the services. */
   get all(): readonly LocalRegistration[] {
     return this.#parts.registrations.all;
   }
 
-  /** The service with this id, or the node's own record. */
+  /** The registration with this id: a service, or the record of node-level checks and maintenance. */
   get(id: string): LocalRegistration | undefined {
     return this.#parts.registrations.get(id);
   }
@@ -81,7 +81,7 @@ export class OwnRegistrations {
   }
 
   /**
-   * Registers a saved service, or the node's own record, and restores its saved state.
+   * Registers a saved service or the saved node-level checks again, and restores the saved state.
    *
    * @throws FolkmootError the same errors as `register`.
    */
@@ -190,7 +190,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Removes any check with the id of one of `checks` from other services. Returns the start states for `target`. */
+  /** Moves checks with the same ids as `checks` from other services to `target`. Returns the checks' initial states. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,

@@ -1,4 +1,4 @@
-/** A `pick` for clients that call it for every request. It parses the options once, and caches the selection. */
+/** A faster form of `pick` for clients that call it for every request. Options and matching instances are cached. */
 
 import type { ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
 import { ranked } from './ranking.ts';
@@ -9,15 +9,15 @@ import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
 import { firstInOrder, inOrder } from './strategies.ts';
 
-/** A query needs no subscription or disposal. It detects changes because the index then returns a new array. */
+/** A reusable `pick`. It needs no subscription or disposal: it sees a change when the index returns a new array. */
 export class PreparedQuery {
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;
   readonly #tools: ResolveTools;
-  /** The index's array of instances, from which the next two fields were computed. */
+  /** The service's instances as last read from the index. The next two fields are computed from this array. */
   #listed: readonly ServiceInstance[] = [];
   #instances: readonly ServiceInstance[] = [];
-  /** The most reliable group of instances. The strategy chooses among them. */
+  /** The matching instances with the best health. The strategy chooses among these. */
   #best: readonly ServiceInstance[] | undefined;
 
   /** For the strategy `random`: the instances of the current round that were not picked yet. */
@@ -44,8 +44,9 @@ export class PreparedQuery {
   }
 
   /**
-   * The strategy `random` picks every instance once, in random order, before it picks any instance again. Independent
-   * draws would often pick a busy instance while others are idle, and each such pick would need another connection.
+   * Picks an instance. The strategy `random` picks every instance once, in random order, before it repeats any.
+   * Independent draws would often pick a busy instance while others are idle, and each such pick would need another
+   * connection.
    */
   pick(): ServiceInstance | undefined {
     this.#refresh();

@@ -23,7 +23,7 @@ export interface OwnAddress {
 
 type Row<K extends CheckKind> = (typeof checkKinds)[K];
 
-/** The input of a parser. It has only the options that `checkKinds` lists for this kind. */
+/** The input of the parser for the check kind `K`. It has only the options that `checkKinds` lists for `K`. */
 type Input<K extends CheckKind> = {
   readonly [Option in Row<K>['key'] | Row<K>['options'][number]]: ValueOf<
     Extract<CheckInput, Record<Row<K>['key'], unknown>>,

@@ -10,17 +10,17 @@ import type { Selection } from './selection.ts';
 type Levels<T> = readonly (readonly T[])[];
 
 export interface Ranking<T> {
-  /** The instances that match the selection. */
+  /** The instances that match both the filters and the option `healthy`. */
   readonly fit: Levels<T>;
   readonly fitCount: number;
   /** The instances that match the filters but are unhealthy. They are used only to reach `minHealthy`. */
   readonly others: Levels<T>;
 }
 
-/** Maximum number of cached rankings for one service. At this number, the cache is cleared. */
+/** Maximum number of cached rankings (grouped instances) per service. When it is reached, the cache is cleared. */
 const rankingsMax = 100;
 
-/** The key is the array of instances. Each change creates a new array, so no entry is ever outdated. */
+/** The cached rankings, keyed by a service's array of instances. A change creates a new array, so none goes stale. */
 const rankings = new WeakMap<readonly unknown[], Map<string, Ranking<unknown>>>();
 
 export function ranked<T extends ServiceInstance<unknown>>(

@@ -1,4 +1,4 @@
-/** Reads services from the index, by name or by definition. */
+/** Looks up the instances of a service, given the service's name or its definition from `defineService`. */
 
 import { filter, map } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -16,7 +16,7 @@ import { watch } from './watch.ts';
 /** A service to read, optionally through a definition that parses its metadata. */
 export interface ReadTarget<Meta> {
   readonly service: string;
-  /** The value from the definition, or else from the registry's options. */
+  /** The default minimum number of instances: from the service definition, or else from the registry's options. */
   readonly minHealthy: number;
   /** All instances whose metadata matches the definition, ordered by node and id. */
   read(): readonly ServiceInstance<Meta>[];
@@ -99,7 +99,7 @@ export class Reader {
     { node, id }: InstanceKey,
   ): ServiceInstance<Meta> | undefined {
     const instance = this.#parts.view.index.instance(node, id);
-    // Check the name, because another service may have taken over the id.
+    // Compare the service name too, because the instance id may now belong to another service.
     const isOfTarget = instance && nameKey(instance.service) === nameKey(target.service);
     const read = isOfTarget ? target.readOne(instance) : undefined;
     return read && selected([read], selection)[0];

@@ -10,8 +10,8 @@ import type { NodeInternals } from '../node/internals.ts';
 export const registrarTriesMax = 3;
 
 /**
- * Sends a request. `what` names it in error messages, such as "register a service". `prepare` runs before each attempt,
- * because a restarted registrar has lost the state that the request depends on.
+ * Sends a request to the registrar. `what` names the request in error messages, such as "register a service". `prepare`
+ * runs before each attempt, because a restarted registrar has lost the state that the request depends on.
  */
 export type AskRegistrar = (
   what: string,

@@ -47,7 +47,7 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It runs while any event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The heartbeat that the current registrar watches. */
+  /** The main thread's heartbeat that the running registrar (the scheduler of checks) already knows about. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
@@ -70,7 +70,7 @@ export class Registrations {
     return this.#node;
   }
 
-  /** All registrations: the node's own record, if it exists, and then the services. */
+  /** All registrations: first the record of node-level checks and maintenance, if any, and then the services. */
   get all(): readonly LocalRegistration[] {
     return [...(this.#node === undefined ? [] : [this.#node]), ...this.#byId.values()];
   }
@@ -80,7 +80,7 @@ export class Registrations {
     return this.#maintenanceReason;
   }
 
-  /** The service with this id, or the record of the node. */
+  /** The registration with this id: a service, or the record of node-level checks and maintenance. */
   get(id: string): LocalRegistration | undefined {
     return id === this.#node?.id ? this.#node : this.#byId.get(id);
   }

@@ -57,9 +57,9 @@ export interface RegistryOptions {
 export interface ResolvedRegistryOptions extends FreezeOptions {
   readonly zone: string;
   readonly limits: RegistryLimits;
-  /** The limits that nodes older than 0.3.0 are assumed to have. */
+  /** The size limits that nodes with Folkmoot before 0.3.0 are assumed to have. */
   readonly narrow: NarrowLimits;
-  /** The minimum for each service, by its {@link nameKey}. */
+  /** The option `minHealthy` of each service, keyed by the {@link nameKey} of the service's name. */
   readonly minHealthy: ReadonlyMap<string, number>;
 }
 
@@ -148,7 +148,10 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
   return limits;
 }
 
-/** The limits assumed for nodes before 0.3.0. They include custom limits, which had to be equal on all nodes. */
+/**
+ * The limits assumed for nodes before 0.3.0: the old defaults, except where this node has a custom limit. Custom limits
+ * had to be equal on all nodes in those releases.
+ */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>
     limits[name] === catalogueDefaults[name] ? narrowDefaults[name] : limits[name];

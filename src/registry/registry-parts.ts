@@ -17,7 +17,7 @@ import type { ServiceChanges, ServiceIndex } from './service-index.ts';
 import type { NodeRecordInput, ResolvedService } from './service-options.ts';
 import type { TypedInstances } from './typed-instances.ts';
 
-/** What the registry reads: all known instances, and the state of the freeze. */
+/** The cluster state that the registry reads: all known instances, and whether the registry is frozen. */
 export interface RegistryView {
   readonly index: ServiceIndex;
   /** Emits the changed instances by service name, right after the index was updated. */
@@ -37,7 +37,7 @@ export interface RegistrySource {
   /** The latest outputs of an instance's checks. */
   outputs(this: void, node: string, id: string): Promise<readonly CheckOutput[]>;
   stats(this: void): Promise<CatalogueStats & Pick<RegistryStats, 'recordsUnreadable'>>;
-  /** Creates the error with which `waitFor` rejects when the registry's view has ended. */
+  /** Creates the error with which `waitFor` rejects when the registry stops receiving updates. */
   ended(this: void, service: string): FolkmootError;
 }
 
@@ -60,15 +60,15 @@ export interface RegistryParts extends ServiceParser {
   readonly clock: Clock;
   readonly view: RegistryView;
   readonly source: RegistrySource;
-  /** Absent if the registry is always ready, because it loads all services before it is handed to the user. */
+  /** Tells whether the services have loaded. Absent if the registry loads them all before the user gets it. */
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
-  /** Absent if the registry does not run on gossip. */
+  /** Tests whether a member still answers. Absent if the registry does not run on gossip. */
   readonly reachability?: Registry['reachability'];
   /** The logger and the node, for `serve`, `follow` and `stop`. Only a registry on gossip has a node. */
   readonly host?: Pick<LifetimeParts, 'log'> & { readonly node?: FolkmootNode };
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;
   readonly registrations: Registrations;
-  /** Deregisters everything and releases the node. The last known state can still be read. */
+  /** Deregisters all services, and frees the node for another registry. The last known state can still be read. */
   close(this: void): Promise<void>;
 }

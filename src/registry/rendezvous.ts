@@ -6,7 +6,7 @@ import type { ServiceInstance } from './api.ts';
 const offsets = [0x811c9dc5, 0x9e3779b9] as const;
 const primes = [0x01000193, 0x5bd1e995] as const;
 
-/** The number of possible hash values. In a larger range, a double could not store a hash plus 0.5 exactly. */
+/** The number of possible hash values. With more, a double could not represent `hash + 0.5` exactly. */
 const range = 2 ** 52;
 
 /**

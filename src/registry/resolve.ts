@@ -58,7 +58,7 @@ export function pick<T extends ServiceInstance<unknown>>(
   return firstInOrder(request.strategy, level, orderContext(service, request, tools));
 }
 
-/** The instances that match the filters and the `healthy` option of the selection, in their original order. */
+/** Returns the instances that match the filters and the option `healthy`, in their original order. */
 export function selected<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   selection: Selection,

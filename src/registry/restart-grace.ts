@@ -41,7 +41,9 @@ export class RestartGrace {
     this.#options = options;
   }
 
-  /** Starts the grace period of an owner's services. Call it before `offer`, because `offer` forgets those services. */
+  /**
+   * Starts the grace period of an owner's services. Call this before `offer`, which forgets a dead owner's services.
+   */
   processEnded(owner: string): void {
     const offer = this.#latest.get(owner);
     this.#latest.delete(owner);

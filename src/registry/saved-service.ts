@@ -7,7 +7,7 @@ import type { ServiceInput } from './api.ts';
 export interface SavedService {
   /** The options of the service. For the node's own record, only the checks are used. */
   readonly input: ServiceInput & { readonly id: string };
-  /** The names of the checks that were added by `put` or `putCheck`. */
+  /** The names of the checks that were added by `put` or `putCheck` of `OwnRegistrations`. */
   readonly added: readonly string[];
   /** The reason why the service is in maintenance. Absent outside of maintenance. */
   readonly maintenance?: string;
@@ -24,7 +24,7 @@ export interface SavedStatus {
 
 export interface SavedReport extends SavedStatus {
   readonly output: string;
-  /** When the TTL was last renewed, in Unix milliseconds. */
+  /** When the check's TTL was last renewed, in Unix milliseconds. */
   readonly at: number;
 }
 
@@ -45,7 +45,7 @@ export function startsOf(
   });
 }
 
-/** Merges `starts` into `resumed`. The fields in `starts` take precedence, and the TTL of those checks restarts. */
+/** Merges two lists of initial check states. Fields in `starts` override `resumed`, and restart the check's TTL. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

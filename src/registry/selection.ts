@@ -4,9 +4,9 @@ import { nameKey } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from './api.ts';
 
 export interface Selection {
-  /** The {@link nameKey} of each tag. */
+  /** The tags that an instance must have, each normalised with {@link nameKey}. */
   readonly tags: readonly string[];
-  /** `undefined` selects all zones. */
+  /** The zone that an instance must be in. `undefined` selects all zones. */
   readonly zone: string | undefined;
   readonly hasPort: boolean;
   readonly healthy: NonNullable<ResolveOptions['healthy']>;
@@ -36,7 +36,7 @@ export function isMeant(
   return tags.every((tag) => instance.tags.some((own) => nameKey(own) === tag));
 }
 
-/** Whether an instance is in a requested state. */
+/** Whether an instance's health satisfies the option `healthy`. */
 export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection): boolean {
   switch (healthy) {
     case false:
@@ -51,8 +51,8 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 }
 
 /**
- * Whether an instance can be used. It must be serving and not critical. Its member must not have failed, unless the
- * instance is kept as stale.
+ * Whether an instance can be used. It must be in the mode `serving`, and not critical. If its member has failed, the
+ * instance counts only while the registry deliberately keeps it (`isStale`).
  */
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;
@@ -65,8 +65,8 @@ export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
 }
 
 /**
- * Rates an instance. Every strategy prefers lower numbers. From best to worst: healthy, on a suspected or leaving
- * member, kept as stale, unhealthy.
+ * Rates how unreliable an instance is. Every strategy prefers lower numbers. From best to worst: healthy, on a
+ * suspected or leaving member, kept as stale, unhealthy.
  */
 export function doubt(instance: ServiceInstance<unknown>): number {
   if (instance.mode !== 'serving') return 6;

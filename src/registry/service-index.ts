@@ -5,7 +5,7 @@ import type { ServiceInstance, ServiceSummary } from './api.ts';
 import type { KnownService } from './catalogue-store.ts';
 import { byNodeAndId, InstanceList } from './instance-list.ts';
 
-/** The fields of an instance that do not come from its record. */
+/** The fields of an instance that the reading node computes, instead of taking them from the service record. */
 export interface InstanceState {
   /** The address to connect to. Unlike the address in the record, it is never empty. */
   readonly address: string;
@@ -53,7 +53,7 @@ export class ServiceIndex {
     this.#offers = offers;
   }
 
-  /** Increases with every change of any service. */
+  /** A counter that increases with every change of any service. */
   get revision(): number {
     return this.#revision;
   }
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** Corrects the upper and lower case of a node's name. This works only for nodes that offer a service. */
+  /** Returns a node's name with its correct capitalisation. This works only for nodes that offer a service. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }
@@ -92,7 +92,7 @@ export class ServiceIndex {
     return this.#byOwner.get(node)?.get(id)?.instance;
   }
 
-  /** Updates the instances of these owners. */
+  /** Reloads the instances of these owners (members that offer services), and returns what has changed. */
   refresh(owners: Iterable<string>): ServiceChanges {
     const changed = new Map<string, InstanceChange[]>();
     for (const owner of owners) this.#refreshOwner(owner, changed);

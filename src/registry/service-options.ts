@@ -82,7 +82,7 @@ export interface ResolvedService extends ResolvedChecks {
   readonly record: Omit<ServiceRecord, 'checks'>;
 }
 
-/** The limits for a service, and the defaults of its options. */
+/** What is needed to validate a service: the registry's limits, and the defaults of the service's options. */
 export interface ServiceSetting {
   /** A suffix for each service id. It keeps the ids unique if several processes share the node. */
   readonly idSuffix?: string;
@@ -94,7 +94,7 @@ export interface ServiceSetting {
 
 export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
 
-/** The fixed defaults of a service's options. The type annotation makes the compiler report a missing default. */
+/** The constant defaults of a service's options. The type annotation makes the compiler report a missing default. */
 export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
   Object.freeze({
     address: '',
@@ -205,7 +205,7 @@ function parseAddress(address: unknown): string {
   if (!isOne || !isServiceAddress(address) || (address.includes(':') && !isIPv6(address))) {
     throw optionError('address', address, 'Give an IP address or a host name, without a port.');
   }
-  // Refuse a wildcard. A server can listen on it, but a client that connects to it reaches its own machine.
+  // Refuse a wildcard address such as 0.0.0.0, because a client that connects to it reaches its own machine.
   if (!isWildcard(address)) return address;
   const remedy =
     'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
@@ -249,7 +249,7 @@ function parseMeta(
   throw limitError('metaBytesMax', { value, max }, remedy);
 }
 
-/** Summarises a check, only to measure the record's size. Any status would do, because each takes one byte. */
+/** Builds a dummy summary of a check, to measure the record's size. Any status would do, as each takes one byte. */
 function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
   return summaryOf(spec, 'critical');
 }

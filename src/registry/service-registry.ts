@@ -127,7 +127,7 @@ export class ServiceRegistry implements Registry {
   /** The record with a node's own checks and maintenance state, or `undefined` if the node has neither. */
   nodeRecord(node: string): ServiceInstance | undefined {
     const records = this.listed(nodeRecordService);
-    // Search by node only, because the id has a suffix if several processes share the node.
+    // Search by node only, because the record's id has a suffix if several processes share the node.
     const found = records[positionOf({ node, id: '' }, records)];
     return found?.node === node ? found : undefined;
   }

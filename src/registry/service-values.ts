@@ -10,7 +10,7 @@ export const zoneBytesMax = 63;
 /** Maximum value of the options `minHealthy` and `min`. */
 export const instancesMax = 1_000_000;
 
-/** An `ERR_SERVICE_LIMIT` that names the limit, the value and the remedy. */
+/** Creates an `ERR_SERVICE_LIMIT` error whose message names the limit, the actual value and the remedy. */
 export function limitError(
   limit: string,
   numbers: { readonly value: number; readonly max: number },
@@ -22,7 +22,7 @@ export function limitError(
 }
 
 /**
- * Checks the name of a service.
+ * Validates the name of a service.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */

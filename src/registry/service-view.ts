@@ -25,7 +25,9 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** Returns the cause of the change that `members$` is emitting. Without it, no process is ever known to be dead. */
+  /**
+   * Returns the cause of the change that `members$` is emitting. If absent, no member's process counts as proven dead.
+   */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the owners whose services have changed in the store. */
   readonly owners$: Observable<ReadonlySet<string>>;
@@ -46,7 +48,7 @@ export class ServiceView {
   #suspects = 0;
   readonly #changed = new Subject<ServiceChanges>();
   readonly #subscription = new Subscription();
-  /** The members whose instances still need an update, after a freeze held or released these members. */
+  /** The members whose instances still need an update, because a freeze began or ended for them. */
   readonly #outdated = new Set<string>();
   #cancelSlice: (() => void) | undefined;
   #hasEnded = false;
@@ -114,7 +116,7 @@ export class ServiceView {
     return this.#hasEnded;
   }
 
-  /** Stops following changes; the last known state can still be read. Idempotent. */
+  /** Stops updating the view. The last known state can still be read. It is safe to call this twice. */
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
@@ -182,7 +184,7 @@ export class ServiceView {
 }
 
 /**
- * Whether a failed member's process is known to be dead, which rules out a network problem. `seen`: this node has
+ * Returns the evidence that a failed member's process is dead, which rules out a network problem. `seen`: this node has
  * verified the death. `hearsay`: a dead message arrived without an earlier suspicion, which happens only if another
  * node has verified the death.
  */

@@ -1,4 +1,4 @@
-/** Orders instances by each of the strategies, without changing the given list. */
+/** Implements the strategies that order instances. None of them modifies its input list. */
 
 import { nearestFirst } from '../coordinates/proximity.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';

@@ -1,4 +1,4 @@
-/** All services by name, as `services` and `services$` list them. */
+/** Maintains the summary of each service, for the registry's `services` and `services$`. */
 
 import type { Observable } from 'rxjs';
 

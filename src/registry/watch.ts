@@ -8,7 +8,7 @@ import type { InstanceChange } from './service-index.ts';
 import { WatchedInstances } from './watched-instances.ts';
 import type { Difference, FindInstance } from './watched-instances.ts';
 
-/** Maximum time for which a burst can delay a change, as a multiple of `settleMs`. */
+/** Maximum time by which a burst of changes can delay a watch's emission, as a multiple of `settleMs`. */
 export const settleTimesMax = 10;
 
 export interface WatchSource<Meta> {
@@ -55,7 +55,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       }),
     );
     emit({ added: present, removed: [], changed: [], previous: [] });
-    // Subscribe to completion only now. If the view has ended, the watch would complete before its first value.
+    // Subscribe to completion last. Otherwise the watch of an ended registry would complete before its first value.
     subscriber.add(
       changed$.subscribe({
         complete: () => {

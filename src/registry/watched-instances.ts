@@ -1,4 +1,4 @@
-/** Tracks the instances that one watch has emitted. An update reads only the instances marked by `touch`. */
+/** Tracks the instances that one `watch` has emitted. An update rereads only those that `touch` marked as changed. */
 
 import type { ChangeSet, ServiceInstance } from './api.ts';
 import { byNodeAndId, positionOf } from './instance-list.ts';

@@ -49,7 +49,7 @@ export function followService<Meta>(
   return followers;
 }
 
-/** Whether the instance's member has failed. An instance kept during a mass failure (`isStale`) does not count. */
+/** Whether the instance's member has failed. Returns `false` while the registry keeps the instance as `isStale`. */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;
 }

@@ -61,7 +61,7 @@ export class GracefulClose {
     if (typeof onStopped === 'function') process.nextTick(onStopped);
   }
 
-  /** Calls the original `close`, but keeps idle connections open, because a client may just be sending a request. */
+  /** Calls the server's original `close`, but keeps idle connections, on which a request may be about to arrive. */
   #stopAccepting(onClosed: () => void): void {
     const server: Server & { closeIdleConnections?: () => void } = this.#server;
     if (server.closeIdleConnections === undefined) return void this.#close(onClosed);

@@ -4,7 +4,7 @@ import { judgeCall, withoutCredentials } from '../model/check-result.ts';
 import type { CheckResult } from '../model/check-result.ts';
 import type { ServiceMode } from '../model/service.ts';
 
-/** The result of the `health` function of `serve`. It has the same forms as the result of a check function. */
+/** The result of the function in `serve`'s option `health`. It has the same forms as a check function's result. */
 export type Health = CheckResult;
 
 export type HealthFunction = () => Health | Promise<Health>;
@@ -37,7 +37,7 @@ export async function healthAnswer(question: HealthQuestion): Promise<HealthAnsw
     case 'passing':
       return { code: 200, status: 'ok' };
     case 'warning':
-      // Other clients get 200, because the server is still usable. The built-in check gets 429, which means a warning.
+      // For a warning, the built-in check gets 429. Other clients get 200, because the server is still usable.
       return { code: isOwnCheck ? 429 : 200, status: text || 'warning' };
     case 'critical':
       return { code: 503, status: text || 'not well' };

@@ -12,7 +12,10 @@ import type { Interceptor } from './traffic.ts';
 
 export interface HealthRoute {
   readonly path: string;
-  /** If `false`, the route answers only the built-in check. Other requests for the path go to the application. */
+  /**
+   * Whether the health route answers all clients. If `false`, it answers only the built-in check, and other requests
+   * for the path go to the application.
+   */
   readonly isPublic: boolean;
   answer(isOwnCheck: boolean): Promise<HealthAnswer>;
 }

@@ -1,4 +1,4 @@
-/** Tracks what `registry.serve` and `registry.follow` have started, and stops it in the right order. */
+/** Tracks what `registry.serve` and `registry.follow` have started, and stops all of it in the right order. */
 
 import { optionError } from '../model/option-error.ts';
 import type { FolkmootNode, StopOptions } from '../node/api.ts';
@@ -30,7 +30,7 @@ export interface LifetimeParts {
   close(this: void): Promise<void>;
 }
 
-/** The key under which a registry stores its `Lifetime` objects. A dual registry has two, one for each registry. */
+/** The property key of a registry's `Lifetime` objects. A dual registry has two, one per underlying registry. */
 export const lifetimes: unique symbol = Symbol.for('folkmoot.lifetimes');
 
 /** Returns a registry's `Lifetime` objects. Returns an empty array for any other value, such as a mock registry. */
@@ -91,13 +91,13 @@ export class Lifetime {
     return (this.#stop ??= windDown(steps, timeoutMs));
   }
 
-  /** Called when the registry is closed. Its servers are then unregistered, but run until they are stopped. */
+  /** Called when the registry is closed. Its servers are then deregistered, but keep running until they are stopped. */
   closed(): void {
     this.#isClosed = true;
     void this.#stopFollowers(); // Never rejects.
   }
 
-  /** Stops the servers before the followers, because a running request may still need data from a follower. */
+  /** Stops the servers, and then the calls of `follow`, because a running request may still need their data. */
   readonly #windUp = async (deadline: AbortSignal): Promise<void> => {
     this.#isStopping = true;
     await Promise.all(Array.from(this.#servers, (server) => server.stopBy(deadline)));
@@ -108,7 +108,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** Adds a server or follower. While at least one exists, a stopping node waits for them before it leaves. */
+  /** Adds a server or a call of `follow`. While any exists, a stopping node waits for it before leaving the cluster. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

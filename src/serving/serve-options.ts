@@ -28,8 +28,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
    */
   readonly drainGraceMs?: number;
   /**
-   * A function that passes on data that only this process has. It is awaited after the drain, while the server still
-   * answers requests and `follow` still runs. `deadline` is aborted when the stop times out.
+   * A function that passes on data that would be lost with this process. It is awaited after the drain, while the
+   * server still answers requests and `follow` still runs. `deadline` is aborted when the stop times out.
    */
   readonly handOver?: (deadline: AbortSignal) => unknown;
   /** Whether an incoming request's deadline also applies to the calls that its handler makes. Default `false`. */
@@ -89,8 +89,8 @@ function demandForms(options: ServeOptions): void {
 }
 
 /**
- * Rewrites `checks[N]` in an error to the option that the user wrote. The indexes differ, because the built-in checks
- * are inserted before the user's checks.
+ * Corrects the index in `checks[N]` in an error message, so that it names the option that the user wrote. The indexes
+ * differ, because the built-in checks are inserted before the user's checks.
  */
 function inOwnWords(
   error: FolkmootError,

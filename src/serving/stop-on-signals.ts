@@ -54,7 +54,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
       console.error(error);
       process.exitCode = 1;
     }
-    // Keep the signal handlers, so that another signal at this point does not change how the process exits.
+    // Keep the signal handlers installed, so that a further signal does not change how the process exits.
     calls.delete(stop);
     if (exit && calls.size === 0) process.exit();
   };

@@ -14,7 +14,7 @@ const quietMs = 250;
 
 const lookEveryMs = 10;
 
-/** Handles a server event before the server's listeners do. To pass the event on to them, it calls `next`. */
+/** A hook that handles a server event before the server's listeners. It calls `next` to pass the event on to them. */
 export type Interceptor = (event: string, args: readonly unknown[], next: () => boolean) => boolean;
 
 /** The events in which an HTTP/1 server emits a request and its response. */
@@ -109,7 +109,8 @@ export class Traffic {
   }
 
   #closeIdle(): void {
-    // Node.js knows connections opened before `serve`, but skips those that never had a request. So do both steps.
+    // Node.js closes idle connections, even those opened before `serve`, but skips those that never had a request. So
+    // the tracked sockets are destroyed as well.
     (this.#server as { closeIdleConnections?(): void }).closeIdleConnections?.();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -135,7 +136,7 @@ export class Traffic {
   #beginResponse(request: IncomingMessage, response: ServerResponse): void {
     if (this.#drainAt !== undefined) response.shouldKeepAlive = false;
     this.#begin(response, request.headers);
-    // A pipelined response that is still queued emits no `close` if its connection breaks. So listen on the socket.
+    // Listen on the socket too, because a queued pipelined response emits no `close` if its connection breaks.
     if (response.socket === null)
       request.socket.once('close', () => this.#running.delete(response));
   }
