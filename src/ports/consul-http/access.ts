@@ -24,7 +24,7 @@ export interface AccessOptions {
   readonly scriptChecks?: boolean;
 }
 
-/** Validated options. An empty token means that no token is needed. */
+/** The validated access options. An empty token means that no token is needed. */
 export type Access = Required<AccessOptions>;
 
 /** @throws FolkmootError `ERR_OPTION` */

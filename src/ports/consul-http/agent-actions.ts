@@ -3,10 +3,10 @@
 import type { Observable } from 'rxjs';
 
 export interface AgentActions {
-  /** Emits the latest lines of the log, then new ones; `undefined` if there is no such level. */
+  /** Emits the latest log lines, then new ones. Returns `undefined` if the log level is unknown. */
   monitor(level: string): Observable<string> | undefined;
   /**
-   * Reads the configuration again.
+   * Reloads the agent's configuration.
    *
    * @throws Error with a reason for the operator.
    */

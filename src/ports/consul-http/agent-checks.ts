@@ -83,6 +83,6 @@ async function report(
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
   await said(() => registration.report(name, status, output));
-  // A change of output alone is not gossiped and would wake no blocking query, so wake the queries here.
+  // Wake the blocking queries here, because a new check output without a new status is not gossiped.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);
 }

@@ -66,7 +66,7 @@ function healthOf(instance: ServiceInstance, { context }: ConsulCluster) {
   };
 }
 
-/** The empty check definition that Consul returns on these endpoints. */
+/** The empty check definition that Consul returns on the endpoints `agent/health/service/…`. */
 const noDefinition = {
   Interval: '0s',
   Timeout: '0s',

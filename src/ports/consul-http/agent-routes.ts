@@ -72,7 +72,7 @@ async function refuseExternal(): Promise<never> {
   throw new ConsulError(501, text);
 }
 
-/** Lists the members. For Consul's WAN pool, each name ends in the name of the datacenter. */
+/** Lists the members. If the query asks for Consul's WAN pool, each name ends in the datacenter's name. */
 function membersOf(query: URLSearchParams, { node, datacenter }: ConsulCluster): readonly object[] {
   const suffix = query.get('wan') ? `.${datacenter}` : '';
   return node.members$
@@ -96,7 +96,7 @@ async function selfOf(cluster: ConsulCluster): Promise<object> {
     DebugConfig: { BindAddr: unmapIp(node.bound.ip) },
     Coord: coordinate === undefined ? null : coordinateShape(coordinate),
     Member: memberShape(local, datacenter),
-    // Some clients fail unless all values are strings.
+    // All values in `Stats` are strings, because some clients fail on other types.
     Stats: {
       agent: { name: 'folkmoot' },
       consul: { leader_addr: formatAddress(node.address), server: 'false' },
@@ -107,7 +107,7 @@ async function selfOf(cluster: ConsulCluster): Promise<object> {
   };
 }
 
-/** Leaves the cluster. An agent then exits, but only after it has sent the response. */
+/** Makes the node leave the cluster. A standalone agent then sends the response and exits. */
 async function leave(_: ApiRequest, { node, actions }: ConsulCluster): Promise<Answer> {
   await said(() => node.leave());
   return new Answer(200, '', {}, () => actions?.end());

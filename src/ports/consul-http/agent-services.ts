@@ -40,7 +40,7 @@ export const agentServiceRoutes: Routes<AgentRoute> = {
   ...agentCheckRoutes,
 };
 
-/** The services of this node, as all nodes see them. */
+/** The service instances of this node, as every node in the cluster sees them. */
 export function ownInstances({ node, registry }: ConsulCluster): readonly ServiceInstance[] {
   return [...registry.registrations.values()].flatMap(({ instance }) =>
     instance?.node === node.name ? [instance] : [],

@@ -4,7 +4,7 @@ import type { Observable } from 'rxjs';
 
 type Headers = Readonly<Record<string, string>>;
 
-/** An encoded body that can be sent more than once. */
+/** An encoded response body that can be sent more than once. */
 export class ReadyBody {
   readonly bytes: Buffer;
   /** The gzipped body. It is created for the first client that accepts gzip. */

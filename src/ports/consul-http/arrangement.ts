@@ -1,4 +1,4 @@
-/** Applies `?filter=` and `?near=` to lists. */
+/** Filters and sorts the list in a response, as the query parameters `filter` and `near` request. */
 
 import { nearestFirst } from '../../coordinates/proximity.ts';
 import type { ConsulCluster } from './cluster.ts';
@@ -30,9 +30,9 @@ export function arrangement(
 }
 
 /**
- * The requested filter; `undefined` if there is none.
+ * The predicate for the query parameter `filter`; `undefined` if there is no filter.
  *
- * @throws ConsulError if it is not valid.
+ * @throws ConsulError if the filter is not valid.
  */
 export function filterOf(query: URLSearchParams, fields: FilterFields): Test | undefined {
   const expression = query.get('filter') ?? '';

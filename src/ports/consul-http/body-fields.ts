@@ -7,7 +7,7 @@ import { parseJson } from '../../system/parse-json.ts';
 import { decodeText } from '../../system/read-text.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** The fields of an object that do not have Go's zero value, keyed by {@link fieldName}. */
+/** The fields of a JSON object, keyed by {@link fieldName}. Fields with Go's zero value are omitted. */
 export type Fields = ReadonlyMap<string, unknown>;
 
 /**
@@ -24,7 +24,7 @@ export function parse(body: Uint8Array | undefined): unknown {
   }
 }
 
-/** Normalises a key, because the API writes `ServiceID` where configuration files write `service_id`. */
+/** Normalises a JSON key, because Consul's API has `ServiceID` where its configuration files have `service_id`. */
 export function fieldName(key: string): string {
   return key.toLowerCase().replaceAll('_', '');
 }
@@ -50,7 +50,7 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   return fields;
 }
 
-/** The fields that are maps with user-defined keys. Such a map counts as set even if all its values are empty. */
+/** The names of the fields that hold user-defined keys. Such a field is set even if all its values are empty. */
 const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 
 /** Maximum nesting depth of Consul's service and check definitions. */

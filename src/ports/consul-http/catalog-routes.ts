@@ -23,7 +23,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/services': (_, query, cluster) => ({
-    // With `node-meta`, the result can change even if the list of all services stays the same.
+    // With the filter `node-meta`, the response can change even if the unfiltered list of services does not.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
       // Consul lists its own servers as the service `consul`, and some clients rely on that.
@@ -83,7 +83,7 @@ function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
   };
 }
 
-/** Returns a predicate for instances. They must have all requested tags, and their node all requested metadata. */
+/** Returns a predicate: whether an instance has the requested tags, and its node has the requested metadata. */
 export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
   const tags = [...new Set(query.getAll('tag').map(nameKey))];
   const isAnyNode = !query.has('node-meta');

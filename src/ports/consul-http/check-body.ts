@@ -70,12 +70,12 @@ const checkFields: readonly string[] = [
   ...Object.keys(refusedFields),
 ];
 
-/** Consul raises shorter durations to these minimums. */
+/** Consul's minimum durations for a health check. A shorter duration is raised to the minimum. */
 const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
 
 const consulTimeoutMs = { script: 30_000, others: 10_000 };
 
-/** The default headers of Consul's HTTP checks. Servers rely on them to keep health checks out of their logs. */
+/** The default request headers of Consul's HTTP checks. Servers use them to keep health checks out of their logs. */
 const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**
@@ -120,7 +120,7 @@ export function checksOfService(
   return [...new Map(checks.map((check) => [check.name, check])).values()];
 }
 
-/** Whether a check is set. Typed clients send an unset check as an object whose durations are all `0s`. */
+/** Whether a check definition is non-empty. Typed clients send an unset check with all durations set to `0s`. */
 function saysAnything(fields: Fields): boolean {
   const zeros = durationFields.filter(
     (name) => fields.has(name.toLowerCase()) && durationAt(fields, name) === undefined,
@@ -153,7 +153,7 @@ function converted(
   };
 }
 
-/** Reads what a check runs, and its timing options. */
+/** Reads the action of a health check, such as an HTTP request, and the check's timing options. */
 function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
   const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
   const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };
@@ -200,8 +200,8 @@ function thresholdsOf(fields: Fields): Pick<CheckOptions, 'rise' | 'fall' | 'fal
 }
 
 /**
- * Reads what a check runs; `undefined` if it runs nothing. If several kinds are given, Consul's order of precedence
- * decides.
+ * Reads the action of a health check, such as an HTTP request; `undefined` if the check has no action. If several
+ * actions are given, Consul's order of precedence decides.
  */
 function probeOf(fields: Fields): CheckInput | undefined {
   const servername = textAt(fields, 'TLSServerName');
@@ -229,12 +229,12 @@ function probeOf(fields: Fields): CheckInput | undefined {
   return script.length > 0 ? { script } : undefined;
 }
 
-/** Adds the local host to a target such as `:8080`, as Go does. */
+/** Adds `127.0.0.1` to an address without a host, such as `:8080`. Go also uses the local host in that case. */
 function withHost(target: string): string {
   return /^:\d/.test(target) ? `127.0.0.1${target}` : target;
 }
 
-/** Converts the headers. In Consul's format, each header has a list of values. */
+/** Reads the request headers of an HTTP check. In Consul's format, each header has a list of values. */
 function headersOf(fields: Fields): Readonly<Record<string, string>> {
   const own = [...mapAt(fields, 'Header')]
     .map(([name, values]) => [name, listOf(values ?? [], name).join(', ')] as const)
@@ -244,7 +244,7 @@ function headersOf(fields: Fields): Readonly<Record<string, string>> {
   return Object.fromEntries([...others, ...own]);
 }
 
-/** A duration in whole milliseconds. */
+/** Reads a duration field, in whole milliseconds. */
 function timeAt(fields: Fields, name: string): number | undefined {
   const ms = durationAt(fields, name);
   return ms === undefined ? undefined : Math.min(Math.ceil(ms), checkTimeMsMax);

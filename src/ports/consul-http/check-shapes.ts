@@ -73,7 +73,7 @@ function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeCon
     name: title ?? titleOf(name, instance),
     status,
     notes,
-    // Hide an output that was recorded with a different status, because it is out of date.
+    // Hide the output if the check's status has changed since the output was recorded.
     output: last?.status === status ? last.output : '',
     type: kind,
   };

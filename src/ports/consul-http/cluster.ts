@@ -1,4 +1,4 @@
-/** The view of the cluster that the endpoints read, and the indexes for blocking queries. */
+/** The view of the cluster that the HTTP endpoints read. It also holds the change indexes for blocking queries. */
 
 import { Subscription } from 'rxjs';
 
@@ -134,7 +134,7 @@ export class ConsulCluster {
     return this.registry.offeredBy(node);
   }
 
-  /** The present coordinates of the members. */
+  /** Returns the current network coordinates of the members. */
   coordinates(): Promise<CoordinateView> {
     return internalsOf(this.node).runtime.coordinates();
   }
@@ -158,12 +158,12 @@ export class ConsulCluster {
   /** Called when a member's address or metadata has changed. Wakes the queries about that member and its services. */
   #nodeChanged(name: string): void {
     const offers = this.instancesOf(name).flatMap((instance) => keysOfOffer(instance));
-    // `services` is included, because lists of services can be filtered by node metadata.
+    // Wake the index key `services` too, because the list of services can be filtered by node metadata.
     const own = ['nodes', 'coordinates', 'services', `offers/${name}`];
     this.indexes.touch(new Set([...own, ...this.#keysOfHealth(name), ...offers]));
   }
 
-  /** Wakes the queries about a local service after a change that is not gossiped, such as a new check output. */
+  /** Wakes the blocking queries about a local service after a change that is not gossiped, such as a check output. */
   ownChanged(
     { id, service }: Pick<Registration, 'id' | 'service'>,
     keysOf: typeof keysOfHealth,
@@ -174,7 +174,7 @@ export class ConsulCluster {
     this.indexes.touch(isOfNode ? this.#keysOfHealth(node) : keysOf({ service, node }));
   }
 
-  /** Records a member. Returns whether it was added or removed, or whether its address or metadata has changed. */
+  /** Stores a member's address and metadata. Returns whether they changed, or the member was added or removed. */
   #note({ name, ip, tags }: Member, state: LifecycleState): boolean {
     const before = this.#nodes.get(name);
     const shown = isListed(state) ? JSON.stringify([ip, metaOf(tags)]) : undefined;
@@ -197,14 +197,14 @@ export class ConsulCluster {
     if (keys.size > 0) this.indexes.touch(keys);
   }
 
-  /** The index keys of all responses that show this member's health. */
+  /** The blocking-query keys of all responses that show this member's health. */
   #keysOfHealth(name: string): ReadonlySet<string> {
     const keys = this.instancesOf(name).flatMap((instance) => keysOfHealth(instance));
     return new Set(['all', 'checks', `node/${name}`, `checks/${name}`, ...keys]);
   }
 }
 
-/** Whether Consul would have such a member in its catalog. */
+/** Whether Consul's catalog would list a member that is in this state. */
 function isListed(state: LifecycleState): boolean {
   return state !== 'none' && state !== 'left';
 }

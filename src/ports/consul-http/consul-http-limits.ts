@@ -5,12 +5,12 @@ export const consulHttpLimits = {
   bodyBytesMax: 65_536,
   /** Maximum number of requests that wait for a change at one time. */
   waitersMax: 20_000,
-  /** Maximum time that a request waits for a starting node to learn about its cluster. */
+  /** Maximum time that a request waits while the node is starting and does not know its cluster yet. */
   readyMsMax: 2_000,
   connectionsMax: 25_000,
   /** Maximum number of pipelined requests that may be queued on one connection. */
   pipelinedMax: 128,
-  /** Maximum total size of the request bodies being received and the response bodies not yet read by clients. */
+  /** Maximum total memory for HTTP bodies: requests being received, and responses that clients have not read yet. */
   heldBytesMax: 128 * 1024 * 1024,
   /** Maximum number of query parameters in a URL. */
   parametersMax: 256,
@@ -27,6 +27,6 @@ export const consulHttpLimits = {
    * of the compiled program times the length of the string. A step takes about 50 ns, and at most 1 µs.
    */
   filterStepsMax: 2_000_000,
-  /** Maximum number of bytes of a streamed response, such as the log, that the client has not read yet. */
+  /** Maximum number of bytes that are buffered for a slow client of a streamed response, such as the log. */
   unreadBytesMax: 1_048_576,
 } as const;

@@ -26,7 +26,7 @@ export interface ServerSetting {
  */
 const backlog = 4_096;
 
-/** Maximum number of connections over the connection limit that still get a 429 response. The rest are closed. */
+/** Maximum number of excess connections that are accepted only to get a 429 response. Further ones are closed. */
 const surplusMax = 100;
 
 export class ConsulHttpServer implements AsyncDisposable {
@@ -58,8 +58,8 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often Node.js checks the header and request timeouts. Blocking queries add no cost, as complete requests
-      // are skipped.
+      // How often Node.js checks the header and request timeouts. It skips fully received requests, so waiting blocking
+      // queries cost nothing.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =
@@ -119,7 +119,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     this.#address = { ip, port: (this.#server.address() as AddressInfo).port };
   }
 
-  /** Never rejects. */
+  /** Closes the server. Never rejects. */
   async close(): Promise<void> {
     this.#closed();
     const closed = new Promise((resolve) => {

@@ -17,13 +17,13 @@ export interface ApiRequest {
   /** The parts of the path after `/v1/`, decoded. */
   readonly path: readonly string[];
   readonly query: URLSearchParams;
-  /** The body of a write request; `undefined` if it is empty. */
+  /** The body of a request that changes state; `undefined` if the body is empty. */
   readonly body: Uint8Array | undefined;
   /** Aborted when the client has disconnected. */
   readonly signal: AbortSignal;
 }
 
-/** A blocking query's parameters. The response waits until the index exceeds `after`, for at most `waitMs`. */
+/** The parameters of a blocking query: it waits up to `waitMs` for the change index to exceed `after`. */
 export interface Wait {
   readonly after: number;
   readonly waitMs: number;
@@ -69,8 +69,7 @@ export function booleanOf(text: string | null): boolean | undefined {
 }
 
 /**
- * The requested consistency mode. All modes have the same result, the state of this node, because there is no
- * leader.
+ * Reads the requested consistency mode. Folkmoot has no leader, so every mode returns this node's local state.
  *
  * @throws ConsulError 400
  */
@@ -86,7 +85,7 @@ export function consistencyOf(query: URLSearchParams): 'leader' | 'stale' | 'con
   return isConsistent ? 'consistent' : 'leader';
 }
 
-/** @throws ConsulError 400 if a part of the path is missing. */
+/** Returns `name`, a required part of the URL path. @throws ConsulError 400 if it is empty. */
 export function wanted(name: string, what: string): string {
   if (name !== '') return name;
   throw new ConsulError(400, `Missing ${what}`);

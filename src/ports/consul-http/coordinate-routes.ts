@@ -34,7 +34,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Returns an array, because Consul has one coordinate for each network segment of a member. */
+/** Returns a member's coordinate in an array, because Consul has one coordinate for each network segment. */
 function placesOf(view: CoordinateView, name: string): readonly object[] {
   const coordinate = view.get(name);
   return coordinate === undefined

@@ -18,7 +18,7 @@ interface EntryText {
   /** A comma followed by the instance's JSON, so that a list can be built by concatenation. */
   readonly bytes: Buffer;
   readonly isPassing: boolean;
-  // Instances are immutable, so the cached JSON only becomes invalid when one of these two fields changes.
+  // The cached JSON stays valid until `basis` or `revision` changes, because instances are immutable.
   readonly basis: NodeBasis;
   readonly revision: number;
 }
@@ -28,7 +28,7 @@ interface NodeBasis {
   readonly node: string;
   readonly member: unknown;
   readonly index: number;
-  /** The revision of the outputs of the node's own checks. */
+  /** A number that increases when the output of a node-level check may have changed. */
   readonly revision: number;
 }
 
@@ -52,8 +52,8 @@ export class EntryTexts {
   }
 
   /**
-   * Serialises the uncached instances, with pauses. The list may change during a pause, so it is then read again to get
-   * a consistent result.
+   * Serialises the uncached instances, and yields to the event loop in between. The list of instances may change
+   * meanwhile, so it is then read again.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

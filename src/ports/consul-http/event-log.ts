@@ -57,7 +57,7 @@ export class EventLog {
     return this.#events.filter((event) => name === '' || event.Name === name);
   }
 
-  /** The index for the result of {@link list}; 1 if the list is empty. Clients use it to find their last seen event. */
+  /** The blocking-query index of {@link list}, by which clients find their last seen event; 1 for an empty list. */
   indexOf(name: string): string {
     const last = this.list(name).at(-1);
     if (last === undefined) return '1';

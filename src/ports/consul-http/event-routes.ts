@@ -35,6 +35,6 @@ async function fire(
   }
   const payload = body ?? new Uint8Array();
   const { time } = await said(() => node.emit(name, payload));
-  // Consul also returns 0 here, because it responds before the event has a Lamport time.
+  // `LTime` is 0, as in Consul, which responds before the event has a Lamport time.
   return { ...eventShape({ name, payload, time }), LTime: 0 };
 }

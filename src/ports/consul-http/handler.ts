@@ -32,7 +32,7 @@ const readRoutes: Routes<ReadRoute> = {
   ...uiRoutes,
 };
 
-/** The messages for features of Consul that Folkmoot lacks, by path prefix. The default status is 501. */
+/** The error responses for Consul features that Folkmoot lacks, by path prefix. The default status is 501. */
 const missing: Readonly<Record<string, readonly [text: string, status?: number] | undefined>> = {
   kv: ['Folkmoot has no key-value store'],
   session: ['Folkmoot has no sessions'],
@@ -175,7 +175,7 @@ async function readWhenNew(
     await cluster.passes(key, { ...wait, after: cluster.indexes.of(key) }, signal);
   }
   await cluster.context.own.refresh();
-  // Responses sorted by distance are not cached, because coordinates change without a new index.
+  // Do not cache responses that are sorted by distance, because the change index ignores coordinate updates.
   const asked = { url, key, mayKeep: !query.has('near') };
   return cluster.ready.get(asked, async (index) => {
     const shownIndex = ownIndex?.() ?? String(index);

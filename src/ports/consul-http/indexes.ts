@@ -11,26 +11,26 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** Maximum number of distinct agent numbers. More would push indexes beyond 2^53, the limit of safe integers. */
+/** Maximum number of distinct agent numbers, which are part of each index. More would push indexes beyond 2^53. */
 const agentsMax = 1_024;
 
-/** Times are counted from the start of 2020. */
+/** The time zero for the timestamps in indexes: the start of 2020. */
 const firstTime = Date.UTC(2020, 0);
 
-/** Maximum number of keys with their own index. Without it, names of events and removed services would pile up. */
+/** Maximum number of keys with their own change index. Otherwise the keys of old events and services would pile up. */
 const keysMax = 100_000;
 
 export class Indexes {
   readonly #now: () => number;
   readonly #agent: number;
-  /** The index of all keys that are not in `#byKey`. */
+  /** The change index that is shared by all keys without an entry in `#byKey`. */
   #others: number;
   readonly #waiters = new Map<string, Set<() => void>>();
   readonly #byKey = new Map<string, number>();
   #last: number;
   #waiting = 0;
 
-  /** `agent`: the name of this node. `now`: milliseconds since the Unix epoch. */
+  /** `agent` is the name of this node. `now` returns milliseconds since the Unix epoch. */
   constructor(agent: string, now: () => number) {
     this.#now = now;
     this.#agent = createHash('sha256').update(agent).digest().readUInt16BE() % agentsMax;
@@ -39,7 +39,7 @@ export class Indexes {
     this.#others = this.#last;
   }
 
-  /** The index of a key, which never decreases. */
+  /** Returns the change index of a key. The index never decreases. */
   of(key: string): number {
     return this.#byKey.get(nameKey(key)) ?? this.#others;
   }
@@ -48,8 +48,7 @@ export class Indexes {
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of Array.from(keys, nameKey)) {
-      // Update in place. After a delete and re-insert, V8 would keep the deleted entries, and look-ups would scan them
-      // all.
+      // Overwrite the entry without deleting it first. V8 keeps deleted entries, so look-ups would have to scan them.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
     }

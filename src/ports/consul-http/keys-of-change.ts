@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstanceChange } from '../../registry/service-index.ts';
 
-/** The index keys of the responses that a change of an instance affects. */
+/** The keys of the blocking queries to wake when a service instance changes. */
 export function keysOfChange({ before, now }: InstanceChange): readonly string[] {
   if (before === undefined || now === undefined) {
     const instance = before ?? now;
@@ -20,12 +20,12 @@ export function keysOfChange({ before, now }: InstanceChange): readonly string[]
 
 type ServiceOfNode = Pick<ServiceInstance, 'service' | 'node'>;
 
-/** The index keys of the responses that show an instance's health. */
+/** The keys of the blocking queries whose responses show an instance's health. */
 export function keysOfHealth({ service, node }: ServiceOfNode): readonly string[] {
   return ['all', 'checks', `checks/${node}`, `health/${service}`];
 }
 
-/** The index keys of all responses that contain an instance. */
+/** The keys of all blocking queries whose responses contain this instance. */
 export function keysOfOffer(offer: ServiceOfNode): readonly string[] {
   return [...keysOfHealth(offer), `service/${offer.service}`, `offers/${offer.node}`];
 }

@@ -5,7 +5,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import { Answer } from './answer.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** `accept` is the request's `Accept` header, which selects the format. */
+/** Builds the response with the node's metrics. `accept` is the `Accept` header, which selects the format. */
 export async function metricsAnswer(node: FolkmootNode, accept?: string): Promise<Answer> {
   const { contentType, text } = await metricsText(node, accept);
   return new Answer(200, text, { 'Content-Type': contentType });

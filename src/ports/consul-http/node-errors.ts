@@ -1,4 +1,4 @@
-/** Converts errors of the node to responses. */
+/** Converts the errors that a Folkmoot node throws to HTTP error responses. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { ConsulError } from './consul-request.ts';

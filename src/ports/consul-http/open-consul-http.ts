@@ -20,7 +20,7 @@ import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
 
-/** Maximum size of a body that is not counted towards the memory limit. The kernel accepts such a body at once. */
+/** Maximum size of a body that does not count towards the memory limit, because the kernel buffers it at once. */
 const smallBodyBytes = 16_384;
 
 export interface ConsulApiOptions extends Access {
@@ -28,7 +28,7 @@ export interface ConsulApiOptions extends Access {
   readonly datacenter: string;
 }
 
-/** A request listener. `close` ends its subscriptions to the node and the registry. */
+/** An HTTP request listener for Consul's API. `close` ends its subscriptions to the node and the registry. */
 export interface ConsulHandler {
   (request: IncomingMessage, response: ServerResponse): void;
   close(): void;

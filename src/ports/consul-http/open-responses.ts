@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 
 import { consulHttpLimits } from './consul-http-limits.ts';
 
-/** The estimated memory of a pipelined request that waits for its turn. */
+/** The estimated memory use of one queued pipelined request, in bytes. */
 const pipelinedBytes = 8_192;
 
 interface Held {
@@ -38,7 +38,7 @@ export class OpenResponses {
     return true;
   }
 
-  /** Counts `bytes` until the response closes. Over the memory limit, the oldest responses lose their connections. */
+  /** Counts `bytes` as in use until the response closes. Over the limit, the oldest responses are disconnected. */
   hold(response: ServerResponse, bytes: number, sharedBody: object = {}): void {
     if (bytes === 0 || response.closed || response.req.socket.destroyed) return;
     let held = this.#held.get(sharedBody);

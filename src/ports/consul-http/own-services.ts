@@ -12,14 +12,14 @@ import { within } from '../../system/within.ts';
 
 type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
-/** The outputs that were fetched for one service. */
+/** The health check outputs that were fetched for one service. */
 interface Reported {
-  /** The instance as it was when the outputs were fetched. */
+  /** The service instance at the time when its check outputs were fetched. */
   readonly instance: ServiceInstance | undefined;
   readonly outputs: readonly CheckOutput[];
 }
 
-/** Maximum age of cached outputs. A change of a check's status refreshes them at once. */
+/** Maximum age of cached check outputs. They are refreshed at once when a check's status changes. */
 const outputsAgeMsMax = 1_000;
 
 /**
@@ -35,13 +35,13 @@ export class OwnServices {
   readonly node: string;
   readonly #registry: ServiceRegistry;
   readonly #reported = new Map<string, Reported>();
-  /** When the outputs of all services were last requested. */
+  /** When the check outputs of all services were last requested. */
   #askedAt = Number.NEGATIVE_INFINITY;
   /** The ids of the services that have changed since `#askedAt`. Their cached outputs may be stale. */
   readonly #changed: Set<string>;
   #asking: Promise<void> | undefined;
   #revision = 0;
-  /** The revision of each service's last change. */
+  /** For each service id, the value of `#revision` when its check outputs last changed. */
   readonly #revisions = new Map<string, number>();
 
   constructor(node: string, registry: ServiceRegistry) {
@@ -56,7 +56,7 @@ export class OwnServices {
     return reported?.outputs.find(({ name }) => name === check);
   }
 
-  /** Called with the changes of all services in the cluster. */
+  /** Notes which local services need a refresh. `services` holds the service changes of the whole cluster. */
   changed(services: ServiceChanges): void {
     for (const changes of services.values()) {
       for (const { before, now } of changes) {
@@ -74,12 +74,12 @@ export class OwnServices {
     this.#changed.add(id);
   }
 
-  /** Increases whenever a refresh finds changed outputs. */
+  /** A counter that increases whenever a refresh finds changed check outputs. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** Increases whenever the outputs of this service may have changed. */
+  /** Returns a number that increases whenever the check outputs of this service may have changed. */
   revisionOf(id: string): number {
     return this.#revisions.get(id) ?? 0;
   }
@@ -96,7 +96,7 @@ export class OwnServices {
     return true;
   }
 
-  /** Fetches the outputs if the cached ones may be stale. Never rejects, and takes at most 100 ms. */
+  /** Fetches the check outputs if the cached ones may be stale. Never rejects, and takes at most 100 ms. */
   async refresh(): Promise<void> {
     const ids = this.#toAsk();
     if (ids.length > 0) {
@@ -134,7 +134,7 @@ export class OwnServices {
       for (const id of this.#reported.keys())
         if (own.get(id) === undefined) this.#reported.delete(id);
     }
-    // Check all services periodically, to retry those whose outputs could not be fetched.
+    // Periodically go through all services, to retry those whose check outputs could not be fetched.
     const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
       (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
     );
@@ -149,11 +149,11 @@ export class OwnServices {
       try {
         const outputs = await this.#registry.outputs({ node: this.node, id });
         if (!isSame(outputs, this.#reported.get(id)?.outputs)) this.#touch(id);
-        // Deleting first keeps the map ordered by age.
+        // Delete the entry before setting it, so that the map stays ordered by age.
         this.#reported.delete(id);
         this.#reported.set(id, { instance, outputs });
       } catch {
-        // The service has just been deregistered, or the node is shut down.
+        // The fetch failed because the service has just been deregistered, or because the node has shut down.
         this.#reported.delete(id);
       }
     });

@@ -32,7 +32,7 @@ export function isProbe({ method, url = '' }: IncomingMessage): boolean {
   return (method === 'GET' || method === 'HEAD') && /^\/ready(?:\?|$)/.test(url);
 }
 
-/** The answer to a readiness probe, which does not wait. */
+/** Builds the response to a readiness probe at once, without waiting for the node to become ready. */
 export function probeAnswer({ registry }: ConsulCluster): Answer {
   const { statusCode, status } = readinessOf(registry);
   return text(statusCode, status);

@@ -13,7 +13,7 @@ import { headersOf, send } from './send.ts';
 
 /** The versions of the data that a response was built from. The response is valid while they stay the same. */
 interface Basis {
-  /** The index key that the response depends on. */
+  /** The key of the change index that the response depends on. */
   readonly key: string;
   readonly index: number;
   /** The revision of local data that is not gossiped, such as check outputs. */
@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** The index keys of cacheable responses. These lists of members, services and checks change only with their index. */
+/** Matches the index keys of cacheable responses: lists whose content never changes without a new index. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
@@ -46,7 +46,7 @@ export class ReadyAnswers {
   readonly #byUrl = new Map<string, Kept>();
   /** The responses that are being built. One change may wake thousands of requests, which then share one response. */
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
-  /** Builds different responses one after another, so that other clients are served in between. */
+  /** A queue that builds responses one after another, so that other clients are served in between. */
   readonly #queue = new SlicedQueue();
   #queued = 0;
   #bytes = 0;
@@ -73,7 +73,7 @@ export class ReadyAnswers {
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
-    // Read the versions before building the response, so that a change during the build invalidates it.
+    // Read the index and revision first, so that a change while the response is being built invalidates it.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
@@ -118,7 +118,7 @@ export class ReadyAnswers {
     }
   }
 
-  /** Both counters only increase, so their sum changes whenever either of them does. */
+  /** The sum of two change counters. Both only increase, so the sum changes whenever either of them does. */
   get #revision(): number {
     return this.#own.revision + this.#changes;
   }

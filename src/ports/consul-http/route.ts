@@ -9,8 +9,8 @@ export interface AgentRoute {
   /** Whether the response would be wrong while the starting node does not know its cluster yet. */
   readonly needsCluster?: boolean;
   /**
-   * `rest` is the path below the route. A result that is not an {@link Answer} is sent as JSON. `undefined` gives an
-   * empty body.
+   * Handles a request. `rest` is the URL path after the route's prefix. A result that is not an {@link Answer} is sent
+   * as JSON. `undefined` gives an empty body.
    */
   run(request: ApiRequest, cluster: ConsulCluster, rest: string): Promise<unknown>;
 }
@@ -20,11 +20,11 @@ export interface AgentRoute {
  * change.
  */
 export interface Readable {
-  /** The index key that the response depends on. Only changes of this key wake waiting requests. */
+  /** Names the data that the response depends on. Only a change under this key wakes the waiting requests. */
   readonly key: string;
   /**
-   * Returns an index that clients see instead of the key's index. A request waits while the index that it sent equals
-   * the returned index.
+   * Returns a custom blocking-query index, which replaces the index of `key`. A request waits as long as it has sent
+   * the same index as this function returns.
    */
   readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */
@@ -34,7 +34,7 @@ export interface Readable {
 /** @throws ConsulError if a parameter is not valid. */
 export type ReadRoute = (rest: string, query: URLSearchParams, cluster: ConsulCluster) => Readable;
 
-/** Routes by their paths below `/v1/`. */
+/** A table of routes, keyed by the URL path after `/v1/`. */
 export type Routes<Route> = Readonly<Record<string, Route>>;
 
 /** Finds the route whose path is the longest prefix of the request's path. Also returns the rest of the path. */

@@ -85,7 +85,7 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
   };
 }
 
-/** Whether a definition asks for a sidecar. Even the empty object in `Connect: { SidecarService: {} }` does. */
+/** Whether a service definition asks for a sidecar proxy. Even an empty `Connect: { SidecarService: {} }` counts. */
 function asksForSidecar(definition: unknown): boolean {
   const at = (value: unknown, name: string): unknown =>
     Object.entries(isObject(value) ? value : {}).find(([key]) => fieldName(key) === name)?.[1];

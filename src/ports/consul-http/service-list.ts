@@ -8,7 +8,7 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 
 interface Shown {
   readonly tags: readonly string[];
-  /** The spellings of the service's name that differ only in case. `catalog/services` lists each spelling. */
+  /** The upper- and lower-case variants of the service's name that are in use. `catalog/services` lists them all. */
   readonly spellings: Set<string>;
 }
 

@@ -11,14 +11,14 @@ import type { OwnServices } from './own-services.ts';
 
 export interface ShapeContext {
   readonly datacenter: string;
-  /** Looks up the member of an instance; `undefined` if that member is gone. */
+  /** Looks up the member that offers an instance; `undefined` if that member is gone. */
   readonly member: (name: string) => Member | undefined;
   /** Looks up the record with a node's own checks and maintenance mode; `undefined` if the node has neither. */
   readonly nodeRecord: (name: string) => ServiceInstance | undefined;
-  /** Whether a failed member's services are still listed: it is restarting, or many members failed at once. */
+  /** Whether a failed member's services stay listed, because it is restarting or many members failed at once. */
   readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
-  /** The index at which the current version of an instance was first seen. */
+  /** Returns the blocking-query index at which the current version of an instance was first seen. */
   readonly indexOf: (instance: ServiceInstance) => number;
   readonly own: OwnServices;
 }
@@ -87,7 +87,7 @@ function addressesOf(member: Member): Readonly<Record<string, string>> {
     : { lan: ip, lan_ipv4: ip, wan: ip, wan_ipv4: ip };
 }
 
-/** The metadata of a node: its tags, plus the entry that Consul gives every node. */
+/** The metadata of a node: its tags, plus the metadata entry that Consul adds to every node. */
 export function metaOf(tags: Tags): Readonly<Record<string, string>> {
   return { 'consul-network-segment': '', ...ownTags(tags) };
 }

@@ -54,8 +54,8 @@ export const uiRoutes: Routes<ReadRoute> = {
 };
 
 /**
- * Returns an empty list for a feature that Folkmoot lacks. Consul's web interface needs this response to show a service
- * or a node.
+ * A route that returns an empty list, for features that Folkmoot lacks. Without this response, Consul's web interface
+ * cannot show a service or a node.
  */
 function none(): ReturnType<ReadRoute> {
   return { key: 'none', read: () => [] };

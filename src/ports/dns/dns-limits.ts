@@ -18,7 +18,7 @@ export const dnsLimits: DnsLimits = {
   idleMs: 10_000,
 };
 
-/** Maximum time that a query waits for the node to become ready. It is shorter than the timeout of resolvers. */
+/** Maximum time that a query waits for the node to become ready. It is shorter than a DNS resolver's timeout. */
 export const readyMsMax = 900;
 
 /** Maximum number of queries that wait for the node to become ready. Further queries get SERVFAIL at once. */
@@ -30,7 +30,7 @@ export const queryBytesMax = 4_096;
 /** Maximum number of questions and records in a query. Resolvers send one question and one EDNS record. */
 export const queryRecordsMax = 8;
 
-/** The port of Consul's DNS server. */
+/** The default port, which is the same as that of Consul's DNS server. */
 export const dnsPort = 8_600;
 
 export const dnsDefaults = { domains: ['folkmoot'], datacenter: 'dc1', ttlSeconds: 1 } as const;

@@ -11,16 +11,18 @@ export type Target =
       readonly kind: 'service';
       readonly service: string;
       readonly tag: string | undefined;
-      /** Whether the tag could also be a protocol, such as `udp`. Such a tag is ignored if no instance has it. */
+      /**
+       * Whether the tag label may instead name a protocol, such as `udp`. If so, it is ignored when no instance has it.
+       */
       readonly isTagOptional?: boolean;
-      /** The zone to search. The name of the datacenter selects all zones. */
+      /** The zone label in the name, which limits the search to that zone. The datacenter's name selects all zones. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */
   | { readonly kind: 'node'; readonly name: string; readonly where: string | undefined }
   /** An IP address in hexadecimal. SRV records use such a name if an instance's address differs from its member's. */
   | { readonly kind: 'address'; readonly ip: string; readonly where: string | undefined }
-  /** The name server. */
+  /** The name of this DNS server itself. */
   | { readonly kind: 'server' }
   /** A name that has subdomains but no records: `service`, `node`, `addr`, a zone or the datacenter. */
   | { readonly kind: 'between'; readonly where: string | undefined }
@@ -33,7 +35,7 @@ const nameLengthMax = 253;
 
 const nothing: Target = { kind: 'nothing' };
 
-/** Parses a name. It must be in lower case, and must not include the domain. */
+/** Parses a DNS name to find what it refers to. The name must be in lower case, without the domain suffix. */
 export function targetOf(name: string): Target {
   if (name === 'ns') return { kind: 'server' };
   const labels = name.split('.');

@@ -32,7 +32,7 @@ export interface DnsStats {
   readonly refused: number;
 }
 
-/** Answers a question, usually synchronously. If it returns a promise, the promise must not reject. */
+/** A function that answers a DNS question, usually synchronously. A returned promise must not reject. */
 type Answering = (question: DnsQuestion) => DnsAnswer | Promise<DnsAnswer>;
 
 export class DnsServer implements AsyncDisposable {
@@ -85,7 +85,7 @@ export class DnsServer implements AsyncDisposable {
     }
   }
 
-  /** Never rejects. */
+  /** Closes the server. Never rejects. */
   async close(): Promise<void> {
     const [udp, tcp] = [this.#udp, this.#tcp];
     this.#udp = undefined;
@@ -171,7 +171,7 @@ export class DnsServer implements AsyncDisposable {
         }
       }
     });
-    // Resume reading, which is paused while the client does not read its responses.
+    // Resume reading queries. Reading was paused because the client was not reading its responses.
     socket.on('drain', () => setImmediate(() => socket.resume()));
   }
 

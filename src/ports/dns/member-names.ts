@@ -3,7 +3,7 @@
 import type { Member } from '../../model/member.ts';
 
 export class MemberNames {
-  /** The array that this index was built from. */
+  /** The member list that this index was built from. */
   readonly members: readonly Member[];
   readonly #byName = new Map<string, Member>();
   /** The parent domains of all member names: `example.com` and `com` for a member `db.example.com`. */

@@ -1,4 +1,4 @@
-/** The types of DNS queries, answers and records that this server uses. */
+/** The TypeScript types for the DNS queries, answers and records that this server uses. */
 
 import { unmapIp } from '../../model/address.ts';
 import type { Random } from '../../model/random.ts';
@@ -69,7 +69,7 @@ export interface DnsQuery {
   readonly id: number;
   readonly opcode: number;
   readonly isRecursionDesired: boolean;
-  /** `undefined` if there is no question, more than one, or one that cannot be read. */
+  /** The query's only question; `undefined` if it has none, has several, or the question cannot be read. */
   readonly question: DnsQuestion | undefined;
   /**
    * The question as it was received. The response repeats these bytes, because some resolvers check the letter case.
@@ -94,7 +94,7 @@ export interface ReadyRecords {
 }
 
 export interface Filled {
-  /** The offset after the last record. */
+  /** The offset in the buffer after the last record that was written. */
   readonly end: number;
   readonly answers: number;
   readonly additionals: number;
@@ -110,11 +110,11 @@ export interface DnsAnswer {
   readonly authorities: readonly DnsRecord[];
   /** Records that spare the client further queries. They are omitted if they do not fit. */
   readonly additionals: readonly DnsRecord[];
-  /** The same answers and additional records, already encoded. Each response shuffles them. */
+  /** `answers` and `additionals` in encoded form. Each response sends these records in a new random order. */
   readonly ready?: ReadyRecords;
 }
 
-/** Returns an answer without records. Resolvers do not cache such an answer. */
+/** Returns an error answer, which has no records. Resolvers do not cache such an answer. */
 export function refusal(rcode: Rcode): DnsAnswer {
   return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
 }

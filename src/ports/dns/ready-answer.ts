@@ -1,6 +1,6 @@
 /**
- * The encoded records of a service, which can be sent many times, each time in random order. The name in each record is
- * a pointer to the question, so a record has the same bytes in every response.
+ * The encoded DNS records of a service, which can be sent many times, each time in random order. Each record's name is
+ * a compression pointer to the question, so the record has the same bytes in every response.
  */
 
 import { randomInteger } from '../../model/random.ts';
@@ -59,7 +59,7 @@ export class ReadyAnswer implements ReadyRecords {
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** For each set of additional records, the offset of the SRV target name that they belong to. */
+    /** Maps each set of additional records to the offset of its SRV target name in the response. */
     const targets = new Map<readonly Uint8Array[], number>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {
@@ -99,11 +99,11 @@ function draw(group: ReadyRecord[], index: number, random: Random): ReadyRecord 
   return record;
 }
 
-/** Encodes a record, with a pointer to the question as its owner name. */
+/** Encodes a DNS record. Its name is written as a compression pointer to the name in the question. */
 function encode(record: DnsRecord): Uint8Array {
   const writer = new ResponseWriter(recordBytesMax);
   writer.point(record.name, headerBytes);
   writer.records([record]);
-  // Return a copy, because a view would keep the writer's whole buffer in memory.
+  // Copy the bytes, because a subarray would keep the writer's whole buffer in memory.
   return new Uint8Array(writer.written);
 }

@@ -6,7 +6,7 @@ import type { DnsRecord, Filled } from './message.ts';
 
 export const headerBytes = 12;
 export const ednsBytes = 11;
-/** The largest offset in a compression pointer, which has 14 bits. */
+/** The largest offset that fits in the 14 bits of a DNS compression pointer. */
 export const lastPointer = 0x3fff;
 export const pointerMark = 0xc000;
 
@@ -15,9 +15,9 @@ const ownUdpBytes = 1232;
 
 export class ResponseWriter {
   readonly #buffer: Buffer;
-  /** No record may extend beyond this offset. */
+  /** The maximum size of the response. No record may extend beyond this offset. */
   readonly #bytesMax: number;
-  /** The offsets of the names that were written so far, and of their parent domains. */
+  /** For name compression: the offset of each name written so far, and of each of its parent domains. */
   readonly #names = new Map<string, number>();
   #at = headerBytes;
 
@@ -50,7 +50,7 @@ export class ResponseWriter {
     return filled;
   }
 
-  /** Registers a name for compression. The response contains it at the offset `at`. */
+  /** Notes that the response contains `name` at the offset `at`, so that later names can point to it. */
   point(name: string, at: number): void {
     this.#names.set(name, at);
   }
@@ -60,7 +60,7 @@ export class ResponseWriter {
     return this.#buffer.subarray(headerBytes, this.#at);
   }
 
-  /** @returns the number of records that fitted */
+  /** Writes DNS records. @returns the number of records that fitted */
   records(records: readonly DnsRecord[]): number {
     for (const [index, record] of records.entries()) {
       const start = this.#at;
@@ -95,7 +95,7 @@ export class ResponseWriter {
     return this.#buffer.subarray(0, this.#at);
   }
 
-  /** @returns whether the record fitted */
+  /** Writes one DNS record. @returns whether the record fitted */
   #record(record: DnsRecord): boolean {
     if (!this.#name(record.name) || !this.#hasRoom(10)) return false;
     const at = this.#at;
@@ -120,7 +120,7 @@ export class ResponseWriter {
       case 'SRV':
         return (
           this.#numbers(2, [record.priority, record.weight, record.port]) &&
-          // RFC 2782 forbids compressed names here.
+          // Do not compress the target name of an SRV record, because RFC 2782 forbids it.
           this.#name(record.target, false)
         );
       case 'TXT':

@@ -9,11 +9,11 @@ import type { MemberNames } from './member-names.ts';
 import { addressRecord } from './message.ts';
 import type { DnsRecord, Named } from './message.ts';
 
-/** The records of an existing name, before they are filtered by the requested type. */
+/** The DNS records found for an existing name, before they are filtered by the requested record type. */
 export interface Found {
   readonly records: readonly DnsRecord[];
   readonly additionals?: readonly DnsRecord[];
-  /** The rank of each record. Preferred ranks are sent first, and records of equal rank in random order. */
+  /** The sort rank of each record. Records are sent in order of rank, and in random order within a rank. */
   readonly ranks?: ReadonlyMap<DnsRecord, number>;
 }
 
@@ -23,10 +23,10 @@ export interface RecordSetting {
   readonly members: MemberNames;
 }
 
-/** All SRV records have this same priority. Resolvers try records with a lower priority first (RFC 2782). */
+/** The priority of every SRV record. Resolvers try records with a lower priority number first (RFC 2782). */
 const priority = 1;
 
-/** A and AAAA records; a CNAME record if the instances have host names only. */
+/** Returns the A and AAAA records of the instances, or one CNAME record if they have only host names. */
 export function addressRecords(
   instances: readonly ServiceInstance[],
   setting: RecordSetting,
@@ -74,14 +74,17 @@ function srvWeight(instance: ServiceInstance, scale: number): number {
   return Math.min(weightMax, Math.max(1, Math.round(weightOf(instance) * scale)));
 }
 
-/** Returns at most one IPv4 and one IPv6 address. */
+/** The IP addresses of an instance: at most one IPv4 and one IPv6 address. */
 function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly string[] {
   const own = parseIp(hostOf(instance, setting));
   const ips = [...(own === undefined ? [] : [unmapIp(own)]), ...taggedIps(instance)];
   return [...new Map(ips.map((ip) => [ip.includes(':'), ip])).values()];
 }
 
-/** The tagged LAN addresses, which override the instance's address as in Consul. SRV records use the last one. */
+/**
+ * The tagged addresses `lan_ipv4` and `lan_ipv6`. As in Consul, they override the instance's main address. SRV records
+ * use the last address in the result.
+ */
 function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
   return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {
     const ip = parseIp(taggedAddresses[tag]?.address ?? '');
@@ -89,7 +92,7 @@ function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[]
   });
 }
 
-/** The host of an instance. If that host is the queried name itself, returns the member's address to avoid a loop. */
+/** The host of an instance. If it equals the queried name, returns the member's IP address to avoid a CNAME loop. */
 function hostOf({ address, node }: ServiceInstance, { named, members }: RecordSetting): string {
   const host = address.endsWith('.') ? address.slice(0, -1) : address;
   return host.toLowerCase() === named.name.toLowerCase() ? (members.get(node)?.ip ?? '') : host;

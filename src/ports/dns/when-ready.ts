@@ -5,7 +5,7 @@ import { readyMsMax, unreadyQueriesMax } from './dns-limits.ts';
 import { refusal } from './message.ts';
 import type { DnsAnswer, DnsQuestion } from './message.ts';
 
-/** Lets questions wait briefly for `source` to become ready. After the timeout they get SERVFAIL. */
+/** Delays DNS questions briefly until `source` is ready. If it is not ready in time, they get SERVFAIL. */
 export function whenReady(
   source: () => Pick<FolkmootNode, 'isReady' | 'ready'>,
   answer: (question: DnsQuestion) => DnsAnswer,

@@ -22,7 +22,7 @@ export interface ZoneOptions {
   readonly ttl: number;
 }
 
-/** The state from which a query is answered. */
+/** The members and services from which a DNS query is answered. */
 export interface ZoneSource {
   readonly self: Member;
   /** All members. The array is replaced only when a member changes. */
@@ -32,7 +32,7 @@ export interface ZoneSource {
   readonly services: () => Iterable<string>;
   /** All instances of a service, healthy or not. The array is replaced only when an instance changes. */
   readonly listed: (service: string) => readonly ServiceInstance[];
-  /** Milliseconds since the Unix epoch. */
+  /** The current time, in milliseconds since the Unix epoch. */
   readonly now: number;
 }
 
@@ -103,7 +103,7 @@ export class Zone {
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
     const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
-    // An answer that depends on other names is not cached, because the cache would not notice when they change.
+    // Do not cache an answer that includes records of other DNS names, because the cache would miss their changes.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
     return made;
   }
@@ -142,7 +142,7 @@ export class Zone {
     );
   }
 
-  /** The records of a name that another record points to; `undefined` if this zone does not have that name. */
+  /** The records of a CNAME or SRV target; `undefined` if this server does not have the target's name. */
   #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
     const lower = name.toLowerCase();
     const domain = this.#domainOf(lower);
@@ -303,7 +303,7 @@ function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean)
   return [...source.services()].some((name) => source.listed(name).some(test));
 }
 
-/** The names for a reverse look-up. Returns the member with this address or, if there is none, the services. */
+/** The DNS names for a reverse look-up: that of the member with this IP address, or else those of the services. */
 function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
   const { members, services, listed } = source;
   const ofMember = members
@@ -311,7 +311,7 @@ function ownersOf(ip: string, domain: string, source: ZoneSource): readonly stri
     .map(({ name }) => `${name}.node.${domain}`)
     .find(isDnsName);
   if (ofMember !== undefined) return [ofMember];
-  // Parse only IPv6 addresses, because only they can be written in several ways.
+  // Normalise only IPv6 addresses before comparing, because an IPv4 address has just one spelling.
   const isThere = ({ address }: ServiceInstance): boolean =>
     address === ip || (address.includes(':') && parseIp(address) === ip);
   return [...services()]

@@ -31,7 +31,7 @@ export type ObservedRegistry = Pick<
   | 'freeze$'
 >;
 
-/** An observer has no coordinates, so the option `near` has no useful effect. */
+/** An empty table of network coordinates. An observer has none, so the option `near` has no useful effect. */
 const nowhere: CoordinateView = new Map();
 
 export function observedRegistry(
@@ -81,7 +81,7 @@ export function observedRegistry(
   });
 }
 
-/** Stands in for the methods that the type omits, because JavaScript programs can still call them. */
+/** Always throws. It replaces the methods that `ObservedRegistry` omits, because plain JavaScript can call them. */
 function refuse(): never {
   const message =
     "An observer's registry only finds services. For all else, create a node and its registry.";

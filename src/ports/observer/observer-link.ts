@@ -1,4 +1,4 @@
-/** The RPC connection of an observer. It follows one member, and switches to the next if the connection is lost. */
+/** The RPC connection of an observer. It polls one member for changes, and switches to another if that one is lost. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
@@ -21,7 +21,7 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 const openMsMax = 60_000;
 
 export class ObserverLink {
-  /** The name of the member being followed; `undefined` while no member answers. */
+  /** The name of the member that the observer reads from; `undefined` while no member answers. */
   readonly source = new BehaviorSubject<string | undefined>(undefined);
   readonly #options: ResolvedObserverOptions;
   readonly #apply: (observation: Observation) => void;
@@ -47,7 +47,7 @@ export class ObserverLink {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        // Retry without a delay, because a member already waits before it answers that it is not ready.
+        // Retry without a delay, because a starting member waits for a while before it answers "not ready".
         failures = isNotReady(error) ? 0 : failures + 1;
         const isOver = failures === 0 ? processNow() >= deadline : failures === length;
         if (isOver) throw explained(error);

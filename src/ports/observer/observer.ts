@@ -1,6 +1,6 @@
 /**
- * An observer sees the cluster without joining it. It applies the changes that one member reports to the same views
- * that a node uses.
+ * An observer sees the cluster without joining it. One member sends it the changes, and the observer applies them to
+ * the same view classes that a node uses.
  */
 
 import { NEVER, Subject } from 'rxjs';
@@ -26,11 +26,11 @@ export interface ClusterObserver
     AsyncDisposable {
   readonly registry: ObservedRegistry;
   /**
-   * Emits the name of the member being followed, at once and after each change. `undefined` means that no member
-   * answers, so the view is stale.
+   * Emits the name of the member that the observer reads from, at once and after each change. `undefined` means that no
+   * member answers, so the observer's data is stale.
    */
   readonly source$: Observable<string | undefined>;
-  /** Completes the streams. The last known state can still be read. */
+  /** Closes the observer and completes its observables. The last known state can still be read. */
   close(): Promise<void>;
 }
 
@@ -53,7 +53,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // Create the view only after the first response. Otherwise old failures would look like a mass failure and freeze it.
+  // Create the service view only after the first response. Otherwise it would take the members that failed earlier for
+  // a mass failure, and stop removing services.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -82,16 +83,17 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   };
 }
 
-/**
- * Adds an empty state for each stored owner (member with services) that `states` lacks, so that the store removes it.
- */
+/** Adds an empty state for each member that is in `store` but not in `states`, so that its services are removed. */
 function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
   const present = new Set(states.map(({ owner }) => owner));
   const gone = [...store.owners].filter((owner) => !present.has(owner));
   return [...states, ...gone.map((owner) => ({ owner, epoch: 0, from: 0, to: 0, entries: [] }))];
 }
 
-/** Whether a state is older than the stored one. This can happen after switching to a member that lags behind. */
+/**
+ * Whether a received state of a member's services is older than the stored state. This can happen after the observer
+ * switches to a member that lags behind.
+ */
 function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
   const part = store.part(owner);
   return part?.epoch === epoch && to < part.version;

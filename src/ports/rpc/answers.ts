@@ -3,7 +3,7 @@
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { KeyOperationResponse, ResponseOf } from './protocol.ts';
 
-/** The results of a key operation on all members. */
+/** The result of a cluster-wide operation on the encryption keys. */
 export interface RpcKeyReport {
   readonly messages: ReadonlyMap<string, string>;
   /** For the operation `list`: the number of members that have each key. Keys are in base64. */
@@ -13,14 +13,14 @@ export interface RpcKeyReport {
   readonly responses: number;
 }
 
-/** The results as a backend returns them. As in Serf, `keys` is `null` except for the operation `list`. */
+/** A key operation's result, as a backend returns it. As in Serf, `keys` is `null` except for the operation `list`. */
 export interface BackendKeyReport extends Omit<RpcKeyReport, 'keys'> {
-  /** Empty if all members succeeded. */
+  /** The error message; empty if the operation succeeded on all members. */
   readonly error: string;
   readonly keys: RpcKeyReport['keys'] | null;
 }
 
-/** Builds the response to a key operation. `given` is `undefined` if the operation was refused. */
+/** Builds the response to an operation on the encryption keys. `given` is `undefined` if it was refused. */
 export function keyResponse(given: BackendKeyReport | undefined): KeyOperationResponse {
   const report = given ?? none;
   return {
@@ -52,7 +52,7 @@ export function keyReport(response: KeyOperationResponse): RpcKeyReport {
 
 type CoordinateResponse = ResponseOf<'get-coordinate'>;
 
-/** Builds the response for a node's coordinate, which is `undefined` if it is not known. */
+/** Builds the response with a node's network coordinate. Pass `undefined` if the coordinate is not known. */
 export function coordinateResponse(coordinate: Coordinate | undefined): CoordinateResponse {
   return {
     Coord: {

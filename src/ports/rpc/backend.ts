@@ -8,7 +8,7 @@ import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';
 
-/** The events that RPC streams carry. Member events and coalescable user events are grouped, as in Serf. */
+/** An event on an RPC stream. As in Serf, member events and user events that allow coalescing are combined. */
 export type AgentEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly Member[] }
   | {
@@ -36,7 +36,7 @@ export interface BackendQuery {
   readonly tags: ReadonlyMap<string, string>;
   readonly requestAck: boolean;
   readonly relayFactor: number;
-  /** `undefined`: the default timeout. */
+  /** The timeout of the query. `undefined` selects the default timeout. */
   readonly timeoutMs: number | undefined;
   readonly signal: AbortSignal;
 }
@@ -50,15 +50,14 @@ export interface BackendAnswer {
 
 /** The backend of an RPC server. If a method rejects, the client receives the error's message. */
 export interface RpcBackend {
-  /** Increases with every change of `members`, so that the server can cache their encoding. */
+  /** A counter that increases whenever `members` changes, so that the server can cache the encoded member list. */
   readonly revision: number;
-  /** A changed member must be a new object, because the server caches the encoding of each object. */
+  /** Lists the members. A changed member must be a new object, because the server caches each object's encoding. */
   members(): Iterable<Member>;
-  /** Resolves to the number of members that were reached. */
+  /** Joins the cluster through these addresses. Resolves to the number of members that were reached. */
   join(addresses: readonly string[], replay: boolean): Promise<number>;
   /**
-   * Resolves when the node has left. The server then responds to the client and calls `shutdown`,
-   * even if leaving has failed.
+   * Leaves the cluster. Afterwards the server responds to the client and calls `shutdown`, even if leaving has failed.
    */
   leave(): Promise<void>;
   shutdown(): void;
@@ -66,7 +65,7 @@ export interface RpcBackend {
   /** Deletes the tags in `remove` first, and then sets the tags in `set`. */
   updateTags(set: ReadonlyMap<string, string>, remove: readonly string[]): Promise<void>;
   emit(name: string, payload: Uint8Array, coalesce: boolean): Promise<void>;
-  /** Rejects if the query could not be sent. The observable completes when the query is over. */
+  /** Sends a query, and rejects if it cannot be sent. The observable of answers completes when the query is over. */
   query(query: BackendQuery): Promise<Observable<BackendAnswer>>;
   keys(operation: 'install' | 'use' | 'remove' | 'list', key: string): Promise<BackendKeyReport>;
   stats(): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>>;

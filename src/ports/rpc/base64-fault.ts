@@ -6,7 +6,7 @@
 const digit = /[A-Za-z0-9+/]/;
 const lineEnds: ReadonlySet<string> = new Set(['\r', '\n']);
 
-/** The index of the first fault, or `undefined` for valid base64 with padding. Line breaks are ignored. */
+/** The index of the first invalid character; `undefined` for valid padded base64. Line breaks are ignored. */
 export function base64Fault(text: string): number | undefined {
   let digits = 0;
   for (let at = 0; at < text.length; at += 1) {
@@ -21,8 +21,8 @@ export function base64Fault(text: string): number | undefined {
 }
 
 /**
- * The index of the first fault in the padding, which begins at `at`. `digits` is the number of base64 digits in the
- * last group.
+ * The index of the first invalid character in the padding, which begins at `at`. `digits` is the number of base64
+ * digits in the last group.
  */
 function paddingFault(text: string, at: number, digits: number): number | undefined {
   if (digits < 2) return at;

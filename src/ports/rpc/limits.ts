@@ -7,7 +7,7 @@ export const rpcLimits = {
   strangerBytesMax: 16 * 1024,
   /** Maximum number of tags in the member filter of one request, or in the filter of a query. */
   filterTagsMax: 64,
-  /** Maximum total length of one request's regular expressions. It also limits a stream's event filter. */
+  /** Maximum total length of the regular expressions in one request. Also the maximum length of an event filter. */
   filterLengthMax: 16_384,
   /** Maximum work for compiling all regular expressions of one request, in steps of about 50 ns. */
   filterCompileStepsMax: 1_000_000,
@@ -22,15 +22,15 @@ export const rpcLimits = {
   responseItemsMax: 2_097_152,
   /** Maximum number of connected clients. Further connections are closed. */
   connectionsMax: 4096,
-  /** Maximum number of streams and queries in progress on one connection. A monitor does not count. */
+  /** Maximum number of streams and queries in progress on one connection. A log monitor does not count. */
   streamsPerConnectionMax: 128,
   /** Maximum number of bytes buffered for one client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
-  /** Maximum size of a state record (such as a watched service's instances) that is not rate-limited. */
+  /** Maximum size of a state snapshot, such as a watched service's instances, that is sent without a rate limit. */
   promptStateBytesMax: 32 * 1024,
   /**
-   * Maximum rate for sending larger state records. Without this limit, each change in a burst would encode the whole
-   * service again.
+   * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. Without this limit, each change in a
+   * burst would encode the whole service again.
    */
   stateBytesPerSecondMax: 8 * 1024 * 1024,
   /**
@@ -38,7 +38,7 @@ export const rpcLimits = {
    * largest buffers is closed.
    */
   heldBytesMax: 256 * 1024 * 1024,
-  /** Maximum number of received queries that one client can still answer. Beyond this, the oldest is dropped. */
+  /** Maximum number of Serf queries that are kept for one client to answer. Beyond this, the oldest is dropped. */
   pendingQueriesMax: 1024,
   /**
    * Delay between the last answer to a query and its `done` record, if all members answer before the deadline. The Go
@@ -51,7 +51,7 @@ export const rpcLimits = {
   handshakeTimeoutMs: 10_000,
   /** Maximum number of wrong auth keys on one connection. Each gets an error, and the last closes the connection. */
   wrongKeysMax: 5,
-  /** Time limit for a client to read a response, when the unread response blocks its next request. */
+  /** Maximum time that a client may take to read a response while that response blocks its next request. */
   writeTimeoutMs: 30_000,
   /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,

@@ -10,7 +10,7 @@ export function parseLogLevel(text: string): LogLevel | undefined {
   return logLevels.find((level) => level === upper);
 }
 
-/** Whether a line of this level is shown if `least` is the lowest level shown. */
+/** Whether a log line of this level is shown, when `least` is the minimum log level. */
 export function isShown(level: LogLevel, least: LogLevel): boolean {
   return logLevels.indexOf(level) >= logLevels.indexOf(least);
 }

@@ -6,7 +6,7 @@ import { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 import { responseHeader } from './protocol.ts';
 import type { ValueShape } from './shape.ts';
 
-// All calls share one writer. This is safe, because the writer is empty between calls.
+// The MessagePack writer that all encoding calls share. Sharing is safe, because it is empty between calls.
 const writer = new MsgpackWriter('rpc');
 
 /** Encodes values one after another. Throws a RangeError for a value that cannot be sent. */
@@ -29,8 +29,8 @@ export function encodeHeader(seq: Uint64, error: string): Uint8Array {
 }
 
 /**
- * Decodes one value, with at most `itemsMax` items in its lists and maps. Throws a `WireError` if
- * the bytes do not have this shape.
+ * Decodes one MessagePack value, with at most `itemsMax` items in its lists and maps. Throws a `WireError` if the bytes
+ * do not match the schema `shape`.
  */
 export function decodeValue<T>(shape: ValueShape<T>, bytes: Uint8Array, itemsMax?: number): T {
   return shape.read(new MsgpackReader(bytes, 0, bytes.length, itemsMax));

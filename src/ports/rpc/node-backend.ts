@@ -24,7 +24,7 @@ export interface NodeBackendOptions {
   monitor?(level: LogLevel): Observable<string>;
   /** Called after a client has made the node leave. Default: shuts the node down. */
   shutdown?(this: void): void;
-  /** Returns the event handlers by event, for the command `stats`. */
+  /** Returns the configured event handlers, keyed by event. The command `stats` reports them. */
   eventHandlers?(): ReadonlyMap<string, string>;
   /** Whether the first subscriber receives a join event for the existing members. Default false. */
   readonly presentFirst?: boolean;
@@ -36,7 +36,7 @@ export class NodeBackend implements RpcBackend {
   readonly #node: FolkmootNode;
   readonly #options: NodeBackendOptions;
   readonly event$: Observable<AgentEvent>;
-  /** The tag update in progress. The next update starts from its result. */
+  /** The tag update in progress. The next update waits for it, and then changes the resulting tags. */
   #tagged: Promise<unknown> = Promise.resolve();
 
   constructor(node: FolkmootNode, options: NodeBackendOptions = {}) {
@@ -81,7 +81,7 @@ export class NodeBackend implements RpcBackend {
       await this.#options.beforeTags?.(tags);
       await this.#node.setTags(tags);
     };
-    // Run tag updates one after another. In parallel, two would start from the same tags, and one would be lost.
+    // Run tag updates one after another. Two parallel updates would read the same tags, so one update would be lost.
     const changeInTurn = (): Promise<void> => this.#tagged.then(change, change);
     const changed = inSerfsWords(changeInTurn, sizeWords);
     this.#tagged = changed.catch(() => undefined);
@@ -169,8 +169,8 @@ export class NodeBackend implements RpcBackend {
 }
 
 /**
- * A join event for the members that are already known: the node itself, and the members that it has rejoined. Their
- * real events come before anyone can subscribe. Serf's agent reports these members too.
+ * Builds a join event for the members that are already known: the node itself, and the members that it has rejoined.
+ * Their real join events happen before anyone can subscribe. Serf's agent reports these members too.
  */
 function arrival({ members }: FolkmootNode): MemberEvent {
   const alive = [...members.values()].filter(({ status }) => status === 'alive');
@@ -210,7 +210,7 @@ function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<Agen
   return merge<AgentEvent[]>(member$, user$, query$).pipe(share());
 }
 
-/** The error message of a key operation, worded as in Serf; empty if all members succeeded. */
+/** The error message of an operation on the encryption keys, worded as in Serf; empty if all members succeeded. */
 function keyError(report: {
   readonly nodes: number;
   readonly responses: number;
@@ -221,7 +221,7 @@ function keyError(report: {
   return responses === nodes ? '' : `${responses}/${nodes} nodes reported success`;
 }
 
-/** Information about the process, under the keys that Go agents use. */
+/** Runtime statistics of the process, under the names that Serf's Go agents use. */
 function runtimeStats(): ReadonlyMap<string, string> {
   const cpus = String(availableParallelism());
   return new Map([

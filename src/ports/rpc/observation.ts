@@ -6,35 +6,33 @@ import type { OwnerDelta } from '../../model/catalogue-message.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/**
- * A member responds after this long even if nothing has changed, so that the observer knows that the member is alive.
- */
+/** Maximum time that a member holds an observer's poll. It then responds even without changes, to show it is alive. */
 export const observeWaitMs = 5_000;
 
-/** An observer's position in the changes that a member reports. It is valid only on the same connection. */
+/** Marks how far an observer has read a member's changes. A cursor is valid only on the connection that issued it. */
 export interface ObserverCursor {
   readonly facts: number;
   readonly owners: number;
 }
 
 export interface Observation {
-  /** The member that answers. */
+  /** The name of the member that sends this response. */
   readonly member: string;
   readonly hasRegistry: boolean;
   readonly cursor: ObserverCursor;
   /**
-   * All members. It is set in the first response, and whenever the observer is too far behind. In those responses,
-   * `owners` is complete too.
+   * The complete member list. It is set in the first response, and whenever the observer is too far behind. In those
+   * responses, `owners` is complete too.
    */
   readonly checkpoint: readonly Member[] | undefined;
   readonly facts: readonly Fact[];
-  /** All services of each member (owner) whose services have changed. An entry with epoch 0 removes its owner. */
+  /** For each member whose services have changed, all of its services. Epoch 0 means that they are all removed. */
   readonly owners: readonly OwnerDelta[];
 }
 
 const packr = (): Packr => new Packr({ moreTypes: true, copyBuffers: true, useToJSON: false });
 
-/** Encodes an observation as MessagePack in base64, because the JSON bodies of commands cannot hold maps or bytes. */
+/** Encodes a response of `folkmoot-observe` as MessagePack in base64, because JSON cannot hold maps or bytes. */
 export function encodeObservation(observation: Observation): string {
   return packr().pack(observation).toString('base64');
 }

@@ -1,4 +1,4 @@
-/** Serf's RPC protocol, version 1: its commands, and the shapes of requests, responses and records. */
+/** Serf's RPC protocol, version 1: its commands, and the schemas of requests, responses and stream records. */
 
 import {
   bool,
@@ -113,7 +113,7 @@ export type CommandName = keyof typeof commands;
 
 /** The body of a request, or `undefined` for a command that has none. */
 export type RequestOf<C extends CommandName> = BodyOf<(typeof commands)[C]['request']>;
-/** The body of a response, or `undefined`. */
+/** The body of a response, or `undefined` for a command whose response has none. */
 export type ResponseOf<C extends CommandName> = BodyOf<(typeof commands)[C]['response']>;
 
 type BodyOf<S> = S extends ValueShape<unknown> ? ValueOf<S> : undefined;
@@ -122,7 +122,7 @@ export function isCommandName(name: string): name is CommandName {
   return Object.hasOwn(commands, name);
 }
 
-/** The records of a stream. Their field `Event` tells them apart. */
+/** The schemas of the records in an event stream. The field `Event` says which kind a record is. */
 export const memberEventRecord = struct({ Event: text, Members: list(memberShape) });
 export const userEventRecord = struct({
   Event: text,
@@ -159,7 +159,7 @@ export const extensionRecord = struct({ Type: text, Json: text });
 
 export const logRecord = struct({ Log: text });
 
-/** A record of a query. `Type` is `ack`, `response` or `done`. */
+/** A stream record that reports the progress of a query. `Type` is `ack`, `response` or `done`. */
 export const queryRecord = struct({ Type: text, From: text, Payload: bytes });
 
 export type RpcMember = ValueOf<typeof memberShape>;
@@ -169,7 +169,7 @@ export type StreamRecord = ValueOf<typeof streamRecord>;
 export type ExtensionBody = ValueOf<typeof extensionBody>;
 export type QueryRecord = ValueOf<typeof queryRecord>;
 
-/** The error messages of Go agents. Clients compare them literally. */
+/** The error messages of Serf's Go agents. They must stay exact, because clients compare the text. */
 export const rpcErrors = {
   unsupportedCommand: 'Unsupported command',
   unsupportedVersion: 'Unsupported IPC version',

@@ -1,4 +1,4 @@
-/** Prefixes a node's error messages with the matching Go agent message, because scripts look for Serf's wording. */
+/** Puts the equivalent Serf error message in front of a node's error message, because scripts look for Serf's text. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { base64Fault } from './base64-fault.ts';
@@ -30,7 +30,7 @@ export function eventWords(plainBytes: number): (refusal: FolkmootError) => stri
   };
 }
 
-/** Serf's messages for other oversized values, by error code. */
+/** Serf's error messages for oversized values other than user events, by Folkmoot's error code. */
 const tooLarge: Partial<Readonly<Record<FolkmootError['code'], string>>> = {
   ERR_TAGS_SIZE: 'Encoded length of tags exceeds limit of',
   ERR_QUERY_SIZE: 'query exceeds limit of',
@@ -44,7 +44,7 @@ export function sizeWords({ code, details }: FolkmootError): string | undefined 
   return words === undefined ? undefined : `${words} ${String(details['bytesMax'])} bytes`;
 }
 
-/** Refuses a key that is not base64. @throws FolkmootError `ERR_OPTION` */
+/** Refuses an encryption key that is not valid base64. @throws FolkmootError `ERR_OPTION` */
 export function demandBase64(key: string): void {
   const fault = base64Fault(key);
   if (fault === undefined) return;

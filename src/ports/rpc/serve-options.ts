@@ -41,7 +41,8 @@ const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 export function resolveServeOptions(
   options: ServeRpcOptions,
 ): RpcServerOptions & NodeBackendOptions {
-  // Refuse only likely typos. Programs may pass their whole configuration, which version 0.1.0 accepted.
+  // Refuse only unknown options that look like typos, because version 0.1.0 let programs pass their whole
+  // configuration.
   refuseMistyped(options, names);
   if (!options.authKey) {
     const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));

@@ -13,11 +13,11 @@ export interface ValueShape<T> {
   /** Returns Go's zero value, which is used if nothing was sent. Each call creates a new value if it is mutable. */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
-  /** Throws a `WireError` for a value of another shape. */
+  /** Decodes a value. Throws a `WireError` if the data does not match this schema. */
   read(reader: MsgpackReader): T;
 }
 
-/** The type of a shape's values. */
+/** The TypeScript type of the values that a `ValueShape` encodes and decodes. */
 export type ValueOf<S> = S extends ValueShape<infer T> ? T : never;
 
 export const text: ValueShape<string> = {
@@ -26,7 +26,7 @@ export const text: ValueShape<string> = {
   read: (reader) => reader.text(),
 };
 
-/** A byte string; nil is `null`. */
+/** The schema of a byte string. MessagePack's nil is decoded as `null`. */
 export const bytes: ValueShape<Bytes | null> = {
   zero: () => null,
   write: (writer, value) => writer.bytes(value),
@@ -51,7 +51,7 @@ export const int64: ValueShape<Uint64> = {
   read: (reader) => reader.int64(),
 };
 
-/** A signed integer that should be small, such as a count or a port. */
+/** The schema of a signed integer that should be small, such as a count or a port. */
 export const int: ValueShape<number> = {
   zero: () => 0,
   write: (writer, value) => writer.int64(value),
@@ -73,7 +73,7 @@ export function optional<T>(shape: ValueShape<T>): ValueShape<T | undefined> {
   };
 }
 
-/** A list; nil is `null`. */
+/** The schema of a list. MessagePack's nil is decoded as `null`. */
 export function list<T>(item: ValueShape<T>): ValueShape<readonly T[] | null> {
   return {
     zero: () => null,
@@ -93,7 +93,7 @@ export function list<T>(item: ValueShape<T>): ValueShape<readonly T[] | null> {
   };
 }
 
-/** A map with string keys; nil is `null`. It is decoded to a `Map`, not an object, because the keys are untrusted. */
+/** The schema of a map with string keys; nil is `null`. Keys are untrusted, so the result is a `Map`, not an object. */
 export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | null> {
   return {
     zero: () => null,
@@ -119,12 +119,12 @@ export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, 
   };
 }
 
-/** A struct. Its fields are in the order of their declaration in Go. */
+/** The schema of a Go struct. List the fields in the order in which Go declares them. */
 export function struct<T extends object>(shapes: {
   readonly [Name in keyof T]: ValueShape<T[Name]>;
 }): ValueShape<Readonly<T>> {
   const fields = new StructFields(...Object.keys(shapes));
-  // The names come from `shapes`, so each value has the type of its shape.
+  // The types can be erased safely, because each field is only used with its own schema from `shapes`.
   const shapeOf = new Map<string, ValueShape<unknown>>(Object.entries(shapes));
   const get = (name: string): ValueShape<unknown> => shapeOf.get(name) as ValueShape<unknown>;
   const declared = fields.declared.map((name) => ({ name, shape: get(name) }));

@@ -63,7 +63,7 @@ export class ValueReader {
     this.#bytes = bytes;
     this.#start = 0;
     this.#end = size;
-    // The incomplete value has moved, so scan it again. This is rare, because the buffer doubles each time.
+    // Scan the incomplete value again, because it has moved in memory. This is rare, as the buffer grows by doubling.
     this.#scanner = undefined;
   }
 }

@@ -9,7 +9,7 @@ import type { UiSources } from './ui-sources.ts';
 
 type DataRoute = (query: URLSearchParams) => Promise<unknown>;
 
-/** Maximum number of history steps in one response. */
+/** Maximum number of entries of the cluster's history in one response. */
 const stepsMax = 200;
 
 /** The routes, by their path below `data/`. If a route throws, the response is 400 with the error's message. */
@@ -41,7 +41,7 @@ function reasonsFor(name: string, { node }: UiSources): ShownReasons {
   return { steps: chain.map(({ at, text }) => ({ at, text })), remark: remarks.join(' ') };
 }
 
-/** The latest history steps with an index below `before`, oldest first. The parameter `node` selects one member. */
+/** The latest history entries with an index below `before`, oldest first. The parameter `node` selects one member. */
 function stepsBefore(query: URLSearchParams, { node }: UiSources): readonly ShownStep[] {
   const before = Number(query.get('before') ?? Infinity);
   const name = query.get('node');

@@ -1,4 +1,4 @@
-/** Sends changes to all open pages. While no page is open, the feed subscribes to nothing. */
+/** Sends cluster changes to all browsers that show the web page. While there are none, it subscribes to nothing. */
 
 import type { ServerResponse } from 'node:http';
 
@@ -12,7 +12,7 @@ import { beatMs } from './protocol.ts';
 import type { LiveMessage } from './protocol.ts';
 import type { UiSources } from './ui-sources.ts';
 
-/** Changes are collected for this long, and then sent in one message. */
+/** How long changes are collected before they are sent to the browsers in one message. */
 const gatherMs = 50;
 
 export class LiveFeed {

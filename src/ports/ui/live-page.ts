@@ -11,7 +11,7 @@ export class LivePage {
   readonly #sink: Writable;
   readonly #flush: () => void;
   readonly #all: () => string;
-  /** Number of bytes of changes written since the client last caught up. */
+  /** Number of bytes of updates that were written since the client last read all of its output. */
   #unreadBytes = 0;
   /** Whether changes were skipped, so that the page needs the full state again. */
   #isBehind = false;
@@ -53,7 +53,7 @@ export class LivePage {
 
   end(): void {
     this.#sink.end();
-    // Destroy the response of a client that does not read, because it would keep the connection open.
+    // Destroy the response if the client is not reading, because unsent data would keep the connection open.
     if (this.#isBehind) this.#response.destroy();
   }
 

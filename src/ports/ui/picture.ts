@@ -22,16 +22,14 @@ export interface PictureSources {
   readonly now: () => number;
 }
 
-/** Maximum number of history steps in the first message. The page fetches older steps on demand. */
+/** Maximum number of history entries in the first message. The web page fetches older entries on demand. */
 const latestMax = 200;
 
 export class Picture {
   readonly #sources: PictureSources;
   readonly #touchedNodes = new Set<string>();
   readonly #touchedServices = new Set<string>();
-  /**
-   * The instances of each service as they were last sent. Instances are immutable, so they can be compared by identity.
-   */
+  /** The instances of each service that were last sent to the web page. They are immutable, so `===` compares them. */
   readonly #told = new Map<string, ReadonlySet<ServiceInstance>>();
 
   readonly #timeline: Timeline;
@@ -69,7 +67,7 @@ export class Picture {
     };
   }
 
-  /** The changes since the last call. */
+  /** Returns a message with the changes in the cluster since the last call. */
   changes(): ChangesMessage {
     const { node, now } = this.#sources;
     const members = [...this.#touchedNodes].map((name) => [name, node.members.get(name)] as const);
@@ -92,7 +90,7 @@ export class Picture {
     return freeze.isFrozen ? freeze.text : '';
   }
 
-  /** The keys of all services, including the pseudo-service that holds node-level checks. */
+  /** The normalised names of all services, including the pseudo-service that holds node-level checks. */
   get #services(): readonly string[] {
     return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
   }

@@ -27,7 +27,7 @@ export class Places {
   }
 
   async #ask(): Promise<readonly ShownPlace[]> {
-    // Called only because it throws a helpful error if coordinates are turned off.
+    // The result is unused. This call only throws a helpful error if coordinates are turned off.
     await this.#node.coordinate();
     const view = await internalsOf(this.#node).runtime.coordinates();
     return [...view].map(([name, coordinate]) => ({ name, ...coordinate }));

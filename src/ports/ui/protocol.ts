@@ -20,7 +20,7 @@ export interface ShownNode {
 }
 
 export interface ShownInstance {
-  /** The service name. It is empty for the record that holds a node's own checks and maintenance mode. */
+  /** The service name. It is empty for the pseudo-instance that holds a node's own checks and maintenance mode. */
   readonly service: string;
   readonly id: string;
   readonly node: string;
@@ -38,7 +38,7 @@ export interface ShownInstance {
   readonly status: CheckStatus;
   readonly checks: readonly CheckSummary[];
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
-  /** Whether `resolve` returns this instance. */
+  /** Whether the registry's `resolve` returns this instance to clients. */
   readonly isUsable: boolean;
 }
 
@@ -47,16 +47,16 @@ export type InstanceKey = readonly [service: string, node: string, id: string];
 
 /** One entry of the history: a sentence about what happened to a node. */
 export interface ShownStep {
-  /** Identifies the step, and orders the steps. */
+  /** The position of this entry in the history, which also serves as its id. */
   readonly index: number;
   readonly at: number;
   readonly name: string;
-  /** The status of the node after this step. */
+  /** The status of the node after this history entry. */
   readonly status: MemberStatus | 'reaped' | 'unknown';
   readonly text: string;
 }
 
-/** The full state. It is the first message, and is sent again after the client has fallen behind. */
+/** A message with the full state of the cluster. It is sent first, and again after the client has fallen behind. */
 export interface AllMessage {
   readonly kind: 'all';
   readonly now: number;
@@ -65,7 +65,7 @@ export interface AllMessage {
   readonly datacenter: string;
   readonly nodes: readonly ShownNode[];
   readonly instances: readonly ShownInstance[];
-  /** The latest steps, oldest first. */
+  /** The latest history entries, oldest first. */
   readonly steps: readonly ShownStep[];
   /** Why the registry is frozen; empty if it is not. A frozen registry keeps the services of failed nodes. */
   readonly freeze: string;
@@ -91,7 +91,7 @@ export type LiveMessage = AllMessage | ChangesMessage;
 /** Why a node has its status. */
 export interface ShownReasons {
   readonly steps: readonly Pick<ShownStep, 'at' | 'text'>[];
-  /** A note on what the steps do not show; empty if they are complete. */
+  /** A note on what is missing from the node's history in `steps`; empty if nothing is missing. */
   readonly remark: string;
 }
 
@@ -103,5 +103,5 @@ export interface ShownPlace extends Coordinate {
   readonly name: string;
 }
 
-/** Maximum time between two messages. */
+/** Maximum time between two messages to the web page. */
 export const beatMs = 10_000;

@@ -1,4 +1,4 @@
-/** Serves the web page. Its files are public. Its data needs the read token, if one is set. */
+/** Serves the web page. Anyone may load its files, but requests for data need the read token if one is set. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
@@ -99,7 +99,7 @@ export class UiHandler {
   }
 
   async #file(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
-    // Loaded on demand, because most agents are never asked for the page.
+    // Import the page's files on demand, because most agents never serve the page.
     const { readyFiles } = await import('./ready-files.ts');
     const file = readyFiles.get(name);
     if (file === undefined) return sendText(response, 404, 'The page has no such file');

@@ -1,11 +1,11 @@
 /** The limits of the web page. */
 
 export const uiLimits = {
-  /** Maximum number of pages that are open at one time. */
+  /** Maximum number of browser tabs that can show the web page at one time. */
   pagesMax: 200,
   /**
-   * Maximum number of bytes of changes that a page has not read yet. Beyond this, changes are skipped. The page then
-   * gets the full state when it reads again.
+   * Maximum number of bytes of updates that are buffered for a slow browser. Beyond this, updates are skipped. The
+   * browser then gets the full state when it reads again.
    */
   unreadBytesMax: 262_144,
 } as const;

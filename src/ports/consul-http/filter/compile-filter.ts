@@ -140,7 +140,7 @@ function leafTest(type: FieldType, match: Match, steps: Steps): Test {
     : test;
 }
 
-/** Returns the predicate for the positive form of the operator, such as `Equal` for `Not Equal`. */
+/** Returns the predicate for a comparison, ignoring any negation: `Not Equal` is treated as `Equal`. */
 function positiveTest({ kind }: FieldType, match: Match, steps: Steps): Test {
   const { operator, value: wanted } = match;
   if (operator === 'Is Empty' || operator === 'Is Not Empty') {
@@ -169,7 +169,7 @@ function integerOf(text: string): number | undefined {
   return /^(?:[+-]?\d+|0x[\da-f]+)$/i.test(text) ? Number(text) : undefined;
 }
 
-/** Matches each distinct string only once, because the instances of a service share most of their values. */
+/** Returns a predicate for a regular expression. It caches its results, because instances share most values. */
 function regularTest(expression: string, steps: Steps): Test {
   steps.take(compilingSteps(expression));
   const pattern = compiledPattern(expression);

@@ -57,12 +57,12 @@ const check: FilterFields = {
   Type: text,
 };
 
-/** The fields for each kind of item that the endpoints list. */
+/** The fields that a filter can select, for each kind of item that the endpoints list. */
 export const filterFields = {
   node,
   service,
   check,
-  /** The items of `catalog/service`. */
+  /** The filterable fields of an item of `catalog/service`. */
   catalogService: {
     ID: text,
     Node: text,
@@ -81,13 +81,13 @@ export const filterFields = {
     ServiceWeights: weights,
     ServiceEnableTagOverride: boolean,
   },
-  /** The items of `health/service`. */
+  /** The filterable fields of an item of `health/service`. */
   entry: {
     Node: { kind: 'struct', fields: node },
     Service: { kind: 'struct', fields: service },
     Checks: { kind: 'list', fields: check },
   },
-  /** The items of `internal/ui/nodes`. */
+  /** The filterable fields of an item of `internal/ui/nodes`. */
   nodeInfo: {
     ID: text,
     Node: text,

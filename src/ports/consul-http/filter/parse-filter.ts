@@ -4,7 +4,7 @@
 export type MatchOperator =
   'Equal' | 'Not Equal' | 'In' | 'Not In' | 'Matches' | 'Not Matches' | 'Is Empty' | 'Is Not Empty';
 
-/** One comparison. The operators `Is Empty` and `Is Not Empty` have no value. */
+/** One comparison in a filter expression. With `Is Empty` and `Is Not Empty`, there is no value to compare with. */
 export interface Match {
   readonly kind: 'match';
   readonly selector: readonly string[];
@@ -49,7 +49,7 @@ export function parseFilter(text: string): Expression {
 class Parser {
   readonly #text: string;
   #at = 0;
-  /** The error at the furthest position so far. It usually explains best why parsing failed. */
+  /** The syntax error that is furthest into the text so far. It usually explains best why parsing failed. */
   #fault = { at: -1, reason: 'no match found, expected: a selector or a value' };
 
   constructor(text: string) {

@@ -7,7 +7,7 @@ import type { RpcMember } from '../protocol.ts';
 export interface AgentMember extends Address {
   readonly name: string;
   readonly tags: ReadonlyMap<string, string>;
-  /** `alive`, `leaving`, `left`, `failed` or `none`. */
+  /** The member's status: `alive`, `leaving`, `left`, `failed` or `none`. */
   readonly status: string;
   readonly protocol: { readonly min: number; readonly max: number; readonly current: number };
   readonly delegate: { readonly min: number; readonly max: number; readonly current: number };

@@ -9,10 +9,10 @@ import { callOf } from './rpc-connection.ts';
 import type { Call, RpcConnection } from './rpc-connection.ts';
 
 export interface FollowOptions<T> {
-  /** Creates the call that starts the stream. */
+  /** Creates the RPC request that starts the stream. */
   call(this: void): Call<unknown>;
   readonly shape: ValueShape<T>;
-  /** Called once, after the agent has accepted the first call and before any record is delivered. */
+  /** Called once, after the agent has first accepted the stream and before any record is delivered. */
   readonly agreed?: (() => void) | undefined;
   record(this: void, value: T): void;
   /** Called when the stream has failed and will not be restarted. */
@@ -62,15 +62,15 @@ export class Following<T> {
       const connection = await this.#link.connected();
       if (this.#hasEnded) return;
       const lost = (error: FolkmootError): void => this.#lost(error);
-      // Records may arrive in the same TCP segment as the agent's response. The listener then runs before the code
-      // after `await`.
+      // Records may arrive in the same TCP segment as the agent's response, so this listener may run before the `await`
+      // below returns.
       const listener = { shape, record: (value: T) => this.#record(value), lost };
       const seq = await connection.open(call(), listener);
       this.#agree();
       this.#stream = { connection, seq };
       this.#hasBegun = isStoppable;
       this.#failures = 0;
-      // The stream may have been stopped before the agent accepted it.
+      // If `stop()` was called before the agent accepted the stream, tell the agent to stop it now.
       if (this.#hasEnded) this.#leave();
     } catch (error) {
       this.#lost(error);
@@ -108,7 +108,7 @@ export class Following<T> {
     const { connection, seq } = stream;
     connection.forget(seq);
     if (!this.#options.isStoppable || !connection.isOpen) return;
-    // If the agent is gone, there is nothing left to stop.
+    // Ignore a failed request, because if the agent is gone, its stream has ended too.
     connection.request(callOf('stop', { Stop: seq })).catch(() => undefined);
   }
 }

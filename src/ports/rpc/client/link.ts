@@ -7,7 +7,7 @@ import type { ResolvedRpcOptions } from './rpc-options.ts';
 export class Link {
   readonly #options: ResolvedRpcOptions;
   readonly #closing = new AbortController();
-  /** The streams' callbacks, which are called when the client is closed. */
+  /** The callbacks to run when the client is closed. Each belongs to a stream. */
   readonly #followers = new Set<() => void>();
   #connection: Promise<RpcConnection> | undefined;
 

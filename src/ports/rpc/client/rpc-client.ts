@@ -45,7 +45,7 @@ export interface RpcQueryOptions {
   readonly tags?: Readonly<Record<string, string>>;
   readonly requestAck?: boolean;
   readonly relayFactor?: number;
-  /** Default: the agent's default timeout. */
+  /** How long the query waits for answers. Default: the agent's default timeout. */
   readonly timeoutMs?: number;
   /** Called once, when the agent has accepted the query and before any answer is emitted. */
   readonly dispatched?: (() => void) | undefined;
@@ -71,9 +71,9 @@ export async function connectRpc(options: RpcClientOptions = {}): Promise<RpcCli
 }
 
 /**
- * All methods reject with a FolkmootError: `ERR_RPC` with the agent's error message; `ERR_RPC_CONNECTION`;
- * `ERR_TIMEOUT`; `ERR_OVERLOAD` if too many requests are waiting; `ERR_STATE` after the client was closed. Observables
- * fail with the same errors.
+ * A client for an agent's RPC port. All methods reject with a FolkmootError: `ERR_RPC` with the agent's error message;
+ * `ERR_RPC_CONNECTION`; `ERR_TIMEOUT`; `ERR_OVERLOAD` if too many requests are waiting; `ERR_STATE` after the client
+ * was closed. Observables fail with the same errors.
  */
 export class RpcClient implements AsyncDisposable {
   readonly #link: Link;
@@ -143,7 +143,7 @@ export class RpcClient implements AsyncDisposable {
     return (Members ?? []).map(agentMember);
   }
 
-  /** Resolves to the number of addresses that were reached. */
+  /** Makes the agent join a cluster. Resolves to the number of addresses that were reached. */
   async join(addresses: readonly string[], { replay = false } = {}): Promise<number> {
     const { Num } = await this.request('join', { Existing: addresses, Replay: replay });
     return Num;
@@ -175,8 +175,8 @@ export class RpcClient implements AsyncDisposable {
     const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
     const { dispatched } = options;
     const body = {
-      // Send `null` for absent values, because Go agents tell them from empty ones. For example, they refuse
-      // `_serf_ping` with an empty payload.
+      // Send `null` for absent values, because Go agents treat absent and empty values differently. For example, they
+      // refuse `_serf_ping` with an empty payload.
       FilterNodes: nodes ?? null,
       FilterTags: tags === undefined ? null : new Map(Object.entries(tags)),
       RequestAck: requestAck,

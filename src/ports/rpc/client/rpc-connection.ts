@@ -1,4 +1,4 @@
-/** One connection to an agent's RPC port. It matches responses to requests, and records to streams. */
+/** One connection to an agent's RPC port. It routes each response to its request, and each record to its stream. */
 
 import type { Socket } from 'node:net';
 
@@ -57,7 +57,7 @@ interface Waiting {
   reject(this: void, error: FolkmootError): void;
 }
 
-/** The error messages whose response has no body, even if the command normally has one. */
+/** The errors that an agent sends without a response body, even if the command normally has one. */
 const bareErrors: ReadonlySet<string> = new Set([
   rpcErrors.authRequired,
   rpcErrors.handshakeRequired,
@@ -68,12 +68,12 @@ const { responseItemsMax } = rpcLimits;
 
 const noBody = new Uint8Array(0);
 
-/** Prepares a command of Serf's protocol. */
+/** Encodes a command of Serf's protocol, so that it is ready to be sent. */
 export function callOf<C extends CommandName>(command: C, body: RequestOf<C>): Call<ResponseOf<C>> {
   const { request, response } = commands[command];
   return {
     command,
-    // Both shapes belong to this command, but the compiler cannot infer that from the table.
+    // The casts are safe: both schemas belong to `command`, but the compiler cannot infer that from `commands`.
     request: request === undefined ? noBody : encodeBody(command, request as never, body),
     response: response as ValueShape<ResponseOf<C>> | undefined,
   };
@@ -100,7 +100,7 @@ export class RpcConnection {
   readonly #running = new Map<number, StreamListener<unknown>>();
   readonly #socket: Socket;
   #lastSeq = 0;
-  /** Handles the next value, which is either a header or the body that belongs to the last header. */
+  /** The handler for the next MessagePack value, which is either a header or the body of the previous header. */
   #take: (value: Uint8Array) => void = (value) => this.#takeHeader(value);
   /** Why the connection ended. */
   #loss: FolkmootError | undefined;
@@ -195,7 +195,7 @@ export class RpcConnection {
     return new Promise((resolve, reject) => {
       const { responseTimeoutMs: timeoutMs } = this.#options;
       const timer = setTimeout(() => {
-        // The request stays in `#waiting`: its response may still come, and then the body must be
+        // Keep the request in `#waiting`, because its response may still come, and that response's body must be
         // skipped.
         const text = `The agent did not answer ${call.command} within ${timeoutMs} ms. It may still carry it out. Raise responseTimeoutMs to wait longer.`;
         reject(new FolkmootError('ERR_TIMEOUT', text, { timeoutMs, command: call.command }));
@@ -233,7 +233,7 @@ export class RpcConnection {
     const seq = Number(Seq);
     const waiting = this.#waiting.get(seq);
     if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
-    // A header without an error announces a stream record. The stream may have been stopped in the meantime.
+    // An error-free header that matches no request precedes a stream record, possibly of a stream already stopped.
     if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
     return undefined;
   }
@@ -262,7 +262,7 @@ export class RpcConnection {
     else reject(new FolkmootError('ERR_RPC', error, { command: call.command, error, body }));
   }
 
-  /** Passes the next value to `take`. The value after that is a header again. */
+  /** Passes the next MessagePack value to `take`. The value after that is treated as a header again. */
   #expect(take: (value: Uint8Array) => void): void {
     this.#take = (value) => {
       this.#take = (next) => this.#takeHeader(next);

@@ -41,7 +41,8 @@ export interface ResolvedRpcOptions {
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
-  // Refuse only likely typos. Programs may pass their whole configuration, which version 0.1.0 accepted.
+  // Refuse only unknown options that look like typos, because version 0.1.0 let programs pass their whole
+  // configuration.
   refuseMistyped(options, optionNames);
   const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
   const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;

@@ -17,7 +17,7 @@ export type StreamEvent =
     }
   | {
       readonly kind: 'query';
-      /** The number that the agent has given the query on this connection. */
+      /** The id of the query. The agent assigns it, and it is valid only on this connection. */
       readonly id: number;
       readonly name: string;
       readonly payload: Uint8Array;
@@ -28,7 +28,7 @@ export type StreamEvent =
 
 const noBytes = new Uint8Array(0);
 
-/** Converts a record into an event. Returns `undefined` for an unknown kind, although no known agent sends one. */
+/** Converts a stream record to an event. Returns `undefined` for an unknown event kind, which no known agent sends. */
 export function streamEvent(
   record: StreamRecord,
   respond: (id: number, payload: Uint8Array) => Promise<void>,

@@ -14,7 +14,7 @@ import type { Registry } from '../../../registry/api.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 import { fieldsOf } from './request-body.ts';
 
-/** Creates the command. From then on, this node also runs connection tests for other members' doctors. */
+/** Creates the command `folkmoot-doctor`. From then on, this node also runs connection tests for other members. */
 export function doctorCommand(
   node: FolkmootNode,
   registry: () => Registry | undefined,
@@ -27,7 +27,7 @@ export function doctorCommand(
     ask: (body) => {
       const { peers = peersDefault } = fieldsOf(body);
       const count = parseInteger('peers', peers, { min: 1, max: peersMax });
-      // Concurrent requests share one run of the doctor, because two runs would distort each other's packet counters.
+      // Concurrent requests share one diagnosis, because two diagnoses would distort each other's packet counters.
       running ??= examine({ node, registry: registry(), disputes, count, isAgent }).finally(() => {
         running = undefined;
       });

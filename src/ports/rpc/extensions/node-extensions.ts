@@ -1,6 +1,6 @@
 /**
- * The RPC commands that Serf does not have: for the registry, the doctor, the reasons for a
- * member's status, and refused messages.
+ * The RPC commands that Folkmoot adds to Serf's. They serve the registry, diagnose problems, explain a member's status,
+ * and count refused messages.
  */
 
 import { internalsOf } from '../../../node/internals.ts';
@@ -21,9 +21,9 @@ export interface ExtensionContext extends RefusalCounters {
   readonly withoutRegistry: string;
   /** Whether the process runs nothing but the node, so that all of its memory and CPU time are the node's. */
   readonly isAgent?: boolean;
-  /** If set, this function registers a client's service instead of the registry's own method. */
+  /** A function to register a client's service. If set, it is used instead of the registry's own method. */
   readonly register?: Register | undefined;
-  /** Rewords a message that may contain the names of node options. */
+  /** Rewords a message, so that the caller can replace the names of node options in it. */
   readonly reword?: (text: string) => string;
 }
 
@@ -32,7 +32,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   const internals = internalsOf(node);
   // Look up the registry at each call, because a program may open or close its registry at any time.
   const registry = () => internals.openRegistry as ServiceRegistry | undefined; // The registry sets it.
-  // All RPC ports of a node share one doctor, because only one should answer the queries of other members' doctors.
+  // All RPC ports of a node share one doctor command, so that other members' test queries are answered only once.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry, context.register),

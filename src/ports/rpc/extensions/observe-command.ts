@@ -23,7 +23,7 @@ import { bodyError, fieldsOf } from './request-body.ts';
 /** Maximum number of service changes that are remembered. An observer that is further behind gets the full state. */
 const changesMax = 20_000;
 
-/** Changes are collected for this long, and then sent together. */
+/** How long changes are collected before they are sent to an observer in one response. */
 const gatherMs = 10;
 
 export function observeCommand(
@@ -34,7 +34,8 @@ export function observeCommand(
   return {
     ask: async (body) => {
       const cursor = cursorOf(body);
-      // Refuse while not ready. Observers of every version then keep their data and try the next member.
+      // Refuse the request until the node is ready. An observer of any version then keeps its data and tries another
+      // member.
       await demandReady(registry() ?? node);
       return (feed ??= new ObserverFeed(node)).next(cursor);
     },
@@ -47,7 +48,7 @@ class ObserverFeed {
   /** The names of the members whose services changed most recently, oldest change first. */
   readonly #changed: string[] = [];
   #forgotten = 0;
-  /** The last response, which all observers with the same cursor share. */
+  /** The cached last response. It is reused for all observers that send the same cursor. */
   #last: { readonly key: string; readonly text: string } | undefined;
 
   constructor(node: FolkmootNode) {

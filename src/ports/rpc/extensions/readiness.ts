@@ -48,7 +48,7 @@ export async function demandReady<T extends Readiness>(subject: T): Promise<T> {
   throw new FolkmootError('ERR_STATE', notReadyError, { state: 'starting' });
 }
 
-/** Subscribes to a stream once the node or registry is ready. Until then, the client keeps its old data. */
+/** Subscribes to `value$` once the node or registry is ready. Until then, the RPC client keeps its old data. */
 export function onceReady<T>(subject: Readiness, value$: Observable<T>): Observable<T> {
   if (subject.isReady) return value$;
   const ready$ = new Observable<void>((subscriber) => {

@@ -4,7 +4,7 @@ import type { FolkmootNode } from '../../../node/api.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 import type { RpcServerStats } from '../server/rpc-server.ts';
 
-/** The counters, by group. Counters that are 0 are omitted only in the groups `unreadable` and `disbelieved`. */
+/** Counts of refused input, by group and reason. Only the groups `unreadable` and `disbelieved` omit zero counts. */
 export type RefusalsAnswer = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 export interface RefusalCounters {

@@ -24,14 +24,14 @@ import { demandReady, onceReady } from './readiness.ts';
 import { bodyError, fieldsOf, textOf } from './request-body.ts';
 import type { BodyFields } from './request-body.ts';
 
-/** All instances that match now. Each record is complete, so a client that misses one has lost nothing. */
+/** A stream record with all instances of a watched service that match now. It replaces all earlier records. */
 export interface WatchRecord {
   readonly service: string;
   readonly revision: number;
   readonly instances: readonly ServiceInstance[];
 }
 
-/** All instances of several services, in any state. `compare` and `mirror` use it. */
+/** A response with all instances of several services, in any state. `folkmoot compare` and `mirror` use it. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
   /** Why the instances may be outdated. It is set only while the registry is frozen after a mass failure. */
@@ -40,10 +40,10 @@ export interface InstancesAnswer {
   readonly startedAt: number;
 }
 
-/** `folkmoot-changes` collects changes for this long, and then announces them together. */
+/** How long the command `folkmoot-changes` collects service changes before it sends one notification. */
 const gatherMs = 100;
 
-/** The service that a command has registered, deregistered or reported on. */
+/** A response that names the service that was registered or deregistered, or whose check result was reported. */
 export interface RegisteredAnswer {
   readonly service: string;
   readonly id: string;
@@ -87,7 +87,7 @@ export function registryCommands(
 
 function resolve(registry: Registry, body: BodyFields): readonly ServiceInstance[] {
   const { service: _service, ...options } = body;
-  // The registry validates the options.
+  // No validation is needed here, because `registry.resolve` validates the options.
   return registry.resolve(textOf(body, 'service'), options);
 }
 
@@ -111,14 +111,14 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const keys = new Set(names.map((name) => nameKey(String(name))));
   const listed = [...keys].flatMap((key) => registry.listed(key));
   return {
-    // `folkmoot mirror` before version 0.3.0 ignores `nodeHealth`, so that value is also sent as a check.
+    // Send `nodeHealth` as a health check too, because `folkmoot mirror` before version 0.3.0 ignores that field.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),
   };
 }
 
-/** Emits a counter at the start and after each batch of changes. The client then fetches the instances it needs. */
+/** Emits a sequence number at the start and after each batch of service changes, so the client knows when to fetch. */
 function changes(registry: ServiceRegistry): Observable<number> {
   const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));
@@ -127,7 +127,7 @@ function changes(registry: ServiceRegistry): Observable<number> {
 async function register(offer: Register, body: unknown): Promise<RegisteredAnswer> {
   const input = fieldsOf(body);
   demandChecks(input);
-  // The registry validates everything else.
+  // The cast is safe, because the registry validates all other fields.
   const { service, id } = await offer(input as unknown as ServiceInput);
   return { service, id };
 }

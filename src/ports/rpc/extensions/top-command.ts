@@ -26,7 +26,7 @@ import type { ServiceSummary } from '../../../registry/api.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 
-/** Each record is complete, so a client can skip records. All times are milliseconds since the Unix epoch. */
+/** A complete summary of the cluster, so a client can skip records. Times are milliseconds since the Unix epoch. */
 export interface TopRecord extends TopMembers, TopServices {
   /** The name of the node that reports this view of the cluster. */
   readonly observer: string;
@@ -49,15 +49,15 @@ interface TopMembers {
 interface TopServices {
   /** How many services have each health level; missing if this agent has no registry. */
   readonly services?: Readonly<Record<ServiceLevel, number>>;
-  /** The services, the worst first. */
+  /** The services, the least healthy first. */
   readonly worst: readonly ServiceCondition[];
-  /** Why the registry is frozen (keeps the services of failed members); empty if it is not frozen. */
+  /** Why the registry is frozen, which means that it keeps the services of failed members; empty if not frozen. */
   readonly freeze: string;
 }
 
-/** Maximum number of items in each list. This is more than a terminal can show. */
+/** Maximum number of items in each list of a summary. This is more than a terminal can show. */
 const shownMax = 100;
-/** Changes are collected for this long, and then sent together. */
+/** How long changes are collected before the next summary is sent. */
 const gatherMs = 200;
 /** Maximum time between two records, so that the clock in `folkmoot top` stops only if the agent hangs. */
 const beatMs = 1_000;
@@ -114,7 +114,7 @@ function membersOf({ members }: FolkmootNode): Pick<TopMembers, 'members' | 'ill
 }
 
 function topServices$(registry: ServiceRegistry): Observable<TopServices> {
-  /** The cached condition of each service that has not changed. */
+  /** Caches the health summary of each service until the service changes. */
   const known = new Map<string, ServiceCondition>();
   const forget = (services: ServiceChanges): void => {
     for (const name of services.keys()) known.delete(name);

@@ -22,7 +22,7 @@ export interface WhyAnswer {
 export interface WhyStep {
   readonly at: number;
   readonly text: string;
-  /** The facts (recorded changes) of this step, each with its cause. */
+  /** The recorded changes (facts) that make up this step of the member's history, each with its cause. */
   readonly facts: readonly { readonly kind: string; readonly cause: string }[];
 }
 
@@ -48,7 +48,7 @@ export function whyCommand(
         gaps,
         ...(journalSince !== undefined && { journalSince }),
         chain,
-        // The hint about `history` is removed, because an RPC client cannot call that method.
+        // Remove the advice to call `history()`, because an RPC client cannot call that method.
         text: reword(reasons.explain().replace(`; history({ name: '${name}' }) has them`, '')),
       };
     },

@@ -2,10 +2,10 @@
 
 import type { Socket } from 'node:net';
 
-/** Responses and stream records are written separately, because some clients expect only one kind in each read. */
+/** The kind of output: responses or stream records. Some clients need each kind in a separate socket write. */
 export type OutputKind = 'answers' | 'records';
 
-/** Maximum average part size for joining parts into one buffer. Up to this size, copying beats separate writes. */
+/** Maximum average size of output chunks that are copied into one buffer. Larger chunks are faster to write singly. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -49,7 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Join the parts only if no output is waiting. A waiting copy wastes memory, as connections may share parts.
+    // Copy the chunks into one buffer only if the socket has no queued output. A queued copy would waste memory,
+    // because the original chunks may be shared with other connections.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

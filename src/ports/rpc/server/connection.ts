@@ -23,7 +23,7 @@ export interface ConnectionOptions extends Omit<
 > {
   readonly socket: Socket;
   readonly held: HeldBytes;
-  /** Called when a record was dropped, because the client does not read. */
+  /** Called when a stream record was dropped, because the client is not reading its output. */
   dropped(): void;
   /** Called when the server has disconnected the client, because its data was invalid, too late or too large. */
   refused(reason: string): void;
@@ -73,7 +73,7 @@ export class ClientConnection implements Holder {
       this.#isFinished = true;
       if (!this.#isWorking) this.end(rpcLimits.writeTimeoutMs);
     });
-    // Without a listener, an error would be an uncaught exception. The `close` event follows.
+    // Without this listener, a socket error would be an uncaught exception. A `close` event follows each error.
     socket.on('error', () => undefined);
     socket.on('close', () => this.#closed());
   }
@@ -149,7 +149,7 @@ export class ClientConnection implements Holder {
     return this.#output.unsentBytes > rpcLimits.unsentBytesMax;
   }
 
-  /** Resolves when the client has read enough. A client that reads too slowly is disconnected. */
+  /** Resolves when the client has read enough of the buffered output. A client that is too slow is disconnected. */
   #drained(): Promise<void> {
     const socket = this.#socket;
     this.#output.flush();
@@ -184,7 +184,7 @@ export class ClientConnection implements Holder {
 
   /** Updates the count of buffered bytes, which covers incomplete requests and unsent output. */
   #account(): void {
-    // A closed socket has already released all of its bytes.
+    // Skip a closed socket, because its bytes have already been subtracted from the total.
     if (this.#socket.destroyed) return;
     const heldBytes = this.#values.capacity + this.#output.unsentBytes;
     const more = heldBytes - this.#heldBytes;

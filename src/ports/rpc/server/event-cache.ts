@@ -5,7 +5,7 @@ import { encodeValues, valueOf } from '../messages.ts';
 import { memberEventRecord, userEventRecord } from '../protocol.ts';
 import { rpcMember } from './members-cache.ts';
 
-/** An event whose record is the same for all clients. */
+/** An event that is encoded in the same way for all clients, which is any event except a query. */
 export type SharedEvent = Exclude<AgentEvent, { readonly kind: 'query' }>;
 
 export class EventCache {

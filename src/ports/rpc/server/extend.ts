@@ -11,7 +11,7 @@ type ExtensionExchange = Exchange<ExtensionBody>;
 
 const nothing: ExtensionBody = { Json: 'null' };
 
-/** Runs an extension command. Its response waits for `before`, which is the response to the previous request. */
+/** Runs a command that Folkmoot adds to Serf's. It responds only after `before`, the previous request's response. */
 export async function runExtension(
   exchange: ExtensionExchange,
   extension: RpcExtension,

@@ -7,7 +7,9 @@ export type RpcExtension =
   /** A command that responds once. */
   | {
       ask(body: unknown): Promise<unknown>;
-      /** Whether consecutive requests may run concurrently. `ask` must then apply them in the order of its calls. */
+      /**
+       * Whether requests for this command may run concurrently. `ask` must then apply them in the order of the calls.
+       */
       readonly mayOverlap?: boolean;
     }
   /** A command that streams values until its observable completes, the client stops it, or the connection ends. */

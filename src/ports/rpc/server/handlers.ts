@@ -1,4 +1,4 @@
-/** The implementation of each command. */
+/** The handlers that implement the commands of Serf's RPC protocol. */
 
 import { coordinateResponse, keyResponse } from '../answers.ts';
 import { parseEventFilters } from '../event-filter.ts';
@@ -145,7 +145,7 @@ export const handlers: Handlers = {
   },
 };
 
-/** Runs an action whose response has no body. */
+/** Runs an action, and responds with success or with the error message. The response has no body. */
 async function run(
   exchange: Pick<Exchange, 'answer'>,
   action: () => Promise<unknown>,
@@ -173,7 +173,7 @@ async function runKeys(
   }
 }
 
-/** Converts nanoseconds to milliseconds, at least 1. Zero and negative values mean the default. */
+/** Converts a timeout from nanoseconds to milliseconds, at least 1. Zero or less selects the default timeout. */
 function timeoutMsOf(ns: number | bigint): number | undefined {
   return ns > 0 ? Math.max(1, Math.round(Number(ns) / 1e6)) : undefined;
 }

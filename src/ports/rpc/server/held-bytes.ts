@@ -1,8 +1,8 @@
 /** Counts the buffer memory of all connections of a server, and closes connections if it exceeds the limit. */
 
-/** Something that can be closed to release its memory. */
+/** An object that holds buffer memory, such as a connection. It can be closed to release that memory. */
 export interface Holder {
-  /** The number of bytes that it holds now. */
+  /** The number of bytes in the holder's buffers at present. */
   readonly heldBytes: number;
   /** Closes the holder, which releases its memory. */
   giveWay(): void;
@@ -22,7 +22,9 @@ export class HeldBytes {
     return this.#bytes;
   }
 
-  /** Changes the total by `bytes`, which may be negative. Over the limit, the holder with the most bytes is closed. */
+  /**
+   * Adds `bytes`, which may be negative, to the total. If the total exceeds the limit, the largest holder is closed.
+   */
   add(bytes: number): void {
     this.#bytes += bytes;
     if (bytes < 0) return;

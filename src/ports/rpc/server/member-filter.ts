@@ -9,10 +9,7 @@ import type { RequestOf } from '../protocol.ts';
 
 type Matches = (text: string) => boolean;
 
-/**
- * Compiles the regular expressions, with the same anchors as Serf; `undefined` if one is invalid or
- * too large.
- */
+/** Compiles a member filter, anchoring its regular expressions as Serf does; `undefined` if invalid or too large. */
 export function memberFilter({
   Name,
   Status,
@@ -47,7 +44,7 @@ export function isFilterTooLarge(
   );
 }
 
-/** Matches expressions that have no special characters. */
+/** Detects a regular expression without special characters, which can be compared as plain text. */
 const literal = /^[\w-]+$/;
 
 /**
@@ -58,7 +55,7 @@ const literal = /^[\w-]+$/;
 function anchored(expression: string): Matches {
   if (expression === '') return () => true;
   if (literal.test(expression)) return (text) => text === expression;
-  // Limit the size, because both compiling and matching block the process.
+  // Limit the size of the regular expression, because both compiling and matching block the process.
   if (expressionSize(expression) > rpcLimits.filterProgramMax) throw new RangeError('too large');
   const pattern = compileRe2(`^${expression}$`);
   return (text) => pattern.matcher(text).find();

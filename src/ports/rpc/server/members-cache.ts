@@ -10,7 +10,7 @@ import type { RpcMember } from '../protocol.ts';
 
 export class MembersCache {
   readonly #backend: RpcBackend;
-  /** A changed member is a new object, so the encoding of each object stays valid. */
+  /** The cached encoding of each member. It never goes stale, because a changed member is a new object. */
   readonly #encoded = new WeakMap<Member, Uint8Array>();
   readonly #queue = new SlicedQueue();
   #revision: number | undefined;

@@ -1,4 +1,4 @@
-/** The server of Serf's RPC port: accepts clients, limits their number, and counts what happens. */
+/** The server of Serf's RPC port. It accepts clients, limits their number, and keeps statistics. */
 
 import { createServer, isIP } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
@@ -24,7 +24,7 @@ export interface RpcServerOptions {
   readonly authKey?: string;
   /**
    * Whether to listen without `authKey` on an address that other machines can reach. Default false, because any client
-   * can make the node leave, and can list and change its keys.
+   * can make the node leave, and can list and change its encryption keys.
    */
   readonly allowUnauthenticated?: boolean;
   /** Maximum number of connected clients. Default `rpcLimits.connectionsMax`. */
@@ -63,7 +63,7 @@ export interface RpcServerStats {
   readonly acceptsFailed: number;
 }
 
-/** Callbacks for what happens at the port, for logs and metrics. */
+/** Callbacks that report the activity of the RPC port, for logs and metrics. */
 export interface RpcServerLog {
   accepted?(from: string): void;
   refused?(from: string, reason: string): void;
@@ -71,7 +71,7 @@ export interface RpcServerLog {
   requested?(from: string, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(from: string): void;
-  /** Called the first time that a record for a client is dropped. */
+  /** Called the first time that a stream record is dropped because this client is too slow. */
   dropped?(from: string): void;
   /** Called when a connection could not be accepted. */
   failed?(error: Error): void;

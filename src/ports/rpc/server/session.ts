@@ -40,7 +40,7 @@ export interface SessionOptions {
   readonly statsCache: StatsCache;
   readonly events: EventCache;
   readonly extensions: RpcExtensions;
-  /** Default `rpcLimits.queryQuietMs`. */
+  /** Delay between a query's last answer and its `done` record. Default `rpcLimits.queryQuietMs`. */
   readonly queryQuietMs?: number;
   /** Rewords the error of a command before it is sent. */
   readonly reword?: ((error: string) => string) | undefined;
@@ -52,7 +52,7 @@ export interface SessionOptions {
   commandRefused?(this: void): void;
   /** Sends one message to the client, in several parts. */
   send(this: void, parts: readonly Uint8Array[]): void;
-  /** Sends a record to the client. If the client is too slow, an optional record is dropped and counted. */
+  /** Sends a stream record. Unless `isRequired` is set, it is dropped and counted if the client is too slow. */
   sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void;
   /** Emits once, as soon as the client has read enough output that more records can be sent. */
   readonly caughtUp$: Observable<unknown>;
@@ -78,7 +78,7 @@ export class Session {
   #wrongKeys = 0;
   #lastSeq: Uint64 = 0;
   #lastCommand = '';
-  /** The requests that were started without waiting for their answers, oldest first. */
+  /** The requests that run concurrently because the session did not wait for their responses, oldest first. */
   readonly #overlapping: Promise<AfterRequest>[] = [];
 
   constructor(options: SessionOptions) {
@@ -112,7 +112,7 @@ export class Session {
     return 'go-on';
   }
 
-  /** Processes the next value of the connection. Throws a `WireError` if the value cannot be decoded. */
+  /** Processes the client's next MessagePack value. Throws a `WireError` if the value cannot be decoded. */
   take(value: Uint8Array): Handled {
     const pending = this.#pending;
     if (pending === undefined) return this.#takeHeader(value);
@@ -127,12 +127,12 @@ export class Session {
       this.#overlapping.push(answered);
       return 'go-on';
     }
-    // The compiler cannot infer the shape of this command's body. The command's handler expects the right type.
+    // The cast is safe: the command's handler expects this body type, although the compiler cannot infer that.
     const shape = commands[command].request as ValueShape<unknown> | undefined;
     return this.#run(command, seq, shape === undefined ? undefined : decodeValue(shape, value));
   }
 
-  /** Ends streams, monitors and queries. */
+  /** Ends this client's event streams, log monitor and queries. */
   close(): void {
     this.#streams.close();
   }
@@ -158,7 +158,7 @@ export class Session {
     const refusal = isFree ? undefined : rpcErrors.authRequired;
     const command = this.#commandOf(name);
     if (command === undefined) {
-      // The connection must close: an unknown command may or may not have a body, so the next value is ambiguous.
+      // Close the connection. An unknown command may have a body, so the next value could be a body or a header.
       this.#refuse(seq, refusal ?? rpcErrors.unsupportedCommand);
       return 'close';
     }
@@ -176,7 +176,7 @@ export class Session {
   }
 
   #run(command: CommandName, seq: Uint64, body: unknown): Handled {
-    // The body was decoded with the shape of this command.
+    // The casts are safe, because the body was decoded with the schema of this command.
     if (command === 'handshake') return this.#shakeHands(seq, body as RequestOf<'handshake'>);
     if (command === 'auth') return this.#authenticate(seq, body as RequestOf<'auth'>);
     const shape: ValueShape<unknown> | undefined = commands[command].response;

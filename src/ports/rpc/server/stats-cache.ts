@@ -1,4 +1,4 @@
-/** Caches the response to `stats` briefly, because each read wakes the engine's thread. */
+/** Briefly caches the response to `stats`, because reading the statistics wakes the engine's thread. */
 
 import type { RpcBackend } from '../backend.ts';
 import { encodeValues, valueOf } from '../messages.ts';
@@ -39,7 +39,7 @@ export class StatsCache {
     return this.#kept.body;
   }
 
-  /** Any command except `stats` clears the cache, so that a client sees its own changes. */
+  /** Clears the cache. It is called for every command except `stats`, so that a client sees its own changes. */
   clear(): void {
     this.#kept = undefined;
   }

@@ -1,4 +1,4 @@
-/** Tracks the event streams, monitor and queries of one client. Each is keyed by the sequence number of its request. */
+/** Tracks the event streams, log monitor and queries of one client, keyed by the sequence numbers of their requests. */
 
 import { concatMap, Subscription, throttle, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -20,7 +20,7 @@ type QueryEvent = Extract<AgentEvent, { kind: 'query' }>;
 export interface StreamsOptions {
   readonly event$: Observable<AgentEvent>;
   readonly events: EventCache;
-  /** The clock on which `deadlineAt` is measured. */
+  /** Returns the current time, on the same clock as a query's `deadlineAt`. */
   now(this: void): number;
   /** Delay between the last answer to a query and the `done` record that ends the query. */
   readonly queryQuietMs: number;
@@ -30,7 +30,7 @@ export interface StreamsOptions {
   send(this: void, seq: Uint64, record: Uint8Array, isRequired: boolean): void;
 }
 
-/** A query that runs for a client. */
+/** A running Serf query that an RPC client has started. */
 export interface StreamedQuery {
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
@@ -44,7 +44,7 @@ export interface StreamedQuery {
 export const tooManyStreams =
   'Too many streams on one connection: stop some, or open another connection';
 
-/** The key for a sequence number, which is the same for 1 and 1n. */
+/** Converts a sequence number to a map key, so that a number and an equal bigint give the same key. */
 const keyOf = (seq: Uint64): string => String(seq);
 
 export class ClientStreams {
@@ -59,7 +59,7 @@ export class ClientStreams {
     this.#options = options;
   }
 
-  /** Whether no further stream or query may start. */
+  /** Whether this client has reached its limit of streams and queries. */
   get isFull(): boolean {
     const { streamsPerConnectionMax } = rpcLimits;
     return this.#streams.size + this.#queries.size >= streamsPerConnectionMax;
@@ -117,7 +117,7 @@ export class ClientStreams {
     );
   }
 
-  /** Ends the stream and the monitor with this sequence number, if there are any. */
+  /** Ends the stream and the log monitor that were started by the request with this sequence number, if any. */
   stop(seq: Uint64): void {
     const key = keyOf(seq);
     this.#streams.get(key)?.unsubscribe();
@@ -153,7 +153,7 @@ export class ClientStreams {
     return { signal, send, end, cancel };
   }
 
-  /** Looks up a query by the id with which it was sent to this client. A query is available until its deadline. */
+  /** Finds a received query by the id that was sent to this client. A query can be found until its deadline. */
   pendingQuery(id: Uint64): QueryEvent | undefined {
     this.#forgetExpired();
     return this.#pending.get(Number(id));
@@ -173,7 +173,7 @@ export class ClientStreams {
     this.#options.send(seq, record, isRequired);
   }
 
-  /** Emits when the next state record may be sent, after a record of this size. Large records are rate-limited. */
+  /** Emits when the rate limit allows the next state snapshot. `bytes` is the size of the snapshot just sent. */
   #readyAfter(bytes: number): Observable<unknown> {
     const { caughtUp$ } = this.#options;
     if (bytes <= rpcLimits.promptStateBytesMax) return caughtUp$;
@@ -190,7 +190,8 @@ export class ClientStreams {
   }
 
   /**
-   * Gives a query an id for this client. If too many are pending, the oldest is removed, as it has probably expired.
+   * Stores a query for this client to answer, and returns its id. If too many are stored, the oldest is removed,
+   * because it has probably expired.
    */
   #remember(query: QueryEvent): number {
     this.#forgetExpired();
