@@ -1,7 +1,7 @@
 /**
- * Checks a node's catalogue after each step, for the lifetime of one process. A member that offers services is their
- * owner. The node's copy of an owner's services must match a state that the owner really had. The copy must never go
- * back to an older state. The owner must be a known member.
+ * Checks a node's catalogue (its copy of every member's services) after each engine step, until the process ends. The
+ * copy of a member's services must match a state that this member really had. The copy must never go back to an older
+ * state. The owner of a service (the member that offers it) must be a known member.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -18,15 +18,15 @@ import {
 } from './catalogue-history.ts';
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
-/** Maximum number of owners for which the checker examines every owner after each step. */
+/** Maximum number of service owners (members) for which the checker examines all owners after every step. */
 const ownersSwept = 16;
 /**
- * Number of steps between two checks of all owners, when there are more than `ownersSwept` owners. An owner that the
- * engine reports as changed is always checked at once.
+ * Number of engine steps between two checks of all service owners, if there are more than `ownersSwept` owners. An
+ * owner that the engine reports as changed is always checked at once.
  */
 const stepsPerSweep = 64;
 
-/** The tag of members that have a registry. Its value includes the epoch: `1:<epoch in base 36>` or `1-2:…`. */
+/** The name of the tag that marks a member with a registry. Its value is `1:<epoch in base 36>` or `1-2:…`. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services. An entry with a `body` sets a service; `body: null` deletes it. */
@@ -48,23 +48,23 @@ export class CatalogueChecker {
   readonly #node: CheckedNode;
   readonly #history: CatalogueHistory;
   readonly #isFull: boolean;
-  /** The epoch and version of each owner at the last check. */
+  /** The epoch and version of each member's services, as seen in the previous check. */
   readonly #seen = new Map<string, OwnerHead>();
-  /** The last epoch and version of each owner that has left, until the node forgets that member. */
+  /** The last epoch and version of the services of each member that has left. Kept while the node knows the member. */
   readonly #gone = new Map<string, OwnerHead>();
   /** The services that this node offered at the last check. */
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
-  /** Caches the epoch that was parsed from each tag value. */
+  /** Caches the registry epoch that was parsed from each value of the `rg` tag. */
   readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;
 
   /**
-   * `known` is the state that this process inherits from an earlier engine. If `isFull` is true, the checker also
-   * examines the node's copies of other members' services. Otherwise it only records the node's own services, so that
-   * the copies on other nodes can be compared with them.
+   * Creates a checker. `known` holds the services that are inherited from an earlier engine. If `isFull` is true, the
+   * checker also examines the node's copies of other members' services. Otherwise it only records the node's own
+   * services, so that the copies on other nodes can be compared with them.
    */
   constructor(
     node: CheckedNode,
@@ -91,7 +91,7 @@ export class CatalogueChecker {
     this.#puts.push({ command, changes });
   }
 
-  /** Records that the engine has refused the changes of this command. */
+  /** Records that the engine has refused the service changes that this command requested. */
   refused(command: number): void {
     this.#puts = this.#puts.filter((put) => put.command !== command);
   }
@@ -108,7 +108,7 @@ export class CatalogueChecker {
     if (isDue) this.#sweep(catalogue);
   }
 
-  /** Runs all checks now, including those that normally run only at intervals. */
+  /** Runs all invariant checks now, including those that normally run only at intervals. */
   complete(): void {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
@@ -119,8 +119,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks two things for every owner: the engine has reported the owner's changes, and the catalogue is allowed to
-   * keep the owner. The engine need not report an owner without services.
+   * Checks two things for every member in the catalogue. The engine must have reported all changes to the member's
+   * services, unless the member has none. The catalogue must also be allowed to keep these services.
    */
   #sweep(catalogue: CatalogueView): void {
     let count = 0;
@@ -136,7 +136,7 @@ export class CatalogueChecker {
       this.#checkMembership(head);
     }
     for (const owner of this.#gone.keys()) {
-      // A node that forgets a member also forgets the member's earlier state, so the checker does the same.
+      // A node that forgets a member also forgets the last version of its services. The checker does the same.
       if ((this.#node.members.get(owner)?.memberState ?? 'none') === 'none')
         this.#gone.delete(owner);
     }
@@ -148,7 +148,7 @@ export class CatalogueChecker {
     }
   }
 
-  /** Checks an owner that was reported as changed. */
+  /** Checks the node's copy of one member's services, after the engine has reported a change to them. */
   #check(catalogue: CatalogueView, owner: string): void {
     const seen = this.#seen.get(owner);
     const head = catalogue.head(owner);
@@ -162,7 +162,7 @@ export class CatalogueChecker {
     if (seen !== undefined && isBefore(head, seen)) {
       this.#fail(`went back from ${describeHead(seen)} to ${describeHead(head)}`);
     }
-    // An owner that comes back starts without services, in any epoch. So compare only once it has some.
+    // A member that rejoins starts with no services, in any epoch. So compare versions only once it has services.
     const gone = this.#gone.get(owner);
     if (gone !== undefined && head.version > 0) {
       this.#gone.delete(owner);
@@ -211,7 +211,7 @@ export class CatalogueChecker {
     return isKept(member) && this.#epochOf(member) !== undefined;
   }
 
-  /** The epoch in a member's tag. */
+  /** The epoch (id of the current run) of a member's registry, read from the member's `rg` tag. */
   #epochOf(member: Member | undefined): number | undefined {
     const tag = member?.tags.get(capabilityTag);
     if (tag === undefined) return undefined;
@@ -234,7 +234,7 @@ export class CatalogueChecker {
     const state = stateOf(catalogue, head.owner);
     const problem = this.#history.record(head, state);
     if (problem !== undefined) this.#fail(problem);
-    // Use the fewest requests that explain the state, so that the remaining ones can explain later states.
+    // Match as few requests as possible to the current services, because later changes may need the other requests.
     const wanted = new Map(this.#own);
     for (const [index, put] of [undefined, ...this.#puts].entries()) {
       if (put !== undefined) apply(wanted, put.changes);
@@ -246,7 +246,7 @@ export class CatalogueChecker {
     this.#fail(`offers ${describeState(state)} at ${describeHead(head)}, which was not asked for`);
   }
 
-  /** The services that this node will offer once all requests are carried out. */
+  /** The services that this node will offer once the engine has applied all changes that the user requested. */
   get wanted(): ReadonlyMap<string, Uint8Array> {
     const wanted = new Map(this.#own);
     for (const { changes } of this.#puts) apply(wanted, changes);

@@ -1,4 +1,4 @@
-/** Compares the catalogues of all live nodes, and describes one difference. */
+/** Compares the service catalogues of all live nodes, and describes the first difference that it finds. */
 
 import type { CatalogueView } from '../catalogue/view.ts';
 import { sameBodies } from './catalogue-checker.ts';
@@ -15,9 +15,9 @@ interface Holder {
 }
 
 /**
- * Describes the first mismatch. Either a live node's copy differs from the owner's services, or the owner's services
- * differ from what its user requested. Nodes may keep the services of failed members, but not of members that have
- * left.
+ * Describes the first mismatch in the service catalogues of the live nodes. A node's copy of a member's services may
+ * differ from the original, or the original may differ from what the user registered. Nodes may keep the services of
+ * failed members, but not of members that have left.
  */
 export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string | undefined {
   const holders = new Map<string, Holder>();
@@ -78,7 +78,7 @@ function differenceOfStates(holder: Holder, owners: readonly Holder[]): string |
   return undefined;
 }
 
-/** Describes services that a node still keeps, although their owner is gone or has no registry. */
+/** Describes services that a node still keeps, although the member that offered them is gone or has no registry. */
 function leftover(
   { node, catalogue }: Holder,
   there: { readonly holders: ReadonlyMap<string, Holder>; readonly paused: ReadonlySet<string> },

@@ -1,21 +1,21 @@
-/** Records every state that each member's own services ever had. A copy on another node must match one of them. */
+/** Records the history of each member's services. Another node's copy of them must match a recorded state. */
 
 import type { CatalogueEntry, OwnerHead } from '../model/catalogue-message.ts';
 import type { Bytes } from '../model/message.ts';
 import type { CatalogueView } from '../catalogue/view.ts';
 
-/** The services that an owner offers at one moment, by id. */
+/** The services that one member offers at one moment, keyed by service id. */
 export type OwnerState = ReadonlyMap<string, CatalogueEntry>;
 
 export const nothing: OwnerState = new Map();
 
-/** The history gains one state for each change. It is never trimmed during a simulation. */
+/** Stores every past state of each member's services. Old states are never removed during a simulation. */
 export class CatalogueHistory {
   readonly #owners = new Map<string, Map<number, Map<number, OwnerState>>>();
 
   /**
-   * Records the current state of an owner. Returns an error text if a different state was already recorded for the same
-   * version.
+   * Records the current state of a member's services. Returns an error text if a different state was already recorded
+   * for the same version.
    */
   record(head: OwnerHead, state: OwnerState): string | undefined {
     const { owner, epoch, version } = head;
@@ -31,7 +31,7 @@ export class CatalogueHistory {
     return undefined;
   }
 
-  /** Returns the owner's state at this epoch and version, or `undefined` if the owner never had that version. */
+  /** Returns a member's services at this epoch and version, or `undefined` if that version never existed. */
   at({ owner, epoch, version }: OwnerHead): OwnerState | undefined {
     return this.#owners.get(owner)?.get(epoch)?.get(version);
   }
@@ -41,7 +41,7 @@ export class CatalogueHistory {
   }
 }
 
-/** Reads all services of an owner from a catalogue. The result is empty if the owner is unknown. */
+/** Reads all services of the member `owner` from a catalogue. The result is empty if that member is unknown. */
 export function stateOf(catalogue: CatalogueView, owner: string): OwnerState {
   const delta = catalogue.since(owner, undefined);
   if (delta === undefined || delta.entries.length === 0) return nothing;

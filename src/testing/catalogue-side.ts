@@ -1,6 +1,7 @@
 /**
- * Simulates how the main thread handles a node's catalogue. It reads the engine's changes at random times, and passes
- * them to the next engine after a restart. It also runs the catalogue checker after each step.
+ * Simulates how the main thread keeps its copy of a node's service catalogue. The simulated thread reads the engine's
+ * changes at random times. After a restart, it passes its copy to the new engine. This module also runs the catalogue's
+ * invariant checks after each engine step.
  */
 
 import { resumeVersionSkip } from '../catalogue/order.ts';
@@ -15,12 +16,15 @@ import { describeHead, describeState, nothing, sameState, stateOf } from './cata
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
 /**
- * The probability that the main thread reads the changes after a step. The value is low on purpose, so that an engine
- * often dies with unread changes.
+ * The probability that the main thread reads the catalogue changes after an engine step. The value is low on purpose,
+ * so that an engine often dies with unread changes.
  */
 const readRate = 0.05;
 
-/** With `own`, only the node's own services are recorded, so that other nodes' copies can be compared with them. */
+/**
+ * Selects how much of a node's catalogue is checked. `own` only records the node's own services, so that other nodes'
+ * copies of these services can be compared with the record.
+ */
 export type CatalogueChecks = 'all' | 'own' | 'none';
 
 interface KnownOwner {
@@ -34,7 +38,7 @@ export class CatalogueSide {
   readonly #checks: CatalogueChecks;
   readonly #random: Random;
   readonly #known = new Map<string, KnownOwner>();
-  /** The owners that have changed since the last step. */
+  /** The names of the members whose services have changed since the previous engine step. */
   readonly #stepMarks = new Set<string>();
   readonly #unreadMarks = new Set<string>();
   #checker: CatalogueChecker;
@@ -61,7 +65,7 @@ export class CatalogueSide {
     return this.#problem ?? this.#checker.problem;
   }
 
-  /** The services that this node will offer once all requests are carried out. */
+  /** The services that this node will offer once the engine has applied all changes that the user requested. */
   get wanted(): ReadonlyMap<string, Uint8Array> {
     return this.#checker.wanted;
   }
@@ -75,8 +79,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns the settings with which a new process opens its catalogue. The epoch is the current time in ms, plus 1 if
-   * that time equals the previous epoch.
+   * Returns the settings with which a new process opens its catalogue. The epoch (the id of this run) is the current
+   * time in ms. If that time equals the previous epoch, 1 is added.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -109,7 +113,7 @@ export class CatalogueSide {
     const gone = [...(own?.state.keys() ?? [])].filter((id) => !wanted.has(id));
     const epoch = own?.head.epoch ?? this.#lastEpoch;
     const version = (own?.head.version ?? 0) + resumeVersionSkip;
-    // As in the real runtime, each restart raises the version, even if the previous engine reported no change.
+    // As on a real node, each restart raises the version of the node's services, even if no change was reported.
     const { name } = this.#node;
     this.#known.set(name, { head: { owner: name, epoch, version }, state: own?.state ?? nothing });
     const resume = [...this.#known.values()].map(({ head, state }): OwnerDelta => {
@@ -132,7 +136,7 @@ export class CatalogueSide {
     if (!isDone) this.#checker.refused(id);
   }
 
-  /** Called when the engine reports that this owner's services have changed. */
+  /** Called when the engine reports that the services of the member `owner` have changed. */
   changed(owner: string): void {
     this.#stepMarks.add(owner);
     this.#unreadMarks.add(owner);
@@ -147,7 +151,7 @@ export class CatalogueSide {
     if (this.#unreadMarks.size > 0 && this.#random() < readRate) this.#readChanges(catalogue);
   }
 
-  /** Reads all pending changes and runs all checks now. */
+  /** Reads all unread catalogue changes from the engine, and runs all invariant checks now. */
   complete(): void {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
@@ -178,8 +182,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Applies the changes that the engine reports for one owner. They must continue from the version that the main thread
-   * already has.
+   * Applies the engine's changes to one member's services to the main thread's copy. The changes must continue from the
+   * version that the main thread already has.
    */
   #take(catalogue: CatalogueView, owner: string): void {
     const before = this.#known.get(owner);
@@ -209,12 +213,12 @@ export class CatalogueSide {
     if (this.#checks === 'all') this.#compare(catalogue, owner);
   }
 
-  /** Checks that applying all reported changes gives the same state as the engine's catalogue has. */
+  /** Checks that the main thread's copy of a member's services, built from reported changes, equals the engine's. */
   #compare(catalogue: CatalogueView, owner: string): void {
     const reported = this.#known.get(owner);
     const head = catalogue.head(owner);
     const state = stateOf(catalogue, owner);
-    // The engine need not report an owner without services.
+    // The engine does not have to report a member that has no services.
     const isNothing = (reported?.head.version ?? 0) === 0 && (head?.version ?? 0) === 0;
     const isSame = reported?.head.epoch === head?.epoch && reported?.head.version === head?.version;
     if ((isSame || isNothing) && sameState(reported?.state ?? nothing, state)) return;
@@ -225,9 +229,9 @@ export class CatalogueSide {
   }
 
   /**
-   * Updates the main thread's owners and epochs to match the engine's catalogue. On a real node they always match,
-   * because the engine reports member changes and catalogue changes in one batch. Only changes within an epoch can
-   * arrive late.
+   * Updates the main thread's copy of the catalogue so that it has the same members and epochs as the engine's. On a
+   * real node, members and epochs always match, because the engine reports member changes and catalogue changes in one
+   * batch. Only changes within an epoch can arrive late.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

@@ -59,7 +59,7 @@ export class Cluster implements World<SimulatedNode> {
   readonly sharedWire: SharedWire | undefined;
   readonly network: SimulatedNetwork;
   readonly catalogues = new CatalogueHistory();
-  /** The running scenario as text, to include in error messages. */
+  /** The text of the scenario that is running. Error messages include it. */
   script: string | undefined;
   readonly #tethers: TetherLinks;
   readonly #streams: SimulatedStreams;

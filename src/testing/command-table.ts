@@ -1,11 +1,11 @@
-/** The commands that a simulated node was given and has not answered yet. */
+/** Tracks the commands that a simulated node has received but not answered yet. */
 
 import type { Command } from '../core/input.ts';
 import type { CommandResult } from '../core/output.ts';
 
 /** A command that was given to a node. */
 export interface PendingCommand {
-  /** The id by which the engine knows the command. */
+  /** The command's id. The engine uses it to refer to this command. */
   readonly id: number;
   readonly command: Command;
   /** The result; `undefined` until there is one. */
@@ -23,7 +23,7 @@ export class CommandTable {
   readonly #open = new Map<number, OpenCommand>();
   #last = 0;
 
-  /** Reserves the ids below `first` for callers that number their own commands. */
+  /** Reserves the command ids below `first` for callers that assign their own ids. */
   keepBelow(first: number): void {
     this.#last = Math.max(this.#last, first);
   }

@@ -7,7 +7,7 @@ import { sameTags } from './node-checker.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
 /**
- * `gone` sets how live nodes must see a member that has failed or left.
+ * The rules that decide whether the nodes agree. `gone` sets how they must see a member that has failed or left.
  * - `not-alive`: each node lists the member as failed or left, or does not list it.
  * - `agreed`: in addition, all nodes that list the member give it the same status.
  * - `same`: in addition, all nodes list the member. Nodes that joined later cannot meet this rule.
@@ -22,13 +22,13 @@ export function isLive(node: SimulatedNode): boolean {
 }
 
 /**
- * Finds differences between the nodes' views. The node that differed last time is checked first, because it probably
- * still differs.
+ * Finds differences between the nodes' member lists. The node that differed last time is checked first, because it
+ * probably still differs.
  */
 export class ConvergenceCheck {
   #laggard: SimulatedNode | undefined;
 
-  /** One difference between the actual cluster and what a live node sees, or `undefined`. */
+  /** Describes one difference between the actual cluster and a live node's member list. `undefined` if all agree. */
   difference(
     nodes: Iterable<SimulatedNode>,
     rules: ConvergenceRules = { gone: 'not-alive' },
@@ -52,7 +52,7 @@ export class ConvergenceCheck {
 
 interface Truth {
   readonly live: ReadonlyMap<string, SimulatedNode>;
-  /** Each live node's own entry in its member list. */
+  /** For each live node, the member record that the node keeps about itself. */
   readonly own: ReadonlyMap<string, Member>;
   /** The names of paused nodes. Other nodes may see a paused node with any status. */
   readonly open: ReadonlySet<string>;
@@ -85,7 +85,7 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     const said = describeDifference(seen, self);
     if (said !== undefined) return `${node.id} sees ${name} ${said}`;
   }
-  // Only failed and left members remain to be checked. If the sizes are equal, the node lists none.
+  // The remaining check is for members that are not live. If the sizes are equal, the node lists no such member.
   if (members.size === truth.own.size) return undefined;
   for (const [name, seen] of members) {
     if (seen.memberState === 'none' || truth.own.has(name) || truth.open.has(name)) continue;

@@ -7,7 +7,7 @@ import type { PacketMessage } from '../model/message.ts';
 import type { Tags } from '../model/member.ts';
 import type { UserOutput } from './user-output.ts';
 
-/** A fact as one line, such as `node-suspected n7 #3 by n2 (probe)`. */
+/** Formats a fact (a recorded change) as one line, such as `node-suspected n7 #3 by n2 (probe)`. */
 export function describeFact(fact: Fact): string {
   return `${fact.kind} ${fact.name}${detail(fact)} (${describeCause(fact.cause)})`;
 }

@@ -11,7 +11,7 @@ export class SimulatedEventLog {
   readonly #counts = new Map<SimulatedEventKind, number>();
   readonly #listeners = new Listeners<SimulatedEvent>();
 
-  /** `keptMax` is the maximum number of events to keep. The counts also include events that were dropped. */
+  /** `keptMax` is the maximum number of events to keep. An event that is dropped from the log is still counted. */
   constructor(keptMax: number) {
     this.#keptMax = keptMax;
   }

@@ -1,13 +1,13 @@
 /** The future events of a simulation: a binary heap ordered by time, then by order of insertion. */
 
-/** An event at a point in time. The queue sets `sequence`. */
+/** An event that is scheduled for a point in time. The event queue assigns its `sequence` number. */
 export interface Scheduled {
   /** Virtual milliseconds since the simulation began. */
   readonly time: number;
   sequence: number;
 }
 
-/** Events with equal times come out in the order of insertion, so that a run can be repeated. */
+/** A queue of events, ordered by time. Events with equal times keep their insertion order, so runs are repeatable. */
 export class EventQueue<T extends Scheduled> {
   readonly #heap: T[] = [];
   readonly #eventsMax: number;

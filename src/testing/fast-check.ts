@@ -1,6 +1,6 @@
 /**
- * The exports of `folkmoot/testing/fast-check`: generators for clusters and for their faults. Shrinking a failed case
- * leads to fewer servers, fewer faults, and shorter waits.
+ * The exports of `folkmoot/testing/fast-check`: generators for clusters and for their faults. When fast-check shrinks
+ * (simplifies) a failed test case, it tries fewer servers, fewer faults, and shorter waits.
  */
 
 import * as fc from 'fast-check';
@@ -48,7 +48,7 @@ const allKinds: readonly FaultKind[] = ['cut', 'crash', 'pause', 'disturb'];
 export function clusters({
   nodes = { min: 3, max: 5 },
 }: ClusterConstraints = {}): Arbitrary<ClusterSetup> {
-  // The seed is not shrunk, because a smaller seed does not make a run simpler.
+  // Do not let fast-check shrink the random seed, because a smaller seed does not make a run simpler.
   const seed = fc.noShrink(fc.nat(2 ** 31 - 1));
   return fc.record({ nodes: namesOf(nodes), seed });
 }

@@ -7,9 +7,9 @@ import { linkRulesMax } from './network.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
 export interface CutOptions {
-  /** The traffic that is blocked. Default `all`. */
+  /** The network protocol whose traffic is blocked. Default `all`. */
   readonly protocol?: Protocol;
-  /** Whether only traffic from the first group to the second is blocked. Default false. */
+  /** Whether to block only one direction: from the first group of nodes to the second. Default false. */
   readonly isOneWay?: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The 64-bit FNV-1a hash (Fowler, Noll, Vo), computed incrementally. It is the fingerprint of a trace. */
+/** Computes the 64-bit FNV-1a hash (Fowler, Noll, Vo) incrementally. It is used to compare simulation traces. */
 
 const prime = 0x1b3;
 
@@ -12,7 +12,7 @@ export class Fnv1a64 {
     let low = this.#low | 0;
     for (let index = 0; index < text.length; index += 1) {
       low ^= text.charCodeAt(index) & 0xff;
-      // The prime is 2^40 + 0x1b3. The product is computed in parts that fit into 32 bits.
+      // Multiply the hash by the FNV prime, 2^40 + 0x1b3. The product is computed in parts that fit into 32 bits.
       const carry = ((low >>> 16) * prime + (((low & 0xffff) * prime) >>> 16)) >>> 16;
       high = (Math.imul(high, prime) + carry + (low << 8)) | 0;
       low = Math.imul(low, prime);

@@ -1,4 +1,4 @@
-/** The input that waits in the kernel while a process is paused: datagrams, new streams and closed streams. */
+/** Holds the input that waits in the kernel while a process is paused: datagrams, new streams and closed streams. */
 
 import type { SimulatedStream, Datagram, ExchangeOutcome } from './occurrence.ts';
 import { ReceiveBuffer } from './receive-buffer.ts';
@@ -19,17 +19,17 @@ interface TetherEnd {
 export class KernelBuffer<Node> {
   readonly #datagrams: ReceiveBuffer<Datagram>;
   #connections: SimulatedStream<Node>[] = [];
-  // This array needs no size limit, because the engine limits its open exchanges (TCP requests).
+  // The results of finished TCP requests. No size limit is needed, because the engine limits its open requests.
   #outcomes: EndedExchange[] = [];
   #timeouts: number[] = [];
-  // This array needs no size limit, because the engine limits its tethers (idle TCP connections).
+  // The tethers (idle TCP connections) that have closed. No size limit is needed, as the engine limits its tethers.
   #tetherEnds: TetherEnd[] = [];
 
   constructor(receiveBufferBytes: number) {
     this.#datagrams = new ReceiveBuffer(receiveBufferBytes);
   }
 
-  /** The number of waiting datagrams, streams and exchange results. */
+  /** The number of datagrams, incoming streams and results of TCP requests that are waiting to be read. */
   get size(): number {
     return this.#datagrams.size + this.#connections.length + this.#outcomes.length;
   }
@@ -82,7 +82,7 @@ export class KernelBuffer<Node> {
     return this.#timeouts.splice(0);
   }
 
-  /** Drops everything, because the process is gone. */
+  /** Discards all waiting input, because the process has ended. */
   clear(): void {
     this.#datagrams.drain();
     this.#connections = [];

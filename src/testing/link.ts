@@ -3,7 +3,7 @@
 import type { Random } from '../model/random.ts';
 import { quantise } from './node-clock.ts';
 
-/** The latency of a packet. */
+/** The distribution from which the latency of a packet is drawn. */
 export type Delay =
   | { readonly kind: 'uniform'; readonly minMs: number; readonly maxMs: number }
   /** A busy network: `minMs` plus an exponential random delay with mean `tailMs`. The sum is capped at `maxMs`. */

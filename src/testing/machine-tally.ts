@@ -1,4 +1,4 @@
-/** Counts the traffic of a simulated machine, with the same counters as the real network driver. */
+/** Counts the traffic of a simulated machine. The counters are the same as those of a real node. */
 
 import type { DropReason } from '../core/codec.ts';
 import { transportCounters } from '../workers/transport.ts';

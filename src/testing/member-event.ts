@@ -1,4 +1,4 @@
-/** The member events that a simulated node emits: Serf's five kinds, plus suspicion and refutation. */
+/** The member events that a simulated node emits: Serf's five kinds, plus events for suspicion and its refutation. */
 
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
@@ -19,7 +19,7 @@ export type SimulatedEventKind = (typeof simulatedEventKinds)[number];
 export interface SimulatedEvent {
   readonly kind: SimulatedEventKind;
   readonly name: string;
-  /** Virtual milliseconds. */
+  /** The time of the event, in virtual milliseconds. */
   readonly time: number;
   /** The member after the event; `undefined` if the node has removed the member from its list. */
   readonly member: Member | undefined;

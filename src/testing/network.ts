@@ -10,7 +10,7 @@ export const linkRulesMax = 256;
 
 /** The delay before a lost TCP segment is sent again. The value is Linux's minimum. Each further loss doubles it. */
 const retransmissionTimeoutMs = 200;
-/** Maximum number of consecutive losses that add delay. After that many, the stream has timed out anyway. */
+/** Maximum number of simulated retransmissions of one TCP segment. After that many, the stream has timed out anyway. */
 const retransmissionsMax = 8;
 
 /** A direction of traffic, given as the indexes of the sending and the receiving node. */
@@ -46,7 +46,7 @@ export class SimulatedNetwork {
     this.#conditions = { ...defaultConditions, ...conditions };
   }
 
-  /** The default conditions, for links without a rule. */
+  /** The default network conditions. They apply to every link that no rule overrides. */
   get conditions(): LinkConditions {
     return this.#conditions;
   }
@@ -72,7 +72,7 @@ export class SimulatedNetwork {
     this.#rules = this.#rules.filter((rule) => !isGone(rule));
   }
 
-  /** The conditions for one direction between two nodes. */
+  /** Returns the network conditions for traffic in one direction between two nodes. */
   between(route: Route, protocol: Exclude<Protocol, 'all'>): LinkConditions {
     let conditions = this.#conditions;
     // Link rules do not apply when a node sends to itself, because that traffic never leaves the machine.

@@ -1,4 +1,4 @@
-/** The network part of a simulated machine: its keys, its random generator, and the decoding of its input. */
+/** The network part of a simulated machine. It holds the encryption keys and a random generator, and decodes input. */
 
 import type { Random } from '../model/random.ts';
 import { randomInteger } from '../model/random.ts';
@@ -16,7 +16,7 @@ import { readStream } from './stream-bytes.ts';
 import type { World } from './world.ts';
 
 const plain: Security = { keyring: undefined, label: '' };
-/** With `checks: 'sampled'`, one out of this many nodes is fully checked. */
+/** With the option `checks: 'sampled'`, one node out of this many gets all invariant checks. */
 const sampleEvery = 32;
 
 export abstract class NetworkedNode extends ObservedNode {
@@ -24,7 +24,7 @@ export abstract class NetworkedNode extends ObservedNode {
   security: Security;
   readonly networkRandom: Random;
   readonly tally = new MachineTally();
-  /** Whether every packet that this node sends is checked. */
+  /** Whether the invariant checks examine every packet that this node sends. */
   readonly isFullyChecked: boolean;
   protected readonly world: World;
 
@@ -38,13 +38,16 @@ export abstract class NetworkedNode extends ObservedNode {
       world.checks === 'all' || (world.checks === 'sampled' && setup.index % sampleEvery === 0);
   }
 
-  /** The shortcut that skips encoding. `undefined` if this node uses full checks, compression, keys or a label. */
+  /**
+   * The cache that lets nodes pass messages to each other without encoding and decoding them again. `undefined` if this
+   * node needs real bytes: for full invariant checks, compression, encryption or a cluster label.
+   */
   get sharedWire(): SharedWire | undefined {
     const isShared = !this.isFullyChecked && !this.world.compression && isPlain(this.security);
     return isShared ? this.world.sharedWire : undefined;
   }
 
-  /** Decodes a datagram. The result is shared by all nodes with the same keys. */
+  /** Decodes a datagram. The result is cached for other nodes that have the same encryption keys. */
   protected open(datagram: Datagram): OpenedPacket {
     const { security } = this;
     const { opened } = datagram;
@@ -54,7 +57,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return packet;
   }
 
-  /** Decodes the bytes from a stream. If `sharedWire` still has the original message, decoding is skipped. */
+  /** Decodes the bytes from a stream. Decoding is skipped if the `sharedWire` cache still has the original message. */
   protected readStream(bytes: Uint8Array, isDialer: boolean): ReturnType<typeof readStream> {
     this.tally.streamReceived(bytes.length);
     const { security } = this;
@@ -64,7 +67,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return readStream({ bytes, cutAt, security, isDialer });
   }
 
-  /** Decodes a datagram from its bytes, or from its `parts` if it was not encoded. */
+  /** Decodes a datagram without using its cached result. If the datagram was never encoded, its `parts` are read. */
   #openAnew({ bytes, parts, checksum }: Datagram): OpenedPacket {
     const { security } = this;
     if (parts === undefined) return openPacket(bytes, security);

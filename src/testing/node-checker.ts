@@ -12,11 +12,11 @@ import type { Member } from '../model/member.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 import type { SimulatedEngine } from './world.ts';
 
-/** Number of steps between two comparisons of the whole member list. Other steps compare only changed members. */
+/** Number of engine steps between two checks of the whole member list. In between, only changed members are checked. */
 const stepsPerFullCheck = 512;
-/** Number of steps between two checks of the broadcast queues. */
+/** Number of engine steps between two invariant checks of the broadcast queues. */
 const stepsPerQueueCheck = 64;
-/** A packet may exceed its size limit by these bytes, because the checksum is added last, as in memberlist. */
+/** The size of a packet's checksum. As in memberlist, it is added last, so it may push a packet over the size limit. */
 const checksumBytes = 5;
 
 export class NodeChecker {
@@ -59,7 +59,7 @@ export class NodeChecker {
     if (this.#steps % stepsPerQueueCheck === 0) this.#checkQueues();
   }
 
-  /** Runs all checks now, including the slow ones. */
+  /** Runs all invariant checks now, including the slow ones. */
   complete(): void {
     if (this.#folded !== undefined) this.#checkView(this.#folded);
     this.#checkQueues();

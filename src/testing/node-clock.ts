@@ -1,6 +1,6 @@
 /** The clock of one simulated machine. Each clock has its own offset and speed, and may jump. */
 
-/** Virtual times are multiples of this many ms, so that adding one to a Unix time causes no rounding error. */
+/** The resolution of virtual time, in ms. It lets a virtual time be added to a Unix time with no rounding error. */
 export const timeQuantumMs = 1 / 64;
 
 /** Rounds a duration or time up to a multiple of `timeQuantumMs`. */
@@ -8,7 +8,7 @@ export function quantise(ms: number): number {
   return Math.ceil(ms / timeQuantumMs) * timeQuantumMs;
 }
 
-/** All clocks start on 1 January 2026, so that calculations are tested with realistic timestamps. */
+/** The start time of all clocks: 1 January 2026. A real date tests the calculations with realistic timestamps. */
 export const epochMs = Date.UTC(2026, 0, 1);
 
 export class NodeClock {
@@ -32,12 +32,14 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /** Forgets the latest time that was read, because a new process may see an earlier time than the old one did. */
+  /**
+   * Lets the clock's readings go backwards once, because a new process may see an earlier time than the old process.
+   */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }
 
-  /** The raw time of the clock. Unlike {@link read}, it goes down after a backward jump. */
+  /** The clock's uncorrected time. Unlike the result of {@link read}, it decreases when the clock jumps back. */
   wall(time: number): number {
     return this.#base + (time - this.#since) * this.#rate;
   }
@@ -46,7 +48,7 @@ export class NodeClock {
   timeOf(reading: number, now: number): number {
     if (reading === Infinity) return Infinity;
     let time = Math.max(now, quantise(this.#since + (reading - this.#base) / this.#rate));
-    // At a rate other than 1, rounding could wake the node before its deadline, so correct the time upwards.
+    // If the clock runs fast or slow, rounding could wake the node before its deadline. So move the time later.
     while (this.wall(time) < reading) {
       if (this.#latest >= reading) break;
       time += timeQuantumMs;

@@ -16,7 +16,7 @@ import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
 export type DownReason =
   'not-started' | 'crashed' | 'thread-lost' | 'host-down' | 'stopped' | 'name-lost';
 
-/** Returns the encoded health check results of one of this node's services, or `null` for an unknown id. */
+/** Returns the encoded health check results for the service `id` of this node, or `null` if the id is unknown. */
 export type OutputsListener = (id: string) => Uint8Array | null;
 
 export interface NodeView {

@@ -9,7 +9,7 @@ import type { Security } from '../wire/security.ts';
 
 const nonceBytes = 12;
 
-/** Returns the `nonce` option for encrypting the next packet, or an empty object if encryption is off. */
+/** Returns an object with the `nonce` for encrypting the next packet. The object is empty if encryption is off. */
 export function drawNonce(security: Security, random: Random): { readonly nonce?: Uint8Array } {
   if (security.keyring === undefined) return {};
   return { nonce: new Uint8Array(nonceBytes).map(() => randomInteger(random, 256)) };

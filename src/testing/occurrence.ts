@@ -15,7 +15,9 @@ export interface Datagram {
   readonly bytes: Uint8Array;
   readonly parts: readonly Uint8Array[] | undefined;
   readonly checksum: boolean;
-  /** Caches the decoded packet, so that a duplicate or a checker with the same keys need not decode it again. */
+  /**
+   * Caches the decoded packet. It is reused for a duplicate datagram or an invariant check, if the keys are the same.
+   */
   opened: { readonly with: Security; readonly packet: OpenedPacket } | undefined;
 }
 
@@ -29,18 +31,22 @@ export interface SimulatedStream<Node = unknown> {
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** Set if the stream is to stay open as a tether (an idle connection). It is the dialling node's id for it. */
+  /**
+   * The id that the connecting node gave to this stream, if the stream is to stay open as a tether (idle connection).
+   */
   readonly tether: number | undefined;
 }
 
-/** The result of an outgoing stream, as the kernel of the dialling node sees it. */
+/** The result of an outgoing stream, as the kernel of the connecting node sees it. */
 export type ExchangeOutcome =
   | { readonly kind: 'replied'; readonly bytes: Uint8Array }
   | { readonly kind: 'failed'; readonly failure: ExchangeFailure };
 
 interface AtNode<Node> extends Scheduled {
   readonly node: Node;
-  /** Identifies the process that this event is for. A restarted process ignores the event. */
+  /**
+   * Identifies the process that this event is for. If the node has restarted since, the new process ignores the event.
+   */
   readonly epoch: number;
 }
 
@@ -65,5 +71,5 @@ export type Occurrence<Node = unknown> =
       readonly hasParted: boolean;
     })
   | (AtNode<Node> & { readonly kind: 'resume' })
-  /** An action that the user of the simulation has planned. */
+  /** A callback that the user of the simulation has scheduled. */
   | (Scheduled & { readonly kind: 'plan'; readonly run: () => void });

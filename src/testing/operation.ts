@@ -1,4 +1,4 @@
-/** The steps of a scenario as data, so that they can be generated, printed, shrunk and replayed. */
+/** Describes the steps of a test scenario as data, so that they can be generated, printed, simplified and replayed. */
 
 import type { ConvergenceRules } from './convergence.ts';
 import type { LinkConditions, Protocol } from './link.ts';
@@ -8,7 +8,7 @@ import type { RegistryOption } from './simulation-options.ts';
 
 /** A condition that the cluster must meet. `at` lists the nodes to check, and defaults to all live nodes. */
 export type Expectation =
-  /** All live nodes see the same cluster. `gone` sets the rule for failed and left members. */
+  /** All live nodes see the same cluster. `gone` sets how they must see members that have failed or left. */
   | { readonly kind: 'converged'; readonly gone?: ConvergenceRules['gone'] }
   /** A member has this status. `unknown` means that the nodes do not know the member. */
   | {
@@ -27,7 +27,7 @@ export type Expectation =
     }
   /** Every live node with a registry knows exactly the services that the others offer. */
   | { readonly kind: 'catalogues' }
-  /** The nodes know exactly the services in `ids` for the member `owner`. */
+  /** The nodes know exactly these services (`ids`) of the member `owner`, and no others. */
   | {
       readonly kind: 'services';
       readonly owner: string;
@@ -39,7 +39,7 @@ export type Expectation =
 
 /** One step of a scenario. Nodes are identified by id; times are in virtual ms. */
 export type Operation =
-  /** Starts new nodes, and numbers them after the existing ones. They join the node `via` (default: the first). */
+  /** Starts new nodes, whose numbers follow those of the existing nodes. They join `via` (default: the first node). */
   | {
       readonly kind: 'start-many';
       readonly count: number;
@@ -106,12 +106,14 @@ export type Operation =
   | { readonly kind: 'clock'; readonly node: string; readonly jumpMs: number }
   | { readonly kind: 'clock-rate'; readonly node: string; readonly rate: number }
   | { readonly kind: 'run'; readonly forMs: number }
-  /** Sets the point from which later `no-event` expectations count events. */
+  /** Marks the current moment. A later `no-event` expectation counts only the events after this mark. */
   | { readonly kind: 'mark' }
-  /** Lets time pass until the condition is met. `withinMs` defaults to 0, which requires it to be met at once. */
+  /**
+   * Lets time pass until the condition is met, for at most `withinMs`. With the default of 0, it must already be met.
+   */
   | { readonly kind: 'expect'; readonly that: Expectation; readonly withinMs?: number };
 
-/** A sequence of operations with a title. */
+/** A test scenario: a title and a sequence of operations. */
 export interface Scenario {
   readonly title: string;
   readonly operations: readonly Operation[];

@@ -29,7 +29,7 @@ export interface ReplayStep {
   readonly facts: readonly Fact[];
   /** All outputs of the engine, including facts (recorded changes). Empty if the replay runs without an engine. */
   readonly outputs: readonly Output[];
-  /** All nodes known after this input. Every step reuses the same map, so copy the map if you need it later. */
+  /** All nodes that the engine knows after this input. Every step reuses this map, so copy it if you need it later. */
   readonly members: ReadonlyMap<string, Member>;
 }
 
@@ -41,8 +41,8 @@ export interface ReplayOptions {
 export interface ReplayResult {
   /**
    * How the result was produced. `engine`: a new engine processed all inputs from the start. `facts`: no engine was
-   * used, and the recorded changes (facts) were applied instead. That happens if the start of the recording is missing,
-   * or if this Folkmoot version behaves differently from the recorded one.
+   * used, and the recorded changes (facts) were applied instead. `facts` is used if the start of the recording is
+   * missing, or if this Folkmoot version behaves differently from the version that made the recording.
    */
   readonly by: 'engine' | 'facts';
   /** All facts (recorded changes), in order. */
@@ -71,8 +71,8 @@ export function replay(recording: Uint8Array, options: ReplayOptions = {}): Repl
   if (read.dropped > 0) return byFacts(read, options);
   const trial = byEngine(read, {});
   const { mismatchAt, mismatch } = trial;
-  // Use the recorded facts instead of the new engine's. The inputs after a mismatch are replies to what the recorded
-  // engine sent, so the new engine derives wrong facts from them.
+  // Use the facts (membership changes) from the recording, not those of the new engine. The inputs after a mismatch are
+  // replies to what the recorded engine sent, so the new engine derives wrong facts from them.
   if (mismatch === 'facts' || mismatch === 'outputs')
     return { ...byFacts(read, options), mismatchAt, mismatch };
   return options.onStep === undefined ? trial : byEngine(read, options);

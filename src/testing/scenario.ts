@@ -9,7 +9,7 @@ import { createSimulation } from './simulation.ts';
 import type { Simulation } from './simulation.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 
-/** The results of a run. They include no wall-clock time, because the simulator never reads a real clock. */
+/** The results of a scenario run. They include no wall-clock time, because the simulator never reads a real clock. */
 export interface ScenarioReport {
   readonly seed: number;
   readonly traceHash: string;
@@ -17,7 +17,7 @@ export interface ScenarioReport {
   readonly time: number;
   /** The number of packets, streams and timers handled. */
   readonly steps: number;
-  /** How long each `expect` operation waited for its condition, in virtual ms and in order. */
+  /** How long each `expect` operation waited for its condition, in virtual ms. The order is that of the operations. */
   readonly waitsMs: readonly number[];
   readonly simulation: Simulation;
 }
@@ -42,7 +42,7 @@ export function runScenario(scenario: Scenario, options: SimulationOptions = {})
   };
 }
 
-/** Applies operations one at a time to an existing simulation. It remembers the last `mark` between operations. */
+/** Applies the operations of a scenario to an existing simulation, one at a time. Remembers the latest `mark`. */
 export class ScenarioRun {
   readonly #simulation: Simulation;
   readonly #waitsMs: number[] = [];

@@ -9,7 +9,7 @@ import type { Members } from '../model/evolve.ts';
 import { ownVersions } from '../model/versions.ts';
 import { codec } from '../wire/codec.ts';
 
-/** `at` is the current time on the nodes' clocks. */
+/** Builds an engine state in which all `nodes` know each other. `at` is the current time on the nodes' clocks. */
 export function settledState(
   nodes: readonly EngineOptions[],
   at: number,

@@ -1,8 +1,8 @@
 /**
- * A shortcut that saves simulated nodes from encoding and decoding the same bytes again and again. Each alive, suspect
- * or dead message is encoded and decoded only once. A compound message is never built: its parts are passed directly,
- * and only its length is computed. A push/pull message is encoded to get its length, but is not decoded. A test
- * verifies that the result is the same as without the shortcut.
+ * A cache that saves simulated nodes from encoding and decoding the same bytes again and again. Each alive, suspect or
+ * dead message is encoded and decoded only once. A compound message is never built: its parts are passed directly, and
+ * only its length is computed. A push/pull message is encoded to get its length, but is not decoded. A test verifies
+ * that the result is the same as without this cache.
  */
 
 import type { Codec, Decoded } from '../core/codec.ts';
@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of an empty buffer. Slices of it represent compound messages, so only their length matters. */
+/** The size of a dummy buffer. Slices of this buffer stand for compound messages, and only their length matters. */
 const blankBytes = 65_536;
 
 /** The size of a checksum in a packet. */
@@ -52,15 +52,18 @@ interface SharedAlive {
 }
 
 export class SharedWire {
-  /** The codec for engines. It returns dummy buffers for compound messages: see {@link SharedWire.partsOf}. */
+  /**
+   * The codec that simulated engines use. For a compound message, it returns only a dummy buffer.
+   * {@link SharedWire.partsOf} returns the parts of that message.
+   */
   readonly codec: Codec;
   readonly #blank = new Uint8Array(blankBytes);
   /** Maps each dummy buffer of the current step to the parts of the compound message that it represents. */
   readonly #compounds = new Map<Uint8Array, readonly Uint8Array[]>();
-  /** The last alive message of each node. */
+  /** The last alive message that was encoded about each node, keyed by node name. */
   readonly #alive = new Map<string, SharedAlive>();
   readonly #bytesOf = new WeakMap<PacketMessage, Uint8Array>();
-  /** Maps a payload to its encoded user message. */
+  /** Maps the payload of a user message to the encoding of the whole message. */
   readonly #wrapped = new WeakMap<Uint8Array, Uint8Array>();
   readonly #messages = new WeakMap<Uint8Array, PacketMessage>();
   readonly #metas = new WeakMap<Uint8Array, NodeMeta>();
@@ -121,7 +124,7 @@ export class SharedWire {
   #compound(parts: readonly Uint8Array[]): Uint8Array {
     let length = compoundHeaderBytes + compoundLengthBytes * parts.length;
     for (const part of parts) length += part.length;
-    // Each compound message gets its own slice object, which serves as its key in `#compounds`.
+    // Create a new slice object for each compound message, because the slice is the message's key in `#compounds`.
     const message = this.#blank.subarray(0, length);
     this.#compounds.set(message, parts);
     return message;

@@ -1,6 +1,6 @@
 /**
  * One machine of a simulation. It has an engine, a clock, a kernel receive buffer, and a process that can end, pause
- * and restart. The machine also acts as the engine's driver.
+ * and restart. The machine also does the engine's I/O.
  */
 
 import type { EngineStats } from '../core/engine-stats.ts';
@@ -36,9 +36,9 @@ import type { SimulatedEngine, World } from './world.ts';
 
 type TetherClosed = Extract<Input, { kind: 'tether-closed' }>;
 
-/** Maximum number of timer steps while virtual time does not advance. Exceeding it counts as a livelock. */
+/** Maximum number of times that a node's timer may fire at one virtual time. More are treated as a livelock. */
 const stepsAtOneInstantMax = 1_000;
-/** The first id for the simulator's own commands when a process is attached. The process's ids start at 1. */
+/** The first id of the simulator's own commands. It is high because an attached process numbers its commands from 1. */
 const ownCommandsFrom = 2 ** 40;
 
 export class SimulatedNode extends NetworkedNode implements NodeView {
@@ -56,9 +56,9 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   readonly #exchanges = new Set<number>();
   readonly #streams = new Map<number, SimulatedStream<SimulatedNode>>();
   #lastStream = 0;
-  /** Keeps and checks the main thread's copy of the catalogue. */
+  /** Keeps the simulated main thread's copy of the service catalogue, and checks its invariants. */
   readonly catalogueSide: CatalogueSide;
-  /** The simulated process that hosts the engine, if any. Without one, the simulator answers the engine's requests. */
+  /** The simulated process that hosts the engine. If there is none, the simulator answers the engine's requests. */
   #process: ProcessSide | undefined;
 
   constructor(world: World, setup: SimulatedNodeSetup) {
@@ -119,7 +119,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
 
   take(options: EngineOptions, engine: SimulatedEngine): void {
     this.engine = engine;
-    // A resumed engine has no state to check before its first step, so `begin` creates its checker.
+    // A resumed engine has no state before its first step, so its invariant checker is created later, in `begin`.
     this.#checker = options.resume === undefined ? this.#newChecker(options, engine) : undefined;
     this.#trace('start', `${options.name} at ${formatAddress(options.advertise)}`);
   }
@@ -197,7 +197,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return pending;
   }
 
-  /** Gives the engine the attached process's answer to one of the engine's requests. */
+  /** Passes an answer from the attached process to the engine, which had sent that process a request. */
   answer(answer: Extract<Input, { kind: 'verdict' | 'check-outputs' }>): void {
     this.#step(answer);
   }
@@ -232,7 +232,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#read(datagram);
   }
 
-  /** Called when a stream arrives at the machine. Returns `false` if nobody accepts it. */
+  /** Called when a stream arrives at the machine. Returns `false` if the machine does not accept the connection. */
   accept(connection: SimulatedStream<SimulatedNode>): boolean {
     if (!this.isUp) return false;
     if (this.isPaused) return this.inbox.pushConnection(connection);
@@ -275,12 +275,12 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return connection;
   }
 
-  /** Checks a packet that this node is about to send. */
+  /** Runs the invariant checks for a packet that this node is about to send. */
   checkSent(packet: OpenedPacket, bytes: Uint8Array): void {
     this.#checker?.sent(packet, bytes);
   }
 
-  /** Runs all checks, including the expensive ones. */
+  /** Runs all invariant checks, including the expensive ones. */
   checkAll(): void {
     if (!this.isUp) return;
     this.#checker?.complete();

@@ -7,10 +7,10 @@ import type { TraceMode } from './trace.ts';
 import type { CheckMode, DriverStyle, EngineFactory } from './world.ts';
 import type { ProfileName } from '../node/profiles.ts';
 
-/** The protocol limits of Serf and Folkmoot. Each has a default. */
+/** Overrides for the protocol limits of Serf and Folkmoot. A limit that is omitted keeps its default. */
 export type SimulatedLimits = Partial<Omit<ProtocolLimits, 'packetOverheadBytes'>>;
 
-/** `false` for no registry, `true` for the default limits, or an object with other limits. */
+/** Whether a node has a service registry. `true` uses the default limits, and an object sets other limits. */
 export type RegistryOption = boolean | Partial<CatalogueLimits>;
 
 export interface SimulationOptions {
@@ -30,7 +30,7 @@ export interface SimulationOptions {
   readonly network?: Partial<LinkConditions>;
   /** The encryption keys of every node. The first is the primary key. Default: no encryption. */
   readonly keys?: readonly Uint8Array[];
-  /** The label of every node. Default: none. */
+  /** The cluster label of every node. Default: none. */
   readonly label?: string;
   /**
    * Whether packets and streams are compressed. Default false, because compression is slow and does not change results.
@@ -38,7 +38,7 @@ export interface SimulationOptions {
   readonly compression?: boolean;
   /** The order in which a node handles input and timers after its process was paused. Default `draining`. */
   readonly driver?: DriverStyle;
-  /** What is checked after each step. Default `all`. Use `sampled` for thousands of nodes. */
+  /** Which invariants are checked after each step. Default `all`. Use `sampled` for thousands of nodes. */
   readonly checks?: CheckMode;
   /**
    * Whether every packet is really encoded and decoded. If false, the messages of a compound packet are passed
@@ -82,8 +82,8 @@ export interface StartOptions {
 /** The options for starting a stopped node again. */
 export interface RestartOptions {
   /**
-   * With `checkpoint`, the node keeps the state that it had when it stopped, like a restarted worker thread. With
-   * `none` (default), the node starts as a new process with the same name.
+   * The state that the node restarts with. With `checkpoint`, the node keeps the state that it had when it stopped,
+   * like a restarted worker thread. With `none` (default), the node starts as a new process with the same name.
    */
   readonly memory?: 'checkpoint' | 'none';
   /** The ids of services that the user deregistered while the node was down. Used only with `memory: 'checkpoint'`. */

@@ -72,7 +72,7 @@ export class Simulation {
   readonly faults: Faults;
   #hostCount = 0;
 
-  /** Use {@link createSimulation}. */
+  /** For internal use. Call {@link createSimulation} instead. */
   constructor(options: SimulationOptions) {
     this.#options = options;
     this.#security = securityOf(options.keys, options.label);
@@ -244,7 +244,7 @@ export class Simulation {
     );
   }
 
-  /** Sends any engine command to a node. Later commands can refer to this command by the `id` of the result. */
+  /** Sends any engine command to a node. The returned object has an `id`, by which later commands can refer to it. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }
@@ -314,12 +314,12 @@ export class Simulation {
     }
   }
 
-  /** Describes one difference between the catalogues of the live nodes; `undefined` if there is none. */
+  /** Describes one difference between the service catalogues of the live nodes; `undefined` if there is none. */
   catalogueDifference(): string | undefined {
     return differenceOfCatalogues(this.#cluster.nodes.values());
   }
 
-  /** Describes one difference between the views of the live nodes; `undefined` if there is none. */
+  /** Describes one difference between the member lists of the live nodes; `undefined` if there is none. */
   difference(rules?: ConvergenceRules): string | undefined {
     return this.#convergence.difference(this.#cluster.nodes.values(), rules);
   }
@@ -330,7 +330,7 @@ export class Simulation {
     if (difference !== undefined) this.#cluster.fail(`not converged: ${difference}`);
   }
 
-  /** Runs every check on every node, including the checks that normally run only at intervals. */
+  /** Runs every invariant check on every node, including the checks that normally run only at intervals. */
   checkAll(): void {
     for (const node of this.#cluster.nodes.values()) node.checkAll();
   }
@@ -350,7 +350,7 @@ export class Simulation {
     return this.#cluster.fail(summary);
   }
 
-  /** The scenario as a script, to include in error messages. */
+  /** Sets the text of the running scenario, so that error messages can include it. */
   set script(script: string) {
     this.#cluster.script = script;
   }
@@ -456,7 +456,7 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/** Whether packets need real bytes. A custom engine needs them, because it may examine the bytes that it sends. */
+/** Whether packets must really be encoded. A custom engine needs this, because it may examine the bytes it sends. */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

@@ -29,7 +29,7 @@ export function readStream(stream: StreamBytes): Exclude<StreamRead, { kind: 'mo
   return { kind: 'failed', reason: 'truncated', text: 'the stream ended early', answer: false };
 }
 
-/** The failure to report to the engine when the reply to its request cannot be decoded. */
+/** Builds the failure that the engine is given when the reply to its request cannot be decoded. */
 export function unreadable(reason: DropReason, text: string): ExchangeFailure {
   const isSecret =
     reason === 'undecryptable' || reason === 'not-encrypted' || reason === 'encrypted';

@@ -26,7 +26,7 @@ export interface StreamSurroundings {
   readonly world: World<SimulatedNode>;
   readonly network: SimulatedNetwork;
   readonly tethers: TetherLinks;
-  /** The machine at an address, whether or not its process runs. */
+  /** Returns the machine with this IP address, even if its process is not running. */
   hostAt(ip: string): SimulatedNode | undefined;
 }
 
@@ -87,7 +87,7 @@ export class SimulatedStreams {
     this.#connect({ node, host, output, afterMs: roundTripMs });
   }
 
-  /** Called when the request has reached the listener's machine. */
+  /** Called when the request on a stream has reached the machine of the listening node. */
   arrive(connection: SimulatedStream<SimulatedNode>): void {
     const { dialler, listener, exchange } = connection;
     if (listener.accept(connection)) return;
@@ -147,7 +147,7 @@ export class SimulatedStreams {
     listener: SimulatedNode,
     outcome: ExchangeOutcome,
   ): void {
-    // If the network is cut, the dialling node is not notified. Its timeout ends the exchange instead.
+    // If the network is cut, the connecting node is not notified. Its request ends with a timeout instead.
     const flightMs = this.#flight(listener, dialler);
     if (flightMs === undefined) return;
     this.#endAfter(flightMs, { node: dialler, epoch, exchange, outcome });
@@ -172,8 +172,8 @@ export class SimulatedStreams {
 
   #roundTrip(node: SimulatedNode, host: SimulatedNode): number | undefined {
     const there = this.#flight(node, host);
-    // Draw the return latency from the dialling node's random generator too, so that the listening node's random
-    // sequence is not affected.
+    // The latency of the way back also comes from the connecting node's random generator, so that the listening node's
+    // random sequence is not affected.
     const route = { from: host.index, to: node.index };
     const back = this.#network.flight(route, node.networkRandom);
     return there === undefined || back === undefined ? undefined : there + back;

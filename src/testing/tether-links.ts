@@ -28,7 +28,7 @@ export class TetherLinks {
     this.#network = network;
   }
 
-  /** Called when the listening node agrees to keep the stream open. `tether` is that node's id for the connection. */
+  /** Called when the listening node agrees to keep a stream open. `tether` is the id that this node gave the stream. */
   add(
     { dialler, diallerEpoch, listener, tether: dialled }: SimulatedStream<SimulatedNode>,
     tether: number,
@@ -37,12 +37,12 @@ export class TetherLinks {
     const one = { node: dialler, epoch: diallerEpoch, tether: dialled };
     const other = { node: listener, epoch: listener.epoch, tether };
     const link: Link = { ends: [one, other] };
-    // If the dialling node has died in the meantime, close the listening node's end.
+    // If the connecting node has died in the meantime, close the listening node's end of the connection.
     if (!dialler.isUp || dialler.epoch !== diallerEpoch) return this.#close(other, dialler, false);
     for (const { node } of link.ends) this.#of(node).add(link);
   }
 
-  /** Called when a node closes a tether on purpose. The other end learns that the close was deliberate. */
+  /** Called when a node closes a tether (idle connection) on purpose. The peer learns that the close was deliberate. */
   release(node: SimulatedNode, tether: number): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node && end.tether === tether);
@@ -50,7 +50,9 @@ export class TetherLinks {
     }
   }
 
-  /** Called when a process has died. The kernel closes the process's tethers, unless the machine is down too. */
+  /**
+   * Called when a process has died. The kernel closes its tethers (idle connections), unless the machine is down too.
+   */
   sever(node: SimulatedNode, isHostDown: boolean): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node);
@@ -67,8 +69,8 @@ export class TetherLinks {
   }
 
   /**
-   * Tells the node at the other end that the tether has closed. If the network is cut, that node is not told, and has
-   * to rely on its failure detector.
+   * Tells the node at the other end that the tether (idle connection) has closed. If the network is cut, that node is
+   * not notified, and has to rely on its failure detector.
    */
   #close({ node, epoch, tether }: End, from: SimulatedNode, hasParted: boolean): void {
     const route = { from: from.index, to: node.index };

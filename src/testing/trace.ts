@@ -8,10 +8,10 @@
 import { Fnv1a64 } from './fnv1a.ts';
 import { failureTraceLines } from './simulation-error.ts';
 
-/** How much of a trace is recorded. `off` also skips the hash, and costs nothing. */
+/** How much of a simulation's trace is recorded. `off` records nothing, not even the hash, so it costs no time. */
 export type TraceMode = 'off' | 'hash' | 'full';
 
-/** Maximum number of lines that the mode `full` keeps. Older lines are dropped, but still count for the hash. */
+/** Maximum number of trace lines that the mode `full` keeps. Older lines are dropped, but remain part of the hash. */
 export const traceLinesMax = 200_000;
 
 const timeColumn = 12;
@@ -51,7 +51,7 @@ export class Trace {
     this.#keep([time, node, action, detail]);
   }
 
-  /** Adds a line that is not part of the hash. */
+  /** Adds a line to the trace, but leaves the line out of the trace's hash. */
   remark(time: number, node: string, text: string): void {
     if (this.mode !== 'off') this.#keep([time, node, 'note', text]);
   }

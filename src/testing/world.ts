@@ -34,7 +34,7 @@ export type EngineFactory = (
  */
 export type DriverStyle = 'draining' | 'naive';
 
-/** How much is checked after each step. `sampled` checks one node in 32 fully, and the others cheaply. */
+/** Selects the invariant checks after each step. `sampled` checks one node in 32 fully, and the others cheaply. */
 export type CheckMode = 'all' | 'sampled' | 'none';
 
 /** The simulated world. Nodes interact with each other only through this interface. */
@@ -47,9 +47,9 @@ export interface World<Node = unknown> {
   readonly checks: CheckMode;
   readonly compression: boolean;
   readonly createEngine: EngineFactory;
-  /** The shortcut that passes packets without encoding them. If it is `undefined`, all packets are encoded. */
+  /** The cache that lets nodes pass packets without encoding them. If it is `undefined`, all packets are encoded. */
   readonly sharedWire: SharedWire | undefined;
-  /** Every state that each member's own services ever had. The copies on other nodes are checked against it. */
+  /** The history of each member's services. Other nodes' copies of these services are checked against this history. */
   readonly catalogues: CatalogueHistory;
   /** Calls `run` at the current virtual time, after the current step. */
   plan(run: () => void): void;

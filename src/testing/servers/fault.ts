@@ -1,10 +1,10 @@
-/** The faults of a cluster as data, so that they can be generated, shrunk, printed and repeated. */
+/** Describes the faults of a cluster as data, so that they can be generated, simplified, printed and repeated. */
 
 /** One thing that happens to a cluster. Servers are identified by name. Times are in virtual milliseconds. */
 export type Fault =
   /**
-   * Blocks all traffic between these servers and the others. If `way` is set, only one direction is blocked: `to` or
-   * `from` these servers.
+   * Blocks all traffic between these servers and the others. If `way` is set, only the traffic `to` or `from` these
+   * servers is blocked.
    */
   | { readonly kind: 'cut'; readonly nodes: readonly string[]; readonly way?: 'to' | 'from' }
   /** Ends all network cuts. */

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster.ts';
 import { holdGlobals, microtasksDone, releaseGlobals } from './virtual-globals.ts';
 
 interface Waiter {
-  /** The deadline of the wait, in virtual time. */
+  /** The virtual time at which the test stops waiting. */
   readonly end: number;
   readonly isDone: () => boolean;
   readonly resolve: () => void;
@@ -28,7 +28,7 @@ export class Pump {
   running(): void {
     this.#hasRun = true;
     if (this.#isPumping) return;
-    // The test has called the server's code directly. Keep the virtual globals for that code's async continuations.
+    // The test has called the server's code directly. Keep the simulated timers and clocks until its microtasks end.
     holdGlobals();
     void microtasksDone().then(releaseGlobals); // Never rejects.
   }
@@ -75,7 +75,7 @@ export class Pump {
       if (this.#cluster.now < waiter.end && !waiter.isDone()) continue;
       this.#waiters.delete(waiter);
       waiter.resolve();
-      // Let the code that was waiting run before time advances.
+      // The test's code resumes here, so let it run before virtual time advances.
       this.#hasRun = true;
     }
   }

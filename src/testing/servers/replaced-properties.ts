@@ -31,7 +31,7 @@ export class ReplacedProperties {
     const replaced = this.#replaced.toReversed();
     this.#replaced = [];
     for (const { target, key, before, now } of replaced) {
-      // Skip a property that other code has replaced in the meantime, such as a test runner's fake timers.
+      // Do not restore a property that other code, such as a test runner's fake timers, has replaced since.
       if (!isStill(Object.getOwnPropertyDescriptor(target, key), now)) continue;
       if (before === undefined) Reflect.deleteProperty(target, key);
       else Object.defineProperty(target, key, before);

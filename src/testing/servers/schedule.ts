@@ -17,7 +17,7 @@ export interface ScheduleInput {
   readonly steps: readonly Fault[];
 }
 
-/** The options and faults of a cluster. Call `startCluster(schedule, …)`, then `cluster.play(schedule)`. */
+/** Holds the options of a cluster and its faults. Call `startCluster(schedule, …)`, then `cluster.play(schedule)`. */
 export class Schedule implements ScheduleInput {
   readonly nodes: readonly string[];
   readonly seed: number;
@@ -52,7 +52,7 @@ export class Schedule implements ScheduleInput {
     return new Schedule({ nodes, seed: Number(seed), steps });
   }
 
-  /** The text that {@link Schedule.parse} accepts. */
+  /** Formats the schedule as text that {@link Schedule.parse} accepts. */
   toString(): string {
     const { length } = this.nodes;
     const isCounted = namesOf(length).every((name, index) => name === this.nodes[index]);

@@ -49,6 +49,6 @@ export function resolveServerOptions(
     runtime: 'inline',
     compression: false,
   });
-  // Seed addresses must be resolved with the system's DNS lookup, because the simulator replaces only that one.
+  // Resolve seed addresses with the system's DNS lookup, because the simulator replaces no other DNS resolver.
   return { ...resolved, host: { openResolver: () => systemResolver, interfaces: () => ({}) } };
 }

@@ -14,10 +14,10 @@ import { simulatedRuntime } from './simulated-runtime.ts';
 import { VirtualProcess } from './virtual-process.ts';
 import type { ProcessWorld } from './virtual-process.ts';
 
-/** How long a server waits before it tries again to join the others. */
+/** How long a server waits before its next attempt to join the cluster. */
 const joinAgainMs = 5_000;
 
-/** The second argument of a server's code. The first argument is the server's node. */
+/** Start-up information for a server. The server's code gets it as the second argument, after the node. */
 export interface ServerStart {
   /** The names of the other servers, which `node.join` accepts as addresses. */
   readonly others: readonly string[];
@@ -28,7 +28,7 @@ export interface ServerStart {
 /** The code that a server runs. Its return value becomes the server's `app`. */
 export type ServerCode<App> = (node: FolkmootNode, start: ServerStart) => App | Promise<App>;
 
-/** An action that a server performs when a schedule calls for it. */
+/** An action that a server performs when a test's schedule (its list of faults and actions) names the action. */
 export type ServerAction<App> = (app: App, node: FolkmootNode) => unknown;
 
 export interface ServerParts<App> {
@@ -41,8 +41,8 @@ export interface ServerParts<App> {
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
   /**
-   * Returns the name of the server to join in the given attempt. If `seed` itself is `undefined`, the server does not
-   * join automatically.
+   * Returns the name of the server to join in attempt number `tried`. If there is no such function, the server does not
+   * join the cluster automatically.
    */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;
@@ -101,7 +101,7 @@ export class Server<App> {
     return app.value;
   }
 
-  /** Starts a process, which is ready after some virtual time. */
+  /** Starts the server's process. The process becomes ready only after some virtual time has passed. */
   start(): void {
     if (this.isRunning) throw stateError(this.name, 'runs');
     const { cluster, machine, crashed } = this.#parts;

@@ -1,4 +1,4 @@
-/** Drives an engine on a simulated machine, as {@link ../../workers/driver.ts} does with real sockets. */
+/** Does the I/O of an engine on a simulated machine, as {@link ../../workers/driver.ts} does with real sockets. */
 
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
@@ -17,7 +17,7 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import type { World } from '../world.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 
-/** The outputs that the simulated network handles itself, without involving the process. */
+/** The engine outputs that the simulated network handles itself. The simulated process never sees them. */
 type Carried = Extract<
   Output,
   { readonly kind: 'send' | 'exchange' | 'stream-reply' | 'release-tether' }
@@ -123,13 +123,13 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   unref(): void {
-    // References do not keep a simulated process alive.
+    // Nothing to do, because `ref` and `unref` have no effect on a simulated process.
   }
 
   heard(output: Output): boolean {
     if (isCarried(output)) return false;
     const emit = (): boolean => this.#emit(output);
-    // The result of a command resumes user code, so virtual time must stand still until that code waits again.
+    // A command's result resumes the user's code. So stop virtual time until that code is waiting again.
     return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
   }
 

@@ -71,7 +71,7 @@ export async function startCluster<App>(
 
 /** A simulated cluster whose servers run your own code. Create it with {@link startCluster}. */
 export class TestCluster<App> {
-  /** Injects partitions, packet loss, delays, pauses and clock errors. {@link settle} ends all but clock errors. */
+  /** Injects partitions, packet loss, delays, pauses and clock errors. {@link settle} ends all except clock errors. */
   readonly faults: Faults;
   readonly #cluster: Cluster;
   readonly #network: LinkConditions;
@@ -83,7 +83,7 @@ export class TestCluster<App> {
   readonly #pump: Pump;
   #crash: { readonly name: string; readonly error: unknown } | undefined;
 
-  /** Use {@link startCluster}. */
+  /** For internal use. Call {@link startCluster} instead. */
   static async start<App>(
     options: TestClusterOptions,
     code: ServerCode<App>,
@@ -343,7 +343,7 @@ export class TestCluster<App> {
     return this.#convergence.difference(this.#cluster.nodes.values());
   }
 
-  /** Fails the test if a server's code has thrown. Otherwise runs the checks that were added with `always`. */
+  /** Fails the test if a server's code has thrown. Otherwise calls the functions that were registered with `always`. */
   #codeHasRun(): void {
     const crash = this.#crash;
     this.#crash = undefined;

@@ -21,7 +21,10 @@ export function virtualDateNow(before: () => number): () => number {
   return () => wallClock() ?? before();
 }
 
-/** The result and `timeOrigin` are multiples of the same power of two, so their sum has no rounding error. */
+/**
+ * Simulates `performance.now`. Its result and `timeOrigin` are multiples of the same power of two, so their sum has no
+ * rounding error.
+ */
 export function virtualPerformanceNow(before: () => number): () => number {
   return () => {
     const process = currentProcess();

@@ -31,8 +31,8 @@ const {
 } = globalThis;
 
 /**
- * How long the virtual globals stay installed after their last use. The delay avoids installing them again and again,
- * which costs 0.1 ms each time.
+ * How long the simulated timers and clocks stay installed after their last use. The delay avoids installing them again
+ * and again, which costs 0.1 ms each time.
  */
 const lingerMs = 20;
 

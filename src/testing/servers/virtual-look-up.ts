@@ -1,4 +1,4 @@
-/** Replaces `lookup` of `node:dns/promises` for simulated processes. It resolves only the names of servers. */
+/** Replaces `lookup` of `node:dns/promises` for simulated processes. It resolves only simulated servers' names. */
 
 import type { lookup } from 'node:dns/promises';
 

@@ -8,7 +8,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Random } from '../../model/random.ts';
 import { VirtualTimer } from './virtual-timer.ts';
 
-/** Maximum number of event loop ticks while virtual time does not advance. Exceeding it counts as an endless loop. */
+/** Maximum number of event loop ticks at one virtual time. More ticks are treated as an endless loop. */
 const ticksAtOneInstantMax = 100_000;
 
 /** What a process needs from the simulation. */
@@ -65,7 +65,7 @@ export class VirtualProcess {
     return this.enter(work);
   }
 
-  /** Like {@link run}, but does not stop virtual time. Use it for work that only schedules something. */
+  /** Like {@link run}, but does not stop virtual time. Use it if `work` only schedules something for later. */
   enter<T>(work: () => T): T {
     return processes.run(this, work);
   }

@@ -7,7 +7,7 @@ interface TimerSetup {
   readonly arm: (timer: VirtualTimer, afterMs: number) => void;
 }
 
-/** Ids start at a high number, so that they never collide with the ids of real timers, which start at 1. */
+/** The last timer id. It starts high to avoid collisions with the ids of real timers, which start at 1. */
 let lastId = 2 ** 40;
 
 /** The timers that were converted to numeric ids, so that `clearTimeout(id)` can find them. */
@@ -19,14 +19,14 @@ export function virtualTimer(value: unknown): VirtualTimer | undefined {
   return typeof value === 'number' ? byNumber.get(value) : undefined;
 }
 
-/** Has the commonly used methods of Node.js's `Timeout`. `ref` and `unref` have no effect on a simulated process. */
+/** A simulated timer with the common methods of Node.js's `Timeout`. Its `ref` and `unref` have no effect. */
 export class VirtualTimer implements Disposable {
   readonly #call: () => void;
   readonly #setup: TimerSetup;
   readonly #id = ++lastId;
   #isOpen = true;
   #isReferenced = true;
-  /** Counts how often the timer was started or refreshed. Only the callback of the latest start fires. */
+  /** Counts how often the timer was started or refreshed. Only the latest start can fire the timer. */
   arming = 0;
 
   constructor(call: () => void, setup: TimerSetup) {

@@ -53,7 +53,7 @@ function waited<T>(
   });
 }
 
-/** Yields once per interval. Ticks that occur while the consumer is busy are delivered later. */
+/** Simulates the promise version of `setInterval`. Ticks that occur while the consumer is busy are delivered later. */
 async function* ticks<T>(
   process: VirtualProcess,
   ms: number,

@@ -17,7 +17,10 @@ type Timers = Pick<
   | 'clearImmediate'
 >;
 
-/** `before` has the original timer functions. `promises` is `node:timers/promises`, which is replaced too. */
+/**
+ * Builds the simulated timer functions. `before` has the originals. `promises` is `node:timers/promises`, which is
+ * replaced too.
+ */
 export function virtualTimers(
   before: Timers,
   promises: typeof TimersPromises,

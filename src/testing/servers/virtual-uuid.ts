@@ -1,4 +1,4 @@
-/** UUIDs that are derived from a seed. */
+/** Generates UUIDs from a seeded random generator, so that they are the same in every run. */
 
 import type { Random } from '../../model/random.ts';
 import { randomInteger } from '../../model/random.ts';
