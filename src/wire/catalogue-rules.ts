@@ -1,4 +1,4 @@
-/** Rules for catalogue messages, checked both before sending and after receiving. */
+/** Validity rules for service catalogue messages. They are checked both before sending and after receiving. */
 
 import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
@@ -12,7 +12,7 @@ export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
   let before = from;
   for (const { version, body, isWide } of entries) {
     if (version <= before) return false;
-    // A delta from version 0 is a complete state that replaces all entries, so it must contain no deletions.
+    // A delta (list of changes) from version 0 replaces all of a member's services, so it must contain no deletions.
     if (from === 0 && body === null) return false;
     if (isWide === true && (body === null || to < wideVersion)) return false;
     before = version;

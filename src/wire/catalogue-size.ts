@@ -4,7 +4,7 @@ import type { CatalogueEntry, OwnerDelta, OwnerHead } from '../model/catalogue-m
 import { entryLists } from './catalogue-wide.ts';
 import { textBytes } from './text.ts';
 
-/** The size of a message's start: Serf's type byte, the kind byte, and the array header. */
+/** The size of the start of a catalogue message: Serf's type byte, the catalogue's kind byte, and the array header. */
 const envelopeBytes = 3;
 
 /** The encoded size of one delta (a list of service changes) in a `catalogue-deltas` message. */
@@ -26,12 +26,12 @@ function entriesBytes(entries: readonly CatalogueEntry[], from: number): number 
   return bytes;
 }
 
-/** The encoded size of one head (owner, epoch and version) in `catalogue-notice` or `catalogue-pull`. */
+/** The encoded size of one item (member name, epoch, version) in a `catalogue-notice` or `catalogue-pull` message. */
 export function headBytes({ owner, epoch, version }: OwnerHead): number {
   return 1 + nameBytes(owner) + countBytes(epoch) + countBytes(version);
 }
 
-/** The size of a message without the items in its list. `items` is the number of those items. */
+/** The encoded size of a catalogue message, not counting the items in its list. `items` is the number of items. */
 export function catalogueFrameBytes(
   kind: 'catalogue-deltas' | 'catalogue-notice' | 'catalogue-pull',
   items: number,

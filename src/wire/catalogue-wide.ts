@@ -1,7 +1,7 @@
 /**
- * Splits the entries of a delta into two lists, and joins them again. Every Folkmoot version reads the first list. The
- * second list has the "wide" entries, which exceed the limits of versions before 0.3.0
- * (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
+ * Splits the entries of a delta (a list of service changes) into two lists, and joins them again. Every Folkmoot
+ * version reads the first list. The second list has the "wide" entries, which exceed the limits of versions before
+ * 0.3.0 (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
@@ -16,7 +16,7 @@ const notice: CatalogueEntry = {
   body: Uint8Array.of(0xc0),
 };
 
-/** Returns the lists of entries to write. The second list exists only if the owner ever had a wide (large) entry. */
+/** Splits the entries into lists for writing. A second list exists only if the member ever had a wide (large) entry. */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;
   if (to < wideVersion || isNarrowed) return [entries];
@@ -24,7 +24,7 @@ export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry
   const wide: CatalogueEntry[] = [];
   for (const entry of entries) {
     (entry.isWide === true ? wide : narrow).push(entry);
-    // Send a deletion to nodes older than 0.3.0, because they may still have the entry from before it was wide.
+    // Send a deletion to nodes older than 0.3.0, because they may still have an earlier, smaller form of the entry.
     if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
   }
   return [narrow.sort(byVersion), wide];

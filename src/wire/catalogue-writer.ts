@@ -15,7 +15,7 @@ import { catalogueTypes, serfTypes } from './message-types.ts';
 import type { MsgpackWriter } from './msgpack-writer.ts';
 import { assertSendable } from './wire-error.ts';
 
-/** Throws a `RangeError` for a message that a reader would reject. */
+/** Writes a catalogue message. Throws a `RangeError` for a message that a reader would reject. */
 export function writeCatalogueMessage(writer: MsgpackWriter, message: CatalogueMessage): void {
   writer.byte(serfTypes.catalogue);
   switch (message.kind) {

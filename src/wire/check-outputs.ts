@@ -1,4 +1,4 @@
-/** Encodes the latest health check outputs of a service instance. Other nodes request them from its owner. */
+/** Encodes the latest health check outputs of a service instance, for other nodes that request them. */
 
 import type { Bytes } from '../model/message.ts';
 import type { CheckOutput } from '../model/service.ts';
@@ -12,7 +12,7 @@ import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 const usPerMs = 1000;
-/** The bytes reserved per check for its name, numbers and headers. The remaining bytes are for the output text. */
+/** The bytes reserved for the name, numeric fields and headers of each health check. The rest is for output text. */
 const headerBytesPerOutput = 256;
 
 const kind: Shape<string> = {
@@ -74,7 +74,7 @@ export function encodeCheckOutputs(outputs: readonly CheckOutput[]): Bytes {
   return writer.finish();
 }
 
-/** Decodes outputs; returns `undefined` if the bytes are invalid. */
+/** Decodes the outputs of health checks. Returns `undefined` if the bytes are invalid. */
 export function decodeCheckOutputs(bytes: Uint8Array): readonly CheckOutput[] | undefined {
   if (bytes.length > limits.catalogueOutputsBytesMax) return undefined;
   return readOrNothing(() => outputsOfChecks.read(new MsgpackReader(bytes)));

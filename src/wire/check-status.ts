@@ -1,4 +1,4 @@
-/** Encodes the name and status of a check, for service records and check outputs. */
+/** Encodes the name and status of a health check, for use in service records and in the outputs of checks. */
 
 import type { CheckStatus } from '../model/service.ts';
 import { limits } from './limits.ts';
@@ -16,7 +16,10 @@ export const checkName: Shape<string> = {
   },
 };
 
-/** An unknown status (from a newer Folkmoot) is read as critical, so that the service gets no traffic. */
+/**
+ * Encodes a health check's status. An unknown status (from a newer Folkmoot) is read as critical, so that the service
+ * gets no traffic.
+ */
 export const checkStatus: Shape<CheckStatus> = {
   read: (reader) => statuses[reader.safeUint()] ?? 'critical',
   write: (writer, status) => {

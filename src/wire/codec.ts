@@ -1,4 +1,4 @@
-/** The codec that is passed to the engine. It has no side effects: it uses no sockets, random numbers or clock. */
+/** The message codec that the engine uses. It has no side effects: it uses no sockets, random numbers or clock. */
 
 import type { Codec, Decoded } from '../core/codec.ts';
 import type { SerfMessage } from '../model/serf-message.ts';
@@ -15,8 +15,7 @@ import { encodeTags } from './tags.ts';
 import { decodeText, encodeText } from './text.ts';
 import { dropReasonOf } from './wire-error.ts';
 
-// Caches of compiled expressions, decoded tags and addresses. All engines can share them, as they do not affect
-// results.
+// Caches of compiled regular expressions, tags and addresses. They do not affect results, so all engines share them.
 const matcher = new FilterMatcher();
 const metas = new MetaCache();
 const ips = new IpCache();

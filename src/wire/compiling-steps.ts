@@ -5,14 +5,14 @@ const ignoresCase = /\(\?[A-Za-z-]*i/;
 const rangeEnd = /-(?=\\x\{(?<digits>[\da-f]+)\}|(?<character>[^]))/giu;
 const unicodeClass = /\\p/gi;
 
-/** The cost of a Unicode class such as `\pL`, in steps. It is high because RE2 copies and sorts the class's tables. */
+/** The cost of compiling a Unicode class such as `\pL`. It is high because RE2 copies and sorts the class's tables. */
 const unicodeClassSteps = 5_000;
 /** The highest code point that has an upper-case or lower-case counterpart. */
 const foldedMax = 0x1_e9_43;
 
 /**
- * Returns the work in steps of about 50 ns. In a case-insensitive expression, RE2 looks up the other case of every
- * character in every range.
+ * Estimates the work of compiling a regular expression, in steps of about 50 ns. A case-insensitive expression costs
+ * more, because RE2 looks up the other case of every character in every range.
  */
 export function compilingSteps(expression: string): number {
   let steps = (expression.match(unicodeClass)?.length ?? 0) * unicodeClassSteps;

@@ -4,7 +4,7 @@ import { limits } from './limits.ts';
 import { messageTypes } from './message-types.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** The header is a type byte and a count byte. A two-byte length for each part follows, and then all parts. */
+/** The size of a compound message's header: a type byte and a count byte. The lengths and the parts follow it. */
 const headerBytes = 2;
 const lengthBytes = 2;
 

@@ -23,7 +23,7 @@ const head = Uint8Array.of(
 );
 const scratch = new MsgpackWriter();
 
-/** Compresses a message for a stream, even if that makes it longer. */
+/** Compresses a message for a stream, even if the result is longer than the original. */
 export function compress(message: Uint8Array): Uint8Array {
   // An empty `compress` message crashes Serf agents.
   assertSendable(message.length > 0, 'an empty message to compress');

@@ -1,4 +1,4 @@
-/** Encodes the payload of a ping's ack: a version byte and the network coordinate of the answering node. */
+/** Encodes the payload of the ack that answers a ping: a version byte and the answering node's network coordinate. */
 
 import type { Coordinate } from '../coordinates/coordinate.ts';
 import { encodeHead, encodeKey, fieldCount, StructFields } from './fields.ts';
@@ -7,7 +7,7 @@ import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import { readOrNothing } from './struct.ts';
 
-/** The only version of the payload so far. */
+/** The format version of an ack's payload. No other version exists. */
 const pingVersion = 1;
 
 const coordinateHead = encodeHead(pingVersion, 4, 'Adjustment');
@@ -18,7 +18,7 @@ const coordinateFields = new StructFields('Vec', 'Error', 'Adjustment', 'Height'
 
 const writer = new MsgpackWriter();
 
-/** Encodes a coordinate as the payload of an ack, version byte first. */
+/** Encodes a network coordinate as the payload of an ack, starting with the version byte. */
 export function encodeCoordinate({ vec, error, adjustment, height }: Coordinate): Uint8Array {
   writer.reset();
   writer.plain(coordinateHead);

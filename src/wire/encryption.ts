@@ -1,4 +1,4 @@
-/** Encrypts and decrypts memberlist's AES-GCM envelopes: version, nonce, ciphertext, tag. */
+/** Encrypts and decrypts memberlist's AES-GCM envelopes: version, nonce, ciphertext and authentication tag. */
 
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 
@@ -6,21 +6,21 @@ import { nonceBytes } from './keyring.ts';
 import type { Keyring } from './keyring.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** Version 0 (used by memberlist protocol 1) pads the plaintext with PKCS#7. Version 1 adds no padding. */
+/** Selects the encryption format. Version 0 (memberlist protocol 1) pads the plaintext with PKCS#7, and 1 does not. */
 export type EncryptionVersion = 0 | 1;
 
 const tagBytes = 16;
 const blockBytes = 16;
 const headerBytes = 1 + nonceBytes;
 
-/** The number of bytes that encryption version 1 adds to a plaintext: version, nonce and tag. */
+/** The number of bytes that encryption version 1 adds to a plaintext: version, nonce and authentication tag. */
 export const envelopeBytes = headerBytes + tagBytes;
 
 export interface EnvelopeOptions {
   readonly version: EncryptionVersion;
-  /** The nonce has 12 bytes, and must never have been used with this key before. */
+  /** The 12-byte nonce. It must never have been used with this key before. */
   readonly nonce: Uint8Array;
-  /** Additional data that is authenticated but not sent, because the receiver knows it. */
+  /** Additional data that AES-GCM authenticates. It is not sent, because the receiver already knows it. */
   readonly associated: Uint8Array;
 }
 
@@ -97,7 +97,7 @@ function tryOpen(
   try {
     decipher.final();
   } catch {
-    // The tag does not match: the key is wrong, or the message was modified.
+    // The authentication tag does not match, so the key is wrong or the message was modified.
     return undefined;
   }
   return text;

@@ -2,20 +2,20 @@
 
 import { compilingSteps } from './compiling-steps.ts';
 
-/** Maximum number of steps for compiling an expression (about 25 ms). Beyond that, it counts as too large. */
+/** Maximum work for compiling a regular expression (about 25 ms). An expression that needs more counts as too large. */
 const compilingStepsMax = 500_000;
 
 const counted = /\{(\d+)(?:,(\d*))?\}/y;
 const quantified = /[*+?]/;
 
 /**
- * Estimates the number of steps in an expression's compiled program, without compiling it. RE2 expands `a{1000}` to a
- * thousand steps, and may run each step for each character of the input. The counts of nested repetitions are
- * multiplied.
+ * Estimates the number of instructions in a regular expression's compiled program, without compiling it. RE2 expands
+ * `a{1000}` to a thousand instructions, and may run each of them for each character of the input. The counts of nested
+ * repetitions are multiplied.
  */
 export function expressionSize(expression: string): number {
   if (compilingSteps(expression) > compilingStepsMax) return Infinity;
-  /** A stack of the unclosed groups. Each item has the group's total size and the size of its last atom. */
+  /** A stack of the groups that are still open. Each item has the size of the group and of the group's last element. */
   const open = [{ total: 0, atom: 0 }];
   let at = 0;
   while (at < expression.length) {
@@ -52,7 +52,7 @@ function append(group: Group, size: number): void {
 }
 
 function repeat(group: Group, least: string | undefined, most: string | undefined): void {
-  // `{n,m}` expands to `m` copies of the atom. Each copy may need one more step that makes it optional.
+  // `x{n,m}` expands to `m` copies of `x`. Each copy may need one more instruction that makes it optional.
   const times = Math.max(Number(least), Number(most ?? 0));
   const size = (group.atom + 1) * times;
   group.total += size - group.atom;

@@ -2,11 +2,11 @@
 
 import { encodeText } from './text.ts';
 
-/** A struct's field names. In a map, Go sorts the fields by name. In an array, it keeps their declared order. */
+/** The field names of a Go struct. Go sorts them by name when it writes a map, but not when it writes an array. */
 export class StructFields<Name extends string> {
   readonly declared: readonly Name[];
   readonly sorted: readonly Name[];
-  /** The keys as Go writes them (header and name), in sorted order. */
+  /** The field names as encoded msgpack map keys (string header and name), in sorted order. */
   readonly keys: readonly Uint8Array[];
   readonly #names: ReadonlySet<string>;
 

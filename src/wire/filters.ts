@@ -26,10 +26,10 @@ const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr'
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
-/** The cost of compiling one instruction, measured in matching steps. */
+/** The cost of compiling one instruction of a regular expression. The unit is the cost of one matching step. */
 const stepsPerInstruction = 50;
 
-/** The node that filters are matched against. */
+/** The node that the filters of a query are matched against. */
 export interface FilterSubject {
   readonly name: string;
   readonly tags: Tags;
@@ -72,7 +72,7 @@ export function readFilter(bytes: Uint8Array): QueryFilter {
   }
 }
 
-/** Matches filters, and caches the last {@link limits.filterCacheMax} compiled expressions. */
+/** Matches query filters. Caches the last {@link limits.filterCacheMax} compiled regular expressions. */
 export class FilterMatcher {
   readonly #compiled = new Map<string, RE2JS | null>();
 
@@ -81,8 +81,9 @@ export class FilterMatcher {
   }
 
   /**
-   * Whether the subject matches all filters. A filter does not match if it is unreadable, has an unknown type or has an
-   * invalid expression. Once `budget` is spent, further expressions do not match either.
+   * Whether the node `subject` matches all filters of a query. A filter does not match if it is unreadable, has an
+   * unknown type or has an invalid regular expression. Once the work `budget` is used up, no further expression
+   * matches.
    */
   matches(
     filters: readonly Uint8Array[] | null,
@@ -112,7 +113,7 @@ export class FilterMatcher {
     if (budget === undefined) return find();
     const key = JSON.stringify([expression, subject]);
     if (!budget.results.has(key) && budget.steps > 0) {
-      // Charge for compiling even if the expression is cached, so that a replay has the same result.
+      // Take the compile cost from the budget even if the expression is cached, so that a replay has the same result.
       const size = Math.min(expressionSize(expression), limits.filterProgramMax);
       budget.steps -= compilingSteps(expression) + size * (stepsPerInstruction + subject.length);
       budget.results.set(key, find());
@@ -133,7 +134,7 @@ export class FilterMatcher {
   }
 }
 
-/** Whether a filter can use this expression: it has to be valid RE2 and not too large. */
+/** Whether a query filter can use this regular expression. It must be valid RE2 and not too large. */
 export function isUsableExpression(expression: string): boolean {
   return expression.length <= limits.filterExpressionLengthMax && tryCompile(expression) !== null;
 }
@@ -142,7 +143,7 @@ function tryCompile(expression: string): RE2JS | null {
   if (expressionSize(expression) > limits.filterProgramMax) return null;
   try {
     const compiled = compileRe2(expression);
-    // Check the real size too, because the estimate may be too low and matching a large program is expensive.
+    // Check the compiled size too, because the estimate may be too low, and a large program is slow to match.
     return compiled.programSize() > 2 * limits.filterProgramMax ? null : compiled;
   } catch {
     // An invalid expression matches nothing, whatever the error is.

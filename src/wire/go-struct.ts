@@ -8,10 +8,10 @@ import type { MsgpackReader } from './msgpack-reader.ts';
 
 type Read<T> = (reader: MsgpackReader) => T;
 
-/** A field's name in Go, the function that reads it, and the default value if the message omits the field. */
+/** Describes a struct field: its name in Go, the function that reads it, and its default if the message omits it. */
 type Field<T> = readonly [name: string, read: Read<T>, zero: T];
 
-/** `table` must list the fields in Go's order of declaration, because Go may send a struct as an array. */
+/** Builds a struct reader. `table` must keep Go's order of declaration, because Go may send a struct as an array. */
 export function goStruct<T extends object>(table: {
   readonly [Key in keyof T]: Field<T[Key]>;
 }): Read<T> {

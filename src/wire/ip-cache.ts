@@ -2,10 +2,10 @@
 
 import { ipFromBytes, ipToBytes } from '../model/address.ts';
 
-/** Maximum number of cached addresses in each direction. When the cache is full, it is cleared. */
+/** Maximum number of IP addresses in each cache (bytes to text, and text to bytes). A full cache is cleared. */
 const textsMax = 65_536;
 
-/** The cache helps because every alive message contains an address, and the same addresses occur repeatedly. */
+/** Caches IP address conversions, because every alive message contains an address and the same addresses recur. */
 export class IpCache {
   readonly #byNumber = new Map<number, string>();
   readonly #bytes = new Map<string, Uint8Array>();
@@ -23,7 +23,7 @@ export class IpCache {
     return text;
   }
 
-  /** The bytes of an address. The array is shared and must not be changed. */
+  /** Converts an IP address to bytes. The returned array is shared and must not be changed. */
   bytes(ip: string): Uint8Array {
     const kept = this.#bytes.get(ip);
     if (kept !== undefined) return kept;

@@ -7,15 +7,15 @@ import { FolkmootError } from '../model/error.ts';
 /** The key sizes of AES-128, AES-192 and AES-256, in bytes. */
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 export const nonceBytes = 12;
-/** Nonces are generated in batches of this size, because each call for random bytes costs as much as 100 nonces. */
+/** The number of nonces generated at once. One call for random bytes has an overhead equal to generating 100 nonces. */
 const noncesDrawn = 256;
 
-/** The result of a change. `changed` is false if the keyring was already in the requested state. */
+/** The result of a keyring operation. `changed` is false if the keyring was already in the requested state. */
 export type KeyringChange =
   | { readonly ok: true; readonly changed: boolean }
   | { readonly ok: false; readonly reason: 'bad-size' | 'not-installed' | 'is-primary' };
 
-/** An ordered set of keys, of which the first one encrypts. Cluster-wide key operations change this set. */
+/** An ordered set of encryption keys. The first key is used to encrypt. Cluster-wide key operations change this set. */
 export class Keyring {
   #keys: readonly Uint8Array[];
   readonly #nonces = new Uint8Array(noncesDrawn * nonceBytes);
@@ -33,7 +33,7 @@ export class Keyring {
     for (const key of keys) this.add(key);
   }
 
-  /** The key that encrypts. */
+  /** The key that is used to encrypt outgoing messages. */
   get primary(): Uint8Array {
     return this.#keys[0] as Uint8Array;
   }

@@ -1,11 +1,11 @@
-/** Reads and writes the label header of packets and streams. Labels keep clusters on one network apart. */
+/** Reads and writes the label header of packets and streams. A label is a name that separates clusters on a network. */
 
 import { limits } from './limits.ts';
 import { messageTypes } from './message-types.ts';
 import { decodeText, encodeText } from './text.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** The type byte and the length byte. */
+/** The size of a label header without the label itself: a type byte and a length byte. */
 export const labelHeaderBytes = 2;
 
 /** Encodes a label as UTF-8. Throws a `RangeError` if the label is longer than 255 bytes. */

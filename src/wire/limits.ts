@@ -14,9 +14,11 @@ export const limits = {
    * 2,000 times.
    */
   packetDecompressedBytesMax: mebibyte,
-  /** Maximum nesting depth of compound and compress messages. Serf nests at most a compound inside a compress. */
+  /**
+   * Maximum nesting depth of `compound` and `compress` messages. Serf's deepest is a `compound` inside a `compress`.
+   */
   packetNestingMax: 8,
-  /** Maximum number of messages in one packet, including dropped ones. Serf's queues hold 1,024 of each kind. */
+  /** Maximum number of messages in a packet, including dropped ones. Serf queues up to 1,024 messages of each kind. */
   packetPartsMax: 4096,
   compoundPartsMax,
   /** Maximum size of one part of a compound message, because the length field has two bytes. */
@@ -44,8 +46,8 @@ export const limits = {
   /** Maximum length of a regular expression in a query filter. Serf sends queries of at most 1,024 bytes. */
   filterExpressionLengthMax: 1024,
   /**
-   * Maximum number of steps in a filter's compiled regular expression. A larger expression matches nothing. At this
-   * size, matching a tag of 512 bytes takes tens of milliseconds. Typical expressions have under 100 steps.
+   * Maximum number of instructions in a filter's compiled regular expression. A larger expression matches nothing. At
+   * this size, matching a tag of 512 bytes takes tens of milliseconds. Typical expressions have under 100 instructions.
    */
   filterProgramMax: 2000,
   /** Maximum length of the tag value that a filter is matched against. Longer values are truncated. */
@@ -62,16 +64,16 @@ export const limits = {
   checkOutputBytesMax: 4096,
   /** Maximum number of entries in one delta (a list of one member's service changes). */
   catalogueEntriesMax: catalogueBounds.servicesMax + catalogueBounds.tombstonesMax,
-  /** Maximum number of entries in one message, summed over all deltas. */
+  /** Maximum number of service changes in one catalogue message, summed over all members. */
   catalogueMessageEntriesMax: catalogueBounds.messageEntriesMax,
-  /** Maximum number of service owners (members) in one message. */
+  /** Maximum number of members whose services one catalogue message may cover. */
   catalogueOwnersMax: catalogueBounds.messageOwnersMax,
-  /** The exact size of a catalogue digest: 16 hashes of 8 bytes each. */
+  /** The exact size of a catalogue digest (a summary that nodes compare): 16 hashes of 8 bytes each. */
   catalogueDigestBytes: 128,
-  /** Maximum number of fields in an encoded struct. Unknown fields from newer versions count, but are skipped. */
+  /** Maximum number of fields in an encoded struct. The count includes unknown fields, which the reader skips. */
   catalogueFieldsMax: 64,
   /** Maximum size of a buffer that an encoder keeps for reuse. A larger buffer is released after use. */
   scratchBytesMax: 64 * kibibyte,
-  /** Size of the memory blocks that encoded messages share. A block is freed only when all its messages are freed. */
+  /** Size of a memory block that several encoded messages share. A block is freed only when all its messages are. */
   messageBlockBytes: 4 * kibibyte,
 } as const;

@@ -9,8 +9,8 @@ const noEnd = new WireError('compression', 'the compressed data has no end');
 const initialBytes = 1024;
 /** Strings up to this length are copied in a loop. For longer strings, `copyWithin` is faster. */
 const copyByHandMax = 64;
-// All decoders share one table. This is safe because decoders never run concurrently, and each reads only the entries
-// that it has written since the last clear code.
+// The LZW string table that all decoders share. Sharing is safe because decoders never run concurrently, and each
+// decoder reads only the entries that it has written since the last table reset (clear code).
 const startsScratch = new Uint32Array(lzw.codesMax);
 const lengthsScratch = new Uint16Array(lzw.codesMax);
 
@@ -65,9 +65,9 @@ class LzwDecoder {
   readonly #lengths = lengthsScratch;
   #bytes: Uint8Array;
   #used = 0;
-  /** The highest value that the next code may have. Right after a clear code, this is `lzw.end`. */
+  /** The highest value that the next LZW code may have. Right after a table reset, this is `lzw.end`. */
   #high: number = lzw.end;
-  /** Where the previous code's string is in the output. `#lastLength` is 0 if the next code adds no table entry. */
+  /** The start of the previous code's string in the output. `#lastLength` is 0 if the next code adds no table entry. */
   #lastStart = 0;
   #lastLength = 0;
 
@@ -134,7 +134,7 @@ class LzwDecoder {
   #widen(): void {
     if (this.width < lzw.widthMax) this.width += 1;
     else {
-      // All codes are in use, so no entries are added until the next clear code.
+      // All codes are in use, so no entries are added until a `clear` code resets the table.
       this.#high -= 1;
       this.#lastLength = 0;
     }

@@ -10,7 +10,7 @@ const slotsMax = 8192;
  * only a part of the table is used and cleared.
  */
 const slotsScratch = new Uint32Array(slotsMax);
-/** Maximum number of bytes that one step writes: a code, a clear code, the end code and the remaining bits. */
+/** Maximum output of one encoding step, in bytes: a data code, a `clear` code, the `end` code and leftover bits. */
 const stepBytesMax = 8;
 
 /** Compresses `bytes`. Returns `undefined` as soon as the output reaches `packedBytesMax` bytes. Never throws. */
@@ -66,7 +66,7 @@ class LzwEncoder {
     return this.#used < this.#packedBytesMax ? this.#packed.subarray(0, this.#used) : undefined;
   }
 
-  /** The empty slot at which the last failed lookup ended. */
+  /** The index of the empty hash table slot at which the last unsuccessful lookup ended. */
   #free = 0;
 
   /** Returns the code of the string with this key (prefix code and next byte), or 0 if the table lacks it. */
@@ -83,7 +83,7 @@ class LzwEncoder {
     return 0;
   }
 
-  /** Allocates the next code. If none is left, writes a clear code, empties the table, and returns `false`. */
+  /** Allocates the next LZW code. If none is left, writes a `clear` code, empties the table, and returns `false`. */
   #advance(): boolean {
     this.#high += 1;
     if (this.#high === 1 << this.#width) this.#width += 1;

@@ -1,6 +1,6 @@
 /**
- * Reads memberlist's messages. The frequent ones have hand-written readers, because a shared schema would decode them
- * 5 to 25% more slowly.
+ * Reads memberlist's messages. Each frequent message type has its own reading function, because a generic reader that
+ * follows a schema would be 5 to 25% slower.
  */
 
 import type {

@@ -43,15 +43,15 @@ const pushPullHead = encodeHead(messageTypes.pushPull, 3, 'Join');
 const nodeEntryHead = Uint8Array.of(0x87, ...encodeKey('Addr'));
 const userHead = encodeHead(messageTypes.user, 1, 'UserMsgLen');
 
-/** The number of fields that are always written. The fields of the reply address are omitted when they are empty. */
+/** The number of fields that every ping has. The fields of the reply address are omitted when they are empty. */
 const pingFieldsMin = 2;
 const indirectPingFieldsMin = 5;
 
 const scratch = { old: new MsgpackWriter('old'), new: new MsgpackWriter('new') };
 
 /**
- * Encodes a message for a stream. Only user messages differ from the packet encoding: they include their length. Throws
- * a `RangeError` if a value does not fit its field.
+ * Encodes a message for a stream. The encoding is the same as for a packet, except that a user message includes its
+ * length. Throws a `RangeError` if a value does not fit its field.
  */
 export function encodeStreamMessage(message: Message, dialect: Dialect = 'old'): Uint8Array {
   if (message.kind !== 'user') return encodeMessage(message, dialect);

@@ -31,9 +31,11 @@ export const serfTypes = {
   keyRequest: 7,
   keyResponse: 8,
   relay: 9,
-  /** A Folkmoot extension, which is never sent to Serf agents. */
+  /**
+   * Messages that replicate the service catalogue. They are a Folkmoot extension, and are never sent to Serf agents.
+   */
   catalogue: 200,
-  /** A Folkmoot extension. */
+  /** A report that a node refuses connections. It is a Folkmoot extension. */
   refusalReport: 201,
 } as const;
 
@@ -53,7 +55,7 @@ const keyQueryNames: ReadonlySet<string> = new Set([
   '_serf_remove-key',
 ]);
 
-/** Whether a query with this name carries an encryption key. With no payload, it crashes every Serf agent. */
+/** Whether a query with this name carries an encryption key. Such a query crashes Serf agents if it has no payload. */
 export function isKeyQuery(name: string): boolean {
   return keyQueryNames.has(name);
 }

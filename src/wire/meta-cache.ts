@@ -13,7 +13,7 @@ export interface NodeMeta {
   readonly tags: Tags;
 }
 
-/** The cache works well because the servers of a cluster usually have only a few different sets of tags. */
+/** Caches decoded node metadata. This works well because a cluster usually has only a few different sets of tags. */
 export class MetaCache {
   readonly #kept = new Map<string, NodeMeta>();
 

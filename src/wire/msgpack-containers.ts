@@ -1,4 +1,4 @@
-/** Small readers for lists, maps and their items, to be passed as callbacks. */
+/** Small functions that read msgpack lists, maps and their items. They are meant to be passed as callbacks. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';

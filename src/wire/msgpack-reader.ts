@@ -1,6 +1,7 @@
 /**
- * Reads msgpack values of an expected type, without losing information. The reader is as lenient as Go's newer codec.
- * It accepts the types raw and bin for both bytes and strings, integers in any encoding, and nil as the zero value.
+ * Reads msgpack values of an expected type, without losing information. The reader is as lenient as the newer version
+ * of Go's codec. It accepts the msgpack types `raw` and `bin` for both bytes and strings, integers in any encoding, and
+ * nil as a type's zero value.
  */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
@@ -16,9 +17,9 @@ const copyByHandMax = 64;
 const uint32Size = 2 ** 32;
 
 /**
- * A cursor over untrusted bytes. Throws a `WireError` if the next value is not of the requested type. Allocates memory
- * only for data that is present, and never trusts a length in a header. Unless documented otherwise, returned values
- * share no memory with the input.
+ * Reads msgpack values one after another from untrusted bytes. Throws a `WireError` if the next value is not of the
+ * requested type. Allocates memory only for data that is present, and never trusts a length in a header. Unless
+ * documented otherwise, returned values share no memory with the input.
  */
 export class MsgpackReader {
   readonly #bytes: Uint8Array;
@@ -74,7 +75,7 @@ export class MsgpackReader {
     index: number,
   ): Name | undefined {
     if (shape < 0) return fields.declared[index];
-    // Try the key at `index` first, because Go writes the keys in sorted order and rarely omits one.
+    // Try the field name at `index` first, because Go writes the fields in sorted order and rarely omits one.
     if (this.#isKey(fields.keys[index])) return fields.sorted[index];
     for (let other = 0; other < fields.keys.length; other += 1) {
       if (this.#isKey(fields.keys[other])) return fields.sorted[other];
@@ -265,7 +266,7 @@ export class MsgpackReader {
     }
   }
 
-  /** Reads the length of a value of the msgpack type raw or bin. Returns -1 for nil. */
+  /** Reads the length of a string or byte string (msgpack type `raw` or `bin`). Returns -1 for nil. */
   #rawLength(tag: number): number {
     if (tag >= 0xa0 && tag < 0xc0) return tag & 0x1f;
     if (tag === nilTag) return -1;
@@ -344,7 +345,7 @@ export function copyBytes(bytes: Uint8Array, start: number, end: number): Bytes 
     copy.set(bytes.subarray(start, end));
     return copy;
   }
-  // For short values such as addresses and version vectors, a loop is faster than a native call.
+  // For short values, such as addresses and lists of protocol versions, a loop is faster than a native call.
   for (let at = 0; at < length; at += 1) copy[at] = bytes[start + at] as number;
   return copy;
 }

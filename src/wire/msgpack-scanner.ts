@@ -17,7 +17,7 @@ export class MsgpackScanner {
     this.#position = position;
   }
 
-  /** The end of the value if the scan is complete; otherwise the minimum number of bytes needed to continue. */
+  /** The end index of the scanned value. While the scan is incomplete, the minimum input length needed to continue. */
   get position(): number {
     return this.#position;
   }
@@ -50,7 +50,7 @@ const lengthBytesOf = [
   0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
 ] as const;
 
-// The fixed data size after each tag from 0xc0 to 0xdf: floats, integers, and fixext with its type byte.
+// The data size after each msgpack type tag from 0xc0 to 0xdf, for floats, integers and fixext (with its type byte).
 const fixedBytesOf = [
   0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 0, 0, 0, 0, 0, 0, 0,
 ] as const;

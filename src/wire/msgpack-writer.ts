@@ -7,13 +7,13 @@ import { textBytes, writeText } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 /**
- * How signed fields with values of 128 or more are encoded. Serf up to 0.10.1 writes them as unsigned integers (`old`),
- * and later versions as signed integers (`new`). All versions read both.
+ * Selects how signed fields with values of 128 or more are encoded. Serf up to 0.10.1 writes them as unsigned integers
+ * (`old`), and later versions as signed integers (`new`). All versions read both.
  */
 export type Dialect = 'old' | 'new';
 
 const initialBytes = 1024;
-/** V8 stores the contents of a typed array up to this size inside the object, so allocating it is cheap. */
+/** Maximum size of a typed array that is cheap to allocate, because V8 stores its contents inside the object. */
 const inPlaceBytesMax = 64;
 const blockBytes = limits.messageBlockBytes;
 const rawHeaderBytesMax = 5;
@@ -30,7 +30,9 @@ export class MsgpackWriter {
   #block = new ArrayBuffer(0);
   #taken = blockBytes;
 
-  /** `rpc` selects the format of Serf's RPC port. It allows the `str 8` header, and writes byte strings as bin. */
+  /**
+   * The dialect `rpc` is the format of Serf's RPC port. It allows `str 8` headers, and writes byte strings as `bin`.
+   */
   constructor(dialect: Dialect | 'rpc' = 'old') {
     this.#isOld = dialect !== 'new';
     this.#isRpc = dialect === 'rpc';
@@ -50,9 +52,9 @@ export class MsgpackWriter {
   }
 
   /**
-   * Like {@link finish}, but the result may share a block of memory with other messages. That is faster, because V8
-   * takes as long to allocate more than 64 bytes as to write a message. Use it only for messages that are sent soon or
-   * wait in a bounded queue.
+   * Like {@link finish}, but the result may share a block of memory with other messages. Sharing is faster, because in
+   * V8 one allocation of more than 64 bytes takes as long as writing a whole message. Use this method only for messages
+   * that are sent soon or wait in a bounded queue.
    */
   finishMessage(): Bytes {
     const length = this.#position;
@@ -69,7 +71,7 @@ export class MsgpackWriter {
     return bytes;
   }
 
-  /** Writes bytes without a header. Use it for type bytes, encoded keys, and payloads whose length is written. */
+  /** Writes bytes without a header: a type byte, an encoded map key, or a payload whose header is already written. */
   plain(bytes: Uint8Array): void {
     const length = bytes.length;
     this.#reserve(length);
@@ -85,7 +87,9 @@ export class MsgpackWriter {
     this.#put(value);
   }
 
-  /** Writes a string as the msgpack type raw, because older Serf versions drop messages that contain the type bin. */
+  /**
+   * Writes a string as the msgpack type `raw`, because older Serf versions drop messages that contain the type `bin`.
+   */
   text(text: string): void {
     const length = text.length;
     this.#reserve(rawHeaderBytesMax + length);
@@ -103,7 +107,7 @@ export class MsgpackWriter {
     this.#position = start + length;
   }
 
-  /** Writes a byte string as the msgpack type raw, or as bin in the `rpc` dialect. `null` becomes nil. */
+  /** Writes a byte string as the msgpack type `raw`, or as `bin` in the `rpc` dialect. `null` becomes nil. */
   bytes(value: Uint8Array | null): void {
     if (value === null) {
       this.byte(0xc0);
@@ -203,14 +207,14 @@ export class MsgpackWriter {
     return length < 0x10000 ? 3 : 5;
   }
 
-  /** The caller must call `#reserve` first. */
+  /** Writes the header of a msgpack `bin` value. The caller must call `#reserve` first. */
   #binHeader(length: number): void {
     if (length < 0x100) this.#putTagged(0xc4, length, 1);
     else if (length < 0x10000) this.#putTagged(0xc5, length, 2);
     else this.#putTagged(0xc6, length, 4);
   }
 
-  /** The caller must call `#reserve` first. */
+  /** Writes the header of a msgpack `raw` value. The caller must call `#reserve` first. */
   #rawHeader(length: number): void {
     if (length < 32) this.#put(0xa0 | length);
     else if (this.#isRpc && length < 0x100) this.#putTagged(0xd9, length, 1);

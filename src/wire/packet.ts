@@ -23,17 +23,17 @@ import { assertSendable, dropReasonOf, WireError, wireErrors } from './wire-erro
 
 export interface SealPacketOptions {
   readonly security: Security;
-  /** Whether to compress the message if that makes it shorter. */
+  /** Whether to compress the message. It stays uncompressed if compression would not make it shorter. */
   readonly compression: boolean;
   /** Whether to add a CRC-32 checksum. Set it only for peers that are known to support memberlist's protocol 5. */
   readonly checksum: boolean;
   /** A fixed nonce of 12 bytes, for tests. By default, the nonce is random. */
   readonly nonce?: Uint8Array;
-  /** The default is 1, which Serf uses. */
+  /** The version of memberlist's encryption format. The default is 1, which Serf uses. */
   readonly encryptionVersion?: EncryptionVersion;
 }
 
-/** The messages of a packet in order, and the reason for each part that was dropped. */
+/** A decoded packet: its messages in order, and the reason for each part that was dropped. */
 export interface OpenedPacket {
   readonly messages: readonly PacketMessage[];
   readonly drops: readonly DropReason[];
@@ -103,7 +103,7 @@ function readEnvelope(bytes: Uint8Array, security: Security): Text {
   const start = readLabel(bytes, bytes.length, label);
   if (security.keyring === undefined) return { bytes, start };
   try {
-    // An encrypted packet starts with its version, 0 or 1. A higher first byte means that the packet is not encrypted.
+    // An encrypted packet starts with the encryption version, 0 or 1. So a higher first byte means no encryption.
     if ((bytes[start] ?? 0) > 1) throw wireErrors.notEncrypted;
     const range = { start, end: bytes.length };
     return { bytes: open(security.keyring, bytes, range, encodeText(label)), start: 0 };
@@ -131,7 +131,7 @@ class Unfolding implements OpenedPacket {
 
   unfold(bytes: Uint8Array, start: number, end: number, nesting: number): void {
     if (this.#parts >= limits.packetPartsMax) {
-      // Report the excess only once, and ignore the rest of the packet.
+      // Report only once that the packet has too many parts, and ignore the rest of the packet.
       if (this.#parts === limits.packetPartsMax) this.drops.push('too-large');
       this.#parts = limits.packetPartsMax + 1;
       return;

@@ -90,7 +90,7 @@ export function readQuery(reader: MsgpackReader): Query {
   for (let index = 0; index < fieldCount(shape); index += 1) {
     readQueryField(reader, shape, index, query);
   }
-  // An empty filter and a key query without a payload both crash Serf agents, so they must not be forwarded.
+  // Reject a query with an empty filter, and a keyring query without a payload, because both crash Serf agents.
   if (query.filters?.some((filter) => filter.length === 0) === true) throw wireErrors.malformed;
   if (isKeyQuery(query.name) && (query.payload?.length ?? 0) === 0) throw wireErrors.malformed;
   return query;

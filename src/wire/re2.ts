@@ -10,7 +10,7 @@ export interface Re2Library {
   readonly RE2JS: typeof RE2JS;
 }
 
-/** Node.js caches the loaded module. */
+/** Loads the RE2 module. Repeated calls are cheap, because Node.js caches the module. */
 let load = (): Re2Library => createRequire(import.meta.url)('re2js') as Re2Library;
 
 /** Replaces the function that loads RE2. Bundled programs need this, because RE2 is not an installed package there. */

@@ -1,6 +1,6 @@
 /**
- * Reads and writes refusal reports. This Folkmoot extension to Serf's messages says that a node has refused
- * connections. A report is a type byte and one struct.
+ * Reads and writes refusal reports, a Folkmoot extension to Serf's messages. With such a report, one node says that
+ * another node refuses connections. A report is a type byte and one struct.
  */
 
 import type { RefusalReport } from '../model/refusal-report.ts';
@@ -24,7 +24,7 @@ export function readRefusalReport(reader: MsgpackReader): RefusalReport {
   return { kind: 'refusal-report', ...report.read(reader) };
 }
 
-/** Throws a `RangeError` for a report that a reader would reject. */
+/** Writes a refusal report. Throws a `RangeError` for a report that a reader would reject. */
 export function writeRefusalReport(writer: MsgpackWriter, value: RefusalReport): void {
   writer.byte(serfTypes.refusalReport);
   report.write(writer, value);

@@ -1,4 +1,4 @@
-/** The settings that separate a cluster from others: its keys and its label. */
+/** The settings that separate a cluster from other clusters: its encryption keys and its label. */
 
 import { envelopeBytes } from './encryption.ts';
 import type { Keyring } from './keyring.ts';
@@ -6,22 +6,22 @@ import { labelBytes, labelledBytes } from './label.ts';
 
 /**
  * The stages of turning on encryption or a label in a running cluster. In both stages, the node accepts messages with
- * and without the feature. The node starts to use the feature for its own messages in stage `sent`.
+ * and without that feature. Only in stage `sent` does the node use the feature for its own messages.
  */
 export type Stage = 'accepted' | 'sent';
 
 export interface Security {
-  /** If there is no keyring, the node sends unencrypted messages and rejects encrypted ones. */
+  /** The encryption keys. Without a keyring, the node sends unencrypted messages and rejects encrypted ones. */
   readonly keyring: Keyring | undefined;
   /** The cluster's label, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** Set while encryption is being turned on. If it is unset, a node with a keyring accepts only encrypted messages. */
+  /** The stage of turning on encryption. If it is unset, a node with a keyring accepts only encrypted messages. */
   readonly keyStage?: Stage | undefined;
-  /** Set while the label is being turned on. If it is unset, all messages must have the label. */
+  /** The stage of turning on the cluster label. If it is unset, all messages must have the label. */
   readonly labelStage?: Stage | undefined;
 }
 
-/** The key and label that outgoing messages use in the current stage. */
+/** Returns the keyring and label for outgoing messages. A feature that is only `accepted` so far is left out. */
 export function outgoing(security: Security): Security {
   const { keyring, label, keyStage, labelStage } = security;
   if (keyStage !== 'accepted' && labelStage !== 'accepted') return security;

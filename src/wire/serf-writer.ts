@@ -67,7 +67,7 @@ const scratch = { old: new MsgpackWriter('old'), new: new MsgpackWriter('new') }
 
 /**
  * Encodes a Serf message, starting with its type byte. Throws a `RangeError` if a value does not fit its field, or if
- * the message would crash a Serf agent: a query with an empty filter, or a key query without a payload.
+ * the message would crash a Serf agent: a query with an empty filter, or a keyring query without a payload.
  */
 export function encodeSerfMessage(message: SerfMessage, dialect: Dialect = 'old'): Uint8Array {
   const writer = scratch[dialect];

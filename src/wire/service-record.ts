@@ -1,4 +1,4 @@
-/** Encodes a service instance as the body of a catalogue entry. The id is stored in the entry, outside the body. */
+/** Encodes a service instance as the body of a catalogue entry. The instance's id is stored outside the body. */
 
 import { portMax } from '../model/default-ports.ts';
 import type { Bytes } from '../model/message.ts';
@@ -14,7 +14,7 @@ import { flag, list, optional, readOrNothing, struct, uintUpTo } from './struct.
 import type { Shape } from './struct.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** The fields of a record have no limits of their own. Only the size of the whole record is limited. */
+/** Maximum size of a whole service record. The individual fields have no size limits of their own. */
 const { catalogueBodyBytesMax: bodyBytesMax } = limits;
 
 const text: Shape<string> = {
@@ -58,8 +58,8 @@ function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
 }
 
 /**
- * The number that encodes "no port". Versions before 0.3.0 reject this number and skip the record. Port 0 is not used
- * for this, because those versions would try to connect to it.
+ * The number that encodes "no port". Folkmoot versions before 0.3.0 reject this number and skip the service record.
+ * Port 0 is not used to mean "no port", because those versions would try to connect to it.
  */
 const noPort = portMax + 1;
 
@@ -137,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a record. If the record would exceed `bytesMax`, the reasons for maintenance are dropped, and only the mode
- * shows the state. So a service that fitted at registration still fits after any change of state.
+ * Encodes a service record. If the record would exceed `bytesMax`, the texts that explain a maintenance are dropped,
+ * and only `mode` shows the maintenance. So a service that fitted at registration still fits after any change of state.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */
@@ -154,7 +154,7 @@ export function encodeServiceRecord(
   return bytes;
 }
 
-/** The encoded size of a record, even if it is too large to send. */
+/** The encoded size of a service record. It can be computed even for a record that is too large to send. */
 export function serviceRecordBytes(service: ServiceRecord): number {
   return written(service).length;
 }

@@ -11,8 +11,8 @@ import type { PushPullHeader } from './push-pull-reader.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Reads one message. It has no length prefix, so its end is found by scanning. Call {@link read} again whenever more
- * bytes arrive in the same buffer. No byte is scanned twice.
+ * Reads one stream message. The message has no length prefix, so its end is found by scanning. Call {@link read} again
+ * whenever more bytes arrive in the same buffer. No byte is scanned twice.
  */
 export class StreamBody {
   /** Index of the next msgpack value that was not decoded yet. */
@@ -84,8 +84,9 @@ export class StreamBody {
   }
 
   /**
-   * Decodes the node entries, which is done only after all of them have arrived. Decoding earlier would bypass the
-   * memory limit for unfinished streams: that limit counts bytes, and a decoded node can be a hundred times larger.
+   * Decodes the node entries of a push/pull message, once all of them have arrived. Decoding earlier would bypass the
+   * memory limit for unfinished streams. That limit counts received bytes, but a decoded entry can be a hundred times
+   * larger.
    */
   #nodes(bytes: Uint8Array, count: number): NodeEntry[] {
     const nodes: NodeEntry[] = [];

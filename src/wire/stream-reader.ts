@@ -28,7 +28,7 @@ export type StreamRead =
       readonly kind: 'failed';
       readonly reason: DropReason;
       readonly text: string;
-      /** Whether to send an error message before closing the stream, as Serf does for incoming streams. */
+      /** Whether to send the peer an error message before closing the stream, as Serf does for incoming streams. */
       readonly answer: boolean;
     };
 
@@ -56,12 +56,12 @@ type Stage =
 export class StreamReader {
   readonly #security: Security;
   readonly #isDialer: boolean;
-  /** The label of the request. An encrypted reply includes this label in its authenticated data. */
+  /** The cluster label that the request had. An encrypted reply includes this label in its authenticated data. */
   #label: string;
   #stage: Stage;
   #bytes: Uint8Array = none;
   #used = 0;
-  /** Index at which the current stage begins. */
+  /** The index in the buffer at which the current part of the message begins. */
   #start = 0;
   /** Whether `#bytes` is the result of decryption or decompression. If so, no more bytes can be added. */
   #isWhole = false;
@@ -76,7 +76,7 @@ export class StreamReader {
     this.#stage = { kind: options.isDialer ? 'type' : 'label' };
   }
 
-  /** The key and label to use for the reply to this request. */
+  /** The encryption key and cluster label to use for the reply to this request. */
   get replySecurity(): Security {
     const security = this.#security;
     if (security.labelStage === undefined) return security;
@@ -109,8 +109,8 @@ export class StreamReader {
   }
 
   /**
-   * Releases the message's memory for the next decompression. No part of the message may be used afterwards. This
-   * method exists because garbage collection alone would be too slow if an attacker sent many messages.
+   * Lets the next decompression reuse the message's memory. No part of the message may be used afterwards. This method
+   * exists because garbage collection alone would be too slow if an attacker sent many messages.
    */
   release(): void {
     if (this.#result.kind === 'message') this.#result = released;

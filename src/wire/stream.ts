@@ -29,7 +29,7 @@ export interface SealStreamOptions {
   readonly isDialer: boolean;
   /** A fixed nonce of 12 bytes, for tests. By default, the nonce is random. */
   readonly nonce?: Uint8Array;
-  /** The default is 1, which Serf uses. */
+  /** The version of memberlist's encryption format. The default is 1, which Serf uses. */
   readonly encryptionVersion?: EncryptionVersion;
 }
 

@@ -11,7 +11,8 @@ import { assertSendable, WireError, wireErrors } from './wire-error.ts';
 
 /**
  * Reads a struct that must have at least `required` fields. The callback `read` reads up to `known` fields, and any
- * further fields are skipped. Use this for frequent messages: {@link struct} needs less code, but takes twice as long.
+ * further fields are skipped. Use this function for frequent messages, because it is twice as fast as the more concise
+ * {@link struct}.
  */
 export function readStruct<T>(
   reader: MsgpackReader,
@@ -28,9 +29,9 @@ export function readStruct<T>(
 
 /** How to read and write values of one type. */
 export interface Shape<T> {
-  /** Throws a `WireError` if the bytes are not a valid value of this type. */
+  /** Reads a value. Throws a `WireError` if the bytes are not a valid value of this type. */
   readonly read: (reader: MsgpackReader) => T;
-  /** Throws a `RangeError` for a value that {@link read} would reject. */
+  /** Writes a value. Throws a `RangeError` for a value that {@link read} would reject. */
   readonly write: (writer: MsgpackWriter, value: T) => void;
 }
 
@@ -59,7 +60,7 @@ export function struct<T extends object>(fields: {
   if (shapes.slice(0, required).some((shape) => 'isOptional' in shape)) {
     throw new Error('a required field after an optional one');
   }
-  // Each struct starts as a copy of this object, so that V8 knows its layout before the first field is read.
+  // A template object. Each decoded struct starts as a copy of it, so that V8 knows the layout from the start.
   const blank = Object.fromEntries(names.slice(0, required).map((name) => [name, undefined])) as T;
   const readFields = (reader: MsgpackReader, length: number): T => {
     const value = { ...blank };

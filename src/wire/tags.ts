@@ -1,6 +1,6 @@
 /**
- * Encodes a node's tags as memberlist metadata: a magic byte and a msgpack map. In Serf's protocol 2, the metadata is
- * only a role, without the magic byte.
+ * Encodes a node's tags as memberlist metadata: a magic byte and a msgpack map. In version 2 of Serf's protocol, the
+ * metadata is only the name of the node's role, without the magic byte.
  */
 
 import type { Tags } from '../model/member.ts';
@@ -11,7 +11,7 @@ import { WireError } from './wire-error.ts';
 
 const magic = 0xff;
 
-/** Encodes tags after a magic byte. They are sorted by key, so that equal tags give equal bytes. */
+/** Encodes tags as a magic byte and a map. The tags are sorted by key, so that equal tags give equal bytes. */
 export function encodeTags(tags: Tags): Uint8Array {
   const writer = new MsgpackWriter();
   writer.byte(magic);
@@ -25,7 +25,7 @@ export function encodeTags(tags: Tags): Uint8Array {
 
 /**
  * Decodes node metadata into tags. If the magic byte is missing, the whole metadata is the value of the tag `role`. If
- * the map is truncated, the complete tags are returned, as in Serf.
+ * the map is truncated, the tags before the cut are returned, as in Serf.
  */
 export function decodeTags(meta: Uint8Array | null): Tags {
   const tags = new Map<string, string>();

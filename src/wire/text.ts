@@ -13,11 +13,11 @@ interface Slices {
   readonly latin1Slice: (this: Uint8Array, start: number, end: number) => string;
   readonly utf8Slice: (this: Uint8Array, start: number, end: number) => string;
 }
-// These internal functions of Node.js decode a name in 55 ns, twice as fast as a TextDecoder. They have no type
-// declarations.
+// Internal functions of Node.js that decode bytes to strings. They take 55 ns for a name, half the time of a
+// TextDecoder. They have no type declarations.
 const { latin1Slice, utf8Slice } = Buffer.prototype as unknown as Slices;
 
-/** Decodes `bytes[start, end)`. Never fails; {@link encodeText} restores the same bytes. */
+/** Decodes `bytes[start, end)` to a string, and never fails. {@link encodeText} restores the same bytes. */
 export function decodeText(bytes: Uint8Array, start: number, end: number): string {
   for (let at = start; at < end; at += 1) {
     if ((bytes[at] as number) >= 0x80) return decodeWide(bytes, start, end);
@@ -25,7 +25,7 @@ export function decodeText(bytes: Uint8Array, start: number, end: number): strin
   return start === end ? '' : latin1Slice.call(bytes, start, end);
 }
 
-/** Encodes a text. Lone surrogates that do not stand for escaped bytes become U+FFFD. */
+/** Encodes a string as UTF-8. A lone surrogate becomes U+FFFD, unless it stands for an escaped invalid byte. */
 export function encodeText(text: string): Uint8Array {
   if (text === '') return empty;
   const length = textBytes(text);
@@ -71,7 +71,7 @@ export function writeText(text: string, bytes: Uint8Array, start: number): numbe
   return to;
 }
 
-/** Replaces each escaped invalid byte with U+FFFD, because Go's regular expressions treat invalid bytes so. */
+/** Replaces each escaped invalid byte with U+FFFD, because Go's regular expressions read invalid bytes as U+FFFD. */
 export function replaceInvalid(text: string): string {
   // Valid surrogate pairs match the first alternative, so the second one matches only lone surrogates.
   return text.replaceAll(/[\ud800-\udbff][\udc00-\udfff]|[\ud800-\udfff]/g, (units) =>
@@ -103,8 +103,8 @@ function writeThree(point: number, bytes: Uint8Array, to: number): number {
 
 function decodeWide(bytes: Uint8Array, start: number, end: number): string {
   const text = utf8Slice.call(bytes, start, end);
-  // Node.js decodes invalid bytes as U+FFFD, so that character triggers a second, exact decoding. If the sender wrote a
-  // real U+FFFD, this only costs time.
+  // Node.js decodes invalid bytes as U+FFFD. So if that character appears, decode again and preserve the invalid bytes.
+  // If the sender wrote a real U+FFFD, the second decoding only costs time.
   return text.includes('\ufffd') ? decodeEscaping(bytes, start, end) : text;
 }
 

@@ -3,7 +3,7 @@
  * fill the memory faster than the garbage collector frees it.
  */
 
-/** The reference is weak, so that the garbage collector frees the buffer if it is not reused soon. */
+/** The buffer that is available for reuse. The reference is weak, so that an unused buffer is garbage-collected. */
 let spare: WeakRef<Uint8Array> | undefined;
 
 /** Takes the recycled buffer, if there still is one. The buffer may have any size, and contains old bytes. */
