@@ -28,7 +28,7 @@ export interface AgentHost {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly network: HostNetwork;
   readonly parts: AgentParts;
-  /** The worker thread for the node, if it was started early. */
+  /** The worker thread that will run the gossip node, if the thread was started ahead of the agent. */
   readonly pool?: ThreadPool;
 }
 
@@ -48,8 +48,8 @@ export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'po
 const signals: readonly AgentSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'];
 
 /**
- * Listens for signals while it has subscribers. By default, SIGUSR1 opens the debugger of Node.js. Listening for that
- * signal prevents this.
+ * Emits the signals that the process receives, and listens only while it has subscribers. Listening for SIGUSR1 also
+ * prevents that signal from opening the Node.js debugger.
  */
 const processSignals = new Observable<AgentSignal>((subscriber) => {
   const listeners = signals.map((signal) => {

@@ -22,9 +22,9 @@ export interface AgentLog {
   /** Emits the recent and all future log lines that have at least this level, in Serf's format. */
   monitor(level: LogLevel): Observable<string>;
   setLevel(level: LogLevel): void;
-  /** Prints the log lines that were buffered while the banner was shown. Idempotent. */
+  /** Prints the log lines that were buffered while the start-up banner was printed. Idempotent. */
   release(): void;
-  /** Resolves when everything is written. Never rejects. */
+  /** Closes the log. Resolves when all lines are written. Never rejects. */
   close(): Promise<void>;
 }
 
@@ -40,11 +40,11 @@ export interface AgentLogOptions {
   readonly now: () => number;
 }
 
-/** Scripts that run on events. */
+/** Runs the user's scripts when cluster events occur. */
 export interface EventHandlers {
-  /** Never throws and never blocks. If the script cannot run yet, the event waits in a bounded queue. */
+  /** Runs the event's scripts, or puts the event in a bounded queue if they must wait. Never throws or blocks. */
   handle(event: AgentEvent): void;
-  /** Replaces the handlers. If a specification is invalid, throws `ERR_OPTION` and keeps the old handlers. */
+  /** Replaces the handlers. If any of `specs` is invalid, throws `ERR_OPTION` and keeps the old handlers. */
   reload(specs: readonly string[]): void;
   /** Maps each event filter (`*:`, `user:deploy`, `query:`) to its script. The `stats` command shows this. */
   byEvent(): ReadonlyMap<string, string>;
@@ -72,14 +72,14 @@ export interface EventHandlersOptions {
 
 /** Records metrics for statsd or statsite. Callers use Serf's names without the prefix: `agent.ipc.accept`. */
 export interface Metrics {
-  /** Whether metrics are sent to a server. If not, they are only kept for {@link Metrics.dump}. */
+  /** Whether metrics are sent to a server. If not, they are only kept in memory for {@link Metrics.dump}. */
   readonly isSent: boolean;
   count(name: string, value?: number): void;
   sample(name: string, value: number): void;
   gauge(name: string, value: number): void;
   /** Returns the metrics of all completed time intervals, as human-readable text. */
   dump(): string;
-  /** Never rejects. */
+  /** Stops sending metrics. Never rejects. */
   close(): Promise<void>;
 }
 
@@ -94,8 +94,8 @@ export interface MetricsOptions {
 }
 
 /**
- * Creates the parts of an agent. If a function fails, it throws a FolkmootError that names the configuration key and
- * says how to fix the problem.
+ * Factory functions for the parts of an agent. If one fails, it throws a FolkmootError that names the configuration key
+ * and says how to fix the problem.
  */
 export interface AgentParts {
   openLog(options: AgentLogOptions): Promise<AgentLog>;

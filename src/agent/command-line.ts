@@ -83,13 +83,13 @@ export class CommandLine {
   async run(name: string, args: readonly string[]): Promise<number> {
     try {
       const known = this.#root.commands.find((command) => command.name() === name);
-      // Pass no flags for an unknown subcommand. With `--help`, the commander library would print the help instead of
-      // reporting the error.
+      // Drop the flags of an unknown subcommand. Otherwise `--help` would make the `commander` library print the help
+      // instead of reporting the error.
       const flags = known === undefined ? [] : goFlags(args, known.options);
       await this.#root.parseAsync([name, ...flags], { from: 'user' });
       return this.#exitCode;
     } catch (error) {
-      // Commander has already printed the error, or the help that was asked for.
+      // The `commander` library has already printed the error, or the help that was asked for.
       if (error instanceof CommanderError) {
         return error.code === 'commander.unknownCommand' ? noCommand : error.exitCode;
       }
@@ -128,7 +128,7 @@ export class CommandLine {
 
   #context({ rpcAddr, rpcAuth }: RemoteFlags, { isRemote }: Subcommand): CommandContext {
     const { environment, connect, out, err, terminal, isErrTerminal } = this.#host;
-    // Only subcommands that connect to an agent need Ctrl-C handling. Others end quickly or handle it themselves.
+    // Catch Ctrl-C only for subcommands that connect to an agent. The others end quickly or catch it themselves.
     const signal = isRemote ? this.#host.interrupts() : new AbortController().signal;
     const address = rpcAddr ?? firstSet(environment, ['FOLKMOOT_RPC_ADDR', 'SERF_RPC_ADDR']);
     const authKey = rpcAuth ?? firstSet(environment, ['FOLKMOOT_RPC_AUTH', 'SERF_RPC_AUTH']);

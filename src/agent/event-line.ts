@@ -1,4 +1,4 @@
-/** Formats an event about one member as a line of text or JSON. */
+/** Formats a membership event as a line of text or JSON. */
 
 import { styleText } from 'node:util';
 

@@ -1,4 +1,4 @@
-/** Finds a port that is free for both UDP and TCP. It is needed in advance if the node's name contains its port. */
+/** Finds a port that is free for both UDP and TCP. A node whose name contains its port must know it in advance. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

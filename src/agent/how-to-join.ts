@@ -1,11 +1,11 @@
-/** Builds the commands with which another node can join this node. */
+/** Builds the command lines that a user can run to join another node to this node. */
 
 import { formatAddress, isLoopback, unmapIp } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 import { gossipPort } from '../model/default-ports.ts';
 import type { StartFlags } from './start-flags.ts';
 
-/** Returns the lines to print. They show `$KEY` instead of the key, because output often ends up in logs. */
+/** Returns the commands to print. They show `$KEY` instead of the encryption key, because output is often logged. */
 export function howToJoin(node: { readonly address: Address }, flags: StartFlags): string[] {
   const address = formatAddress(node.address);
   const ours = ['npm start --', `--join ${address}`];
@@ -21,7 +21,7 @@ export function howToJoin(node: { readonly address: Address }, flags: StartFlags
   }
   if (flags.label !== undefined) ours.push(`--label ${shellQuoted(flags.label)}`);
   const lines = [`  ${ours.join(' ')}`];
-  // Show the Serf command only if there is no label, because Serf's agent has no flag to set one.
+  // Show the Serf command only if the cluster has no label, because Serf's agent has no flag to set a label.
   if (flags.label === undefined) lines.push(`  ${serfs.join(' ')}`);
   const withKey = flags.encrypt === undefined ? '' : ' (KEY is the key of this one)';
   return [`Another node joins it by${withKey}:`, ...lines];

@@ -21,7 +21,7 @@ const { write: out } = stdout;
 const { write: err } = stderr;
 
 const calledAs = basename(process.argv[1] ?? '');
-/** The process name. It is `serf` if started through a link of that name, because operators' scripts expect that. */
+/** The process name. It is `serf` if started through a symlink named `serf`, because operators' scripts expect that. */
 const commandName = calledAs.endsWith('.js') ? 'folkmoot' : calledAs;
 
 /** Sets the name by which `ps -C`, `pgrep` and `pkill` find the process. The name would otherwise be `node`. */
@@ -29,14 +29,14 @@ function nameProcess(): void {
   try {
     writeFileSync('/proc/self/comm', commandName);
   } catch {
-    // Only Linux has this file.
+    // Ignore the error, because only Linux has `/proc/self/comm`.
   }
 }
 
 /**
- * Lets `pidof serf` find an agent that was started through a link named `serf`. Normally `pidof` looks at `argv[0]`,
- * which is `node`. It uses the process name only if `argv[0]` contains a space. So the whole command line is put into
- * `argv[0]`.
+ * Lets `pidof serf` find an agent that was started through a symlink named `serf`. Normally `pidof` compares `argv[0]`,
+ * which is `node`. It compares the process name only if `argv[0]` contains a space, so this function puts the whole
+ * command line into `argv[0]`.
  */
 function nameService(): void {
   if (commandName === 'folkmoot') return;
@@ -44,7 +44,7 @@ function nameService(): void {
   nameProcess(); // Setting the title has changed the name.
 }
 
-/** Prepares the process for running a node. */
+/** Prepares this process for running a long-lived cluster node. */
 function becomeService(): void {
   nameService();
   stdout.mayLoseText();
@@ -56,7 +56,7 @@ nameProcess();
 
 const hasColour = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
 
-/** Returns a signal that the first Ctrl-C aborts. A second Ctrl-C ends the process. */
+/** Returns an `AbortSignal` that is aborted by the first Ctrl-C. A second Ctrl-C ends the process. */
 function interrupts(): AbortSignal {
   const interrupted = new AbortController();
   process.on('SIGINT', () => {
@@ -76,7 +76,7 @@ const host: Omit<ProgramHost, 'terminal'> = {
   interrupts,
   connect: async (options) =>
     (await import('../ports/rpc/client/rpc-client.ts')).connectRpc(options),
-  // Load the node's code on demand, because loading it takes longer than running most subcommands.
+  // Import the gossip node's code on demand, because loading it takes longer than running most subcommands.
   start: async (flags) => {
     becomeService();
     const [{ start }, { processSignals }] = await Promise.all([
@@ -112,5 +112,5 @@ async function main(): Promise<void> {
   process.exitCode = await runProgram(process.argv.slice(2), { ...host, terminal });
 }
 
-// The command is bundled as CommonJS, which has no top-level await. A rejection ends the process.
+// Not awaited, because the CommonJS bundle has no top-level await. A rejection ends the process.
 void main();

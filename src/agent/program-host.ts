@@ -15,7 +15,7 @@ export interface ProgramHost {
   /** The original bytes of an argument, which may be invalid UTF-8. */
   readonly argumentBytes: (argument: string) => Uint8Array;
   readonly version: string;
-  /** Once this is called, Ctrl-C aborts the returned signal instead of ending the process. */
+  /** Returns an `AbortSignal` for Ctrl-C. After this call, Ctrl-C aborts it instead of ending the process. */
   readonly interrupts: () => AbortSignal;
   readonly connect: (options: RpcClientOptions) => Promise<RpcClient>;
   readonly start: (flags: StartFlags) => Promise<number>;

@@ -1,4 +1,4 @@
-/** Finds the subcommand of `folkmoot`. Loads only that subcommand, because loading code dominates the run time. */
+/** Selects the subcommand of `folkmoot` and loads only its code, because loading code dominates the run time. */
 
 import { FolkmootError } from '../model/error.ts';
 import { versionText } from './commands/version.ts';

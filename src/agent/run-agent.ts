@@ -26,7 +26,7 @@ export type AgentCommandLine = Pick<AgentFlags, 'files' | 'flags'> &
 /** Time limit for leaving the cluster after a signal, as in Serf. */
 export const gracefulLeaveMsMax = 3_000;
 
-/** Resolves to the exit code. Rejects only if there is a bug. */
+/** Runs an agent until it stops, and resolves to the exit code. Rejects only if there is a bug. */
 export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promise<number> {
   const console = new AgentConsole(host);
   const signals = new Subject<AgentSignal>();
@@ -181,8 +181,8 @@ class RunningAgent {
         const { reason } = end;
         if (reason.kind === 'shutdown') return 0;
         console.complain(reason.error.message);
-        // As in Serf, exit with 0 after losing a name conflict. Otherwise a supervisor would restart the node, and it
-        // would compete for the name again.
+        // As in Serf, exit with 0 if another member has won this node's name. Otherwise a supervisor would restart the
+        // node, and it would compete for the name again.
         return reason.error.code === 'ERR_NAME_CONFLICT' ? 0 : 1;
       }
       default:

@@ -24,7 +24,7 @@ export class StandardStream {
 
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
-    // Bypass the Node.js stream for files, because after a write error it stays broken even if the disk has space
+    // Write to files directly, because a Node.js stream stays broken after a write error, even once the disk has space
     // again.
     if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));

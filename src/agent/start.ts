@@ -28,7 +28,7 @@ import { howToJoin } from './how-to-join.ts';
 import type { StartFlags } from './start-flags.ts';
 import type { Signals } from '../system/signals.ts';
 
-/** What the command needs from its process. Tests replace it. */
+/** What `folkmoot start` needs from its process. Tests replace it. */
 export interface Surroundings {
   readonly out: (line: string) => void;
   readonly err: (line: string) => void;
@@ -38,7 +38,7 @@ export interface Surroundings {
   readonly colour: boolean;
 }
 
-/** Runs until a signal arrives or the node fails. Resolves to the exit code, which follows Serf's rules. */
+/** Runs a node until a signal arrives or the node fails. Resolves to the exit code, which follows Serf's rules. */
 export async function start(flags: StartFlags, surroundings: Surroundings): Promise<number> {
   let node: FolkmootNode;
   try {
@@ -81,8 +81,8 @@ async function open(flags: StartFlags): Promise<FolkmootNode> {
 }
 
 function nodeOptions(flags: StartFlags, bind: Address): NodeOptions {
-  // Add the port to the name, so that nodes on one machine differ. On the default port, use only the host name, as Serf
-  // does.
+  // Add the port to the name, so that nodes on one machine have different names. On the default port, use only the host
+  // name, as Serf does.
   const name = bind.port === gossipPort ? hostname() : `${hostname()}-${bind.port}`;
   return {
     name: flags.name ?? name,

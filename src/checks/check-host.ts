@@ -1,4 +1,7 @@
-/** Creates checks, and holds what they share: concurrency limits, main-thread calls and the event-loop monitor. */
+/**
+ * Creates health checks, and holds what they share: concurrency limits, calls to the main thread, and the monitor of
+ * the main thread's event loop.
+ */
 
 import { checkRetryMs } from '../machines/check-machine.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -16,14 +19,22 @@ import { RunningCheck } from './running-check.ts';
 import type { TimerFunctions } from './running-check.ts';
 import { checksRunningMax, Semaphore } from './semaphore.ts';
 
-/** Maximum number of quick retries for a check that has never passed. Together they take about two minutes. */
+/**
+ * Maximum number of quick retries (runs ahead of the regular interval) for a check that has never passed. Together they
+ * take about two minutes.
+ */
 export const checkStartRunsMax = 480;
 
-/** Maximum number of quick retries per second, over all checks. It limits the load on the engine's thread. */
+/**
+ * Maximum number of quick retries (runs ahead of the regular interval) per second, over all checks. It limits the load
+ * on the gossip thread.
+ */
 export const checkRetriesPerSecondMax = 100;
 
 export interface CheckHostOptions {
-  /** Asks the main thread to run a function check. The result arrives at {@link CheckHost.answered}. */
+  /**
+   * Asks the main thread to run a check that is a user's function. The result arrives at {@link CheckHost.answered}.
+   */
   readonly runCheck: (run: CheckRun) => void;
   readonly runProbe: RunProbe;
   readonly now: () => number;
@@ -53,11 +64,11 @@ export class CheckHost {
   readonly #options: CheckHostOptions;
   readonly #slots = new Semaphore(checksRunningMax);
   readonly #scriptSlots = new Semaphore(checksRunningMax);
-  /** Function checks have their own concurrency limit, so that a blocked main thread does not delay other checks. */
+  /** A separate concurrency limit for checks that run on the main thread, so that they cannot delay other checks. */
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
-  /** The earliest time for the next quick retry of any check. */
+  /** The earliest time at which any check may next retry ahead of its regular interval. */
   #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: CheckHostOptions) {
@@ -83,7 +94,7 @@ export class CheckHost {
       spec,
       resumed,
       start,
-      // Scripts get no quick retries, because each run starts a process and may have side effects.
+      // Do not retry scripts ahead of their interval, because each run starts a process and may have side effects.
       startRuns: isFrom(spec.probe, 'process') ? 0 : checkStartRunsMax,
       retryMs: () => this.#retryMs(spec),
       run,
@@ -98,7 +109,7 @@ export class CheckHost {
     });
   }
 
-  /** Returns the delay until the next quick retry. Reserves that time slot if it comes before the next regular run. */
+  /** Returns the delay until a check may retry early. Reserves that time unless the check's regular run comes first. */
   #retryMs({ intervalMs }: CheckSpec): number {
     const now = this.#options.now();
     const delayMs = Math.max(checkRetryMs, this.#retryAt - now);

@@ -11,7 +11,7 @@ export interface CheckTiming {
   readonly intervalMs: number;
   /** Maximum duration of a run. A run that takes longer is aborted and counts as critical. */
   readonly timeoutMs: number;
-  /** How far each run is shifted at random, as a fraction of the interval from 0 to 1. */
+  /** Maximum random shift of each run's start, as a fraction (0 to 1) of the interval. */
   readonly jitter: number;
   /** The number of consecutive successful runs after which a critical check recovers. */
   readonly rise: number;
@@ -47,7 +47,7 @@ export type CheckProbe =
       readonly body?: string;
       /** The status codes that count as passing. If the list is empty, 2xx is passing and 429 is a warning. */
       readonly statuses: readonly number[];
-      /** A regular expression (RE2) that must match within the first `checkBodyBytesMax` bytes of the body. */
+      /** A regular expression (RE2) that must match within the first `checkBodyBytesMax` bytes of the response body. */
       readonly match?: string;
       /** Whether to use HTTP/2 without TLS. */
       readonly http2?: boolean;
@@ -74,9 +74,12 @@ export type CheckProbe =
     }
   /** Becomes critical if the service does not report within `ttlMs`. */
   | { readonly kind: 'ttl'; readonly ttlMs: number }
-  /** Copies the status of a service or node. An empty `service` selects the node. An empty `node` selects this node. */
+  /**
+   * Copies the status of another service or node. If `service` is empty, the status of the node is copied. If `node` is
+   * empty, this node is meant.
+   */
   | { readonly kind: 'alias'; readonly service: string; readonly node: string }
-  /** Calls a function on the main thread. The call is requested through `runCheck`. */
+  /** Calls a user's function on the main thread. The call is requested through `runCheck`. */
   | { readonly kind: 'function' }
   /** Checks the delay of the main thread's event loop. */
   | { readonly kind: 'event-loop'; readonly warningMs: number; readonly criticalMs: number };
@@ -99,20 +102,20 @@ export interface CheckStart {
   /** If absent, the new check takes over the status and output of the existing check with the same name. */
   readonly status?: CheckStatus;
   readonly output?: string;
-  /** The time that a TTL check has for its first report. Defaults to the whole TTL. */
+  /** The time within which a TTL check must receive its first status report. Defaults to the whole TTL. */
   readonly ttlLeftMs?: number;
 }
 
-/** The mode of an instance, and the reasons why the instance or its node is in maintenance. */
+/** The mode of a service instance (such as `serving`), and the reasons why it or its node is in maintenance. */
 export type ModeState = Pick<ServiceRecord, 'mode' | 'maintenanceReason' | 'nodeMaintenanceReason'>;
 
 /** A service instance to register. */
 export interface RegistrationSpec {
   readonly record: Omit<ServiceRecord, 'checks'>;
   readonly checks: readonly CheckSpec[];
-  /** Maximum size of the encoded record. It applies to every combination of check statuses. */
+  /** Maximum size of the encoded service record. The record must fit whatever statuses its checks have. */
   readonly recordBytesMax?: number;
-  /** The last known statuses of the checks. After the engine's thread restarts, the checks continue from these. */
+  /** The last known statuses of the checks. After a restart of the worker thread, the checks start with these. */
   readonly resumed?: readonly CheckSummary[];
   /** The checks to restart even if their definition is unchanged, for example to reset a TTL timer. */
   readonly starts?: readonly CheckStart[];

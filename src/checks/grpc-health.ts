@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes the messages of `grpc.health.v1.Health/Check`. These two tiny messages do not justify loading a
- * gRPC library of several megabytes into the engine's thread.
+ * gRPC library of several megabytes into the worker thread.
  */
 
 import { Buffer } from 'node:buffer';
@@ -37,7 +37,7 @@ export function readHealthResponse(body: Uint8Array): ServingStatus | undefined 
   return status === undefined ? undefined : (servingStatuses[status] ?? 'UNKNOWN');
 }
 
-/** Reads field 1, and skips all other fields. If field 1 occurs several times, the last value wins. */
+/** Returns the protobuf field 1 (`status`), and skips all others. If the field is repeated, the last value wins. */
 function readStatus(cursor: Cursor): number | undefined {
   let status = 0;
   while (!cursor.isAtEnd) {

@@ -3,7 +3,7 @@
 import { timerMsMax } from '../model/timer.ts';
 import type { TimerFunctions } from './running-check.ts';
 
-/** A timer made of several consecutive Node.js timers. One of those waits at most 24 days, but a TTL can be a year. */
+/** A timer that chains several Node.js timers, because each waits at most 24 days but a TTL can be a year. */
 interface LongTimer {
   current?: NodeJS.Timeout;
 }

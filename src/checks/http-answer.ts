@@ -23,7 +23,7 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** Converts an HTTP status code to a check status. Uses Consul's rule if `passing` is empty. */
+/** Converts an HTTP status code to a check status. If the list of `passing` codes is empty, uses Consul's rule. */
 export function statusOf(code: number, passing: readonly number[]): CheckStatus {
   if (passing.length > 0) return passing.includes(code) ? 'passing' : 'critical';
   if (code >= 200 && code < 300) return 'passing';

@@ -138,7 +138,7 @@ function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-/** Stops waiting for an endless body as soon as the rest of the body cannot change the check's result. */
+/** Stops waiting for the response body once the rest cannot change the check's result. The body may be endless. */
 function cutShort(
   socket: Socket,
   { match, statuses }: HttpProbe,

@@ -1,4 +1,7 @@
-/** Runs HTTP checks. Each run sends one request on a new connection, and judges the status and the body's start. */
+/**
+ * Runs HTTP checks. Each run sends one request on a new connection, then checks the response's status code and the
+ * beginning of its body.
+ */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { compileMatch } from './body-match.ts';

@@ -9,7 +9,7 @@ type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 /** Maximum number of redirects, as in Go's HTTP client. */
 const redirectsMax = 10;
 
-/** After these status codes, the next request is a GET without a body, as in browsers. */
+/** The redirect status codes after which the next request is a GET without a body, as in browsers. */
 const changingMethod = new Set([301, 302, 303]);
 const keepingMethod = new Set([307, 308]);
 

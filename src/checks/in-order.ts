@@ -4,7 +4,7 @@ export class InOrder {
   /** For each key, a promise that resolves when the last step queued for that key has ended. */
   readonly #tails = new Map<string, Promise<void>>();
 
-  /** Queues the step. It starts at once if no other step with this key is running. */
+  /** Queues an asynchronous step. The step starts at once if no other step with the same key is running. */
   run<T>(key: string, step: () => Promise<T>): Promise<T> {
     const before = this.#tails.get(key);
     const result = before === undefined ? step() : before.then(step);

@@ -5,7 +5,7 @@ import type { LookupFunction } from 'node:net';
 
 import { openResolver } from '../seeds/name-resolver.ts';
 
-/** Returns the `lookup` option for the connection that one run of a check opens. */
+/** Returns a DNS `lookup` function for the connection that a check opens. Aborting `signal` ends the look-up. */
 export function lookUpUntil(signal: AbortSignal): LookupFunction {
   return (host, { all }, callback) => {
     const failed = (error: Error): void => callback(error, []);

@@ -3,17 +3,17 @@
  * read it even while the main thread is blocked.
  */
 
-/** The interval at which the main thread writes to the shared memory. */
+/** The interval at which the main thread writes a heartbeat (a timestamp) to the shared memory. */
 export const mainBeatIntervalMs = 100;
 
-/** Index of the cell with the time of the main thread's last heartbeat, in nanoseconds of `process.hrtime`. */
+/** Index in shared memory of the time of the main thread's last heartbeat, in nanoseconds of `process.hrtime`. */
 const beatAt = 0;
-/** Index of the cell with the longest delay since a reader last reset the cell, in nanoseconds. */
+/** Index in shared memory of the longest event-loop delay since a reader last reset it, in nanoseconds. */
 const worstLate = 1;
 
 const nsPerMs = 1_000_000n;
 
-/** Records heartbeats in the shared memory. The main thread should call `beat` every `intervalMs`. */
+/** Records the main thread's heartbeats in shared memory. The main thread should call `beat` every `intervalMs`. */
 export class BeatWriter {
   readonly buffer = new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT);
   readonly intervalMs: number;
@@ -49,9 +49,12 @@ export class MainBeat extends BeatWriter {
   }
 }
 
-/** Lets one check read the delays of the main thread. */
+/** Lets one health check read the delay of the main thread's event loop. */
 export interface BeatReader {
-  /** Returns the longest delay since the last call, including an ongoing delay; `undefined` if nothing is measured. */
+  /**
+   * Returns the longest event-loop delay since the last call, including a delay that is still going on. Returns
+   * `undefined` if the event loop is not being measured.
+   */
   delayMs(): number | undefined;
   close(): void;
 }
@@ -95,7 +98,7 @@ export class BeatWatch {
     return Math.max(0, present, worst);
   }
 
-  /** Takes the longest delay from the shared memory, and records it for each reader. */
+  /** Takes the longest event-loop delay from the shared memory, and records it for each {@link BeatReader}. */
   #collect(): void {
     if (this.#cells === undefined) return;
     const worst = toMs(Atomics.exchange(this.#cells, worstLate, 0n));

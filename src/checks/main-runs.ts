@@ -1,9 +1,12 @@
-/** Asks the main thread to run function checks, because functions cannot be sent to another thread. */
+/** Asks the main thread to run checks that are user functions, because a function cannot be sent to another thread. */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 
-/** Allows one unanswered request per check, so that requests do not pile up while the main thread is blocked. */
+/**
+ * Sends requests to run a check to the main thread. Each check has at most one unanswered request, so that requests do
+ * not pile up while the main thread is blocked.
+ */
 export class MainRuns {
   readonly #post: (run: CheckRun) => void;
   readonly #unanswered = new Map<number, (outcome: CheckOutcome) => void>();
@@ -15,7 +18,9 @@ export class MainRuns {
     this.#post = post;
   }
 
-  /** Resolves with the check's result. If the signal is aborted first, the result is critical. Never rejects. */
+  /**
+   * Runs a check on the main thread. If `signal` is aborted before the answer, the result is critical. Never rejects.
+   */
   async run(what: Omit<CheckRun, 'run'>, signal: AbortSignal): Promise<CheckOutcome> {
     const key = JSON.stringify([what.id, what.check]);
     const earlier = this.#last.get(key);

@@ -6,7 +6,7 @@ import type { ModeState, RegistrationSpec } from './check-spec.ts';
 import type { RunningCheck } from './running-check.ts';
 
 export class Registered {
-  /** Resolves when the catalogue contains all changes of this instance so far. Never rejects. */
+  /** Resolves when the service catalogue contains all changes made to this instance so far. Never rejects. */
   announced: Promise<unknown> = Promise.resolve();
   state: ModeState;
   readonly recordBytesMax: number | undefined;
@@ -29,12 +29,12 @@ export class Registered {
     return this.#record.id;
   }
 
-  /** Whether this record holds the checks of the node itself, rather than a service. */
+  /** Whether this is the special record that holds the node's own health checks, rather than a real service. */
   get isOfNode(): boolean {
     return this.#record.service === nodeRecordService;
   }
 
-  /** The current record, to be put into the catalogue. */
+  /** The current service record of this instance, as it is written to the catalogue. */
   get record(): ServiceRecord {
     const checks = [...this.#checks.values()].map(({ summary }) => summary);
     return { ...this.#record, ...this.state, checks };

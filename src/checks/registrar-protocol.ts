@@ -13,7 +13,7 @@ export type RegistrarRequest =
   /** With `awaitSpread`, the reply waits until the change has been gossiped. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)
-  /** Reports a status: from a service for its TTL check, or from the target of an alias check. */
+  /** Reports a check's status. For a TTL check it comes from the service, and for an alias check from its target. */
   | {
       readonly kind: 'report';
       readonly id: string;
@@ -23,7 +23,7 @@ export type RegistrarRequest =
     }
   /** Asks for the latest outputs of the checks of a local instance. */
   | { readonly kind: 'outputs'; readonly id: string }
-  /** Passes the shared memory to the registrar. The main thread writes a heartbeat there every `beatIntervalMs`. */
+  /** Gives the registrar the shared memory in which the main thread writes a heartbeat every `beatIntervalMs`. */
   | {
       readonly kind: 'watch-main';
       readonly beat: SharedArrayBuffer;
@@ -34,7 +34,7 @@ export type RegistrarReply =
   | { readonly ok: true; readonly outputs: readonly CheckOutput[] }
   | { readonly ok: false; readonly error: ErrorRecord };
 
-/** A request to run a function check on the main thread. */
+/** A request to the main thread to run a check that is a user's function. */
 export interface CheckRun {
   /** The id of this run. The result carries the same id. */
   readonly run: number;
@@ -43,7 +43,7 @@ export interface CheckRun {
   readonly timeoutMs: number;
 }
 
-/** The result of a function check. It is ignored if it comes after the timeout. */
+/** The result of a check that ran as a function on the main thread. It is ignored if it comes after the timeout. */
 export interface CheckRunResult {
   readonly run: number;
   readonly status: CheckStatus;

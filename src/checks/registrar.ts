@@ -1,10 +1,10 @@
 /**
- * Manages the services of this node and their checks. The registrar runs in the engine's thread, so a blocked main
- * thread neither delays checks nor hides their results. A result is written to the catalogue only if the status
- * changes.
+ * The registrar manages the services of this node and their health checks. It runs in the gossip engine's worker
+ * thread, so a blocked main thread neither delays checks nor hides their results. A result is written to the service
+ * catalogue only if the status changes.
  *
  * Checks have no thread of their own, because they mostly wait and a thread costs 10 to 17 MB. Reconsider this if
- * checks measurably delay the replies to probes.
+ * checks measurably delay the replies to gossip probes.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -37,14 +37,14 @@ import type {
 import type { TimerFunctions, RunningCheck } from './running-check.ts';
 import { verdictNote } from './verdict-note.ts';
 
-/** What the registrar needs from its host. */
+/** What the registrar (the manager of this node's services and checks) needs from the thread that runs it. */
 export interface RegistrarOptions {
   /** Writes this node's service records to the catalogue with the `put-services` command. Never rejects. */
   put(
     services: readonly { readonly id: string; readonly body: Uint8Array | null }[],
     awaitSpread: boolean,
   ): Promise<CommandResult>;
-  /** Asks the main thread to run a function check. The result arrives at {@link Registrar.ran}. */
+  /** Asks the main thread to run a check that is a user's function. The result arrives at {@link Registrar.ran}. */
   runCheck(run: CheckRun): void;
   /** Reports that an instance was deregistered, because one of its checks had been critical for too long. */
   expired(expiry: Expiry): void;
@@ -109,7 +109,7 @@ export class Registrar {
     }
   }
 
-  /** Takes the result of a run requested by {@link RegistrarOptions.runCheck}. Late results are harmless. */
+  /** Receives the result of a check run that {@link RegistrarOptions.runCheck} requested. Late results are harmless. */
   ran(result: CheckRunResult): void {
     this.#host.answered(result);
   }
@@ -137,7 +137,7 @@ export class Registrar {
     const { id } = registration.record;
     const before = this.#registered.get(id);
     const now = this.#prepare(registration, before);
-    // From here on, unchanged checks publish their status in the new record.
+    // From here on, checks carried over from the old registration publish their status in the new one.
     this.#registered.set(id, now);
     if (before !== undefined) this.#replaced.add(before);
     const result = await this.#announce(now, false);
@@ -155,8 +155,8 @@ export class Registrar {
   }
 
   /**
-   * Creates a registration that takes over the unchanged checks of the previous registration. A changed check keeps its
-   * status until its first result, so that an update never makes a healthy service critical.
+   * Creates a registration that takes over the unchanged checks of the previous one. A check whose definition changed
+   * keeps its old status until its first result, so that an update never makes a healthy service critical.
    */
   #prepare(registration: RegistrationSpec, before: Registered | undefined): Registered {
     const { record, checks, resumed, starts } = registration;
@@ -266,7 +266,7 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // Update the services first, so that they show the new node health before the caller gets its reply.
+    // Publish the services first, so that they show the node's new health before the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

@@ -23,9 +23,9 @@ export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
-  /** Maximum number of quick retries while the check has never passed. */
+  /** Maximum number of quick retries (runs ahead of the regular interval) while the check has never passed. */
   readonly startRuns: number;
-  /** Returns the delay before the next quick retry. */
+  /** Returns the delay before the next retry of a check that has never passed. */
   readonly retryMs: () => number;
   /** Runs the check once; not used by a TTL check. A rejection counts as critical. */
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
@@ -37,7 +37,7 @@ export interface RunningCheckOptions {
   readonly now: () => number;
   /** Called when the status has changed. */
   readonly changed: () => void;
-  /** Called for the first status and for each change, with the result that caused it. */
+  /** Called with the run's result when the check gets its first status, and whenever the status changes. */
   readonly judged: (outcome: CheckOutcome) => void;
   /** Called when the check has stopped because it was critical for too long. */
   readonly expired: (criticalForMs: number) => void;
@@ -46,7 +46,7 @@ export interface RunningCheckOptions {
 }
 
 export class RunningCheck {
-  /** All checks share one XState machine, because `provide` is slower than creating an actor. */
+  /** The XState machine that all checks share. Calling `provide` for each check would cost more than its actor does. */
   static readonly #machine = checkMachine.provide({
     actors: {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
@@ -65,7 +65,7 @@ export class RunningCheck {
   #tookMs = 0;
   /** Releases the semaphore slot that this check holds. */
   #release: (() => void) | undefined;
-  /** Resolves when the last run has completely ended. */
+  /** Resolves when the check's latest run has ended, including its clean-up. */
   #ended: Promise<unknown> = Promise.resolve();
   #isUnderWay = false;
   #isStopped = false;
@@ -113,7 +113,7 @@ export class RunningCheck {
     this.#actor.start();
   }
 
-  /** Takes a reported result. Has an effect only on TTL and alias checks. */
+  /** Accepts a result that is reported from outside. Has an effect only on TTL and alias checks. */
   report(outcome: CheckOutcome): void {
     this.#actor.send({ type: 'report', ...outcome, output: clipped(outcome.output) });
   }
@@ -127,18 +127,18 @@ export class RunningCheck {
     await this.#ended;
   }
 
-  /** Waits until the previous run has completely ended and a slot is free. */
+  /** Waits until the check's previous run has ended and the concurrency limit allows another run. */
   async #takeSlot(signal: AbortSignal): Promise<void> {
     if (this.#isUnderWay) await this.#endInTime(signal);
     const release = await this.#options.slots?.take(signal);
-    // The check was stopped in the meantime, so no run will use the slot.
+    // Release the semaphore slot if the check was stopped while it waited, because no run will use the slot.
     if (this.#isStopped) release?.();
     else this.#release = release;
   }
 
   /**
-   * Waits for the previous run to end, and rejects if that takes longer than the timeout. So a check keeps failing as
-   * long as its previous process cannot be killed.
+   * Waits for the check's previous run to end, and rejects after the timeout. So a script check keeps failing as long
+   * as its previous process cannot be killed.
    */
   #endInTime(signal: AbortSignal): Promise<void> {
     const { clock, spec } = this.#options;
@@ -218,7 +218,7 @@ function inputOf({
   };
 }
 
-/** Returns the TTL of a check that receives reports. An alias check also receives reports, but they never expire. */
+/** Returns the TTL of a check whose status is reported from outside. The reports of an alias check never expire. */
 function ttlOf({ probe }: CheckSpec): number | undefined {
   if (probe.kind === 'ttl') return probe.ttlMs;
   return isFrom(probe, 'report') ? Infinity : undefined;

@@ -3,10 +3,10 @@
 /** Maximum number of check runs that start at once. It applies separately to network, script and function checks. */
 export const checksRunningMax = 32;
 
-/** Maximum time that a run holds its slot. It then continues without one, so that hanging checks delay no others. */
+/** Maximum time that a check run counts towards the concurrency limit, so that hanging checks do not delay others. */
 export const checkSlotMsMax = 20;
 
-/** Maximum number of checks that wait for a slot. Any further check becomes critical immediately. */
+/** Maximum number of checks that wait for their turn to run. Any further check becomes critical immediately. */
 export const checksWaitingMax = 16_384;
 
 interface Waiter {

@@ -3,7 +3,7 @@
 import type { Note } from '../core/output.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 
-/** Maximum length of the logged output. Only the first line is logged, but `outputs` returns the whole output. */
+/** Maximum length of a check's output in the log. Only its first line is logged, but `outputs` returns all of it. */
 export const loggedOutputLengthMax = 256;
 
 /** Identifies a check in a log entry. */
@@ -13,7 +13,7 @@ export interface Judged {
   readonly check: string;
 }
 
-/** A critical status is logged as a warning, because the service stops getting traffic. */
+/** Creates the log entry for a check's new status. `critical` is a warning, because the service loses its traffic. */
 export function verdictNote(judged: Judged, { status, output }: CheckOutcome): Note {
   const [line = ''] = output.split('\n', 1);
   return {

@@ -7,10 +7,10 @@ import { endpointOf } from '../../model/endpoint.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 
-/** Formats the report. `names` identifies the two registries as the user typed them. */
+/** Formats the differences between two registries. `names` holds their names as the user typed them. */
 export function compareText(report: Report, names: Both<string>, now: number): string {
   const { differences, instances } = report;
-  // If neither registry has the service, its name may be mistyped. So do not report that the registries agree.
+  // Do not report that the registries agree if neither has the service, because its name may be mistyped.
   if (instances.from + instances.to === 0) {
     return `Neither ${names.from} nor ${names.to} has any of these services.`;
   }

@@ -102,7 +102,7 @@ async function once(
   return report.differences.length === 0 ? 0 : 1;
 }
 
-/** Shows the report after each change, until Ctrl-C. On a terminal, the report is redrawn in place. */
+/** Shows the differences after each change, until Ctrl-C. On a terminal, they are redrawn in place. */
 async function follow(
   { terminal, out, err, signal }: CommandContext,
   report$: Observable<Report>,

@@ -50,7 +50,7 @@ export const doctorSubcommand: SubcommandSpec<DoctorFlags> = {
 };
 
 const styles = { ok: 'green', warn: 'yellow', fail: 'red' } as const;
-/** The length of the longest check name. */
+/** The width of the column that names the diagnostic checks. It fits the longest name. */
 const checkWidth = 'receive-buffer'.length;
 
 function lines({ terminal }: CommandContext, { check, verdict, text, remedy }: Finding): string {

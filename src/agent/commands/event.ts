@@ -44,7 +44,7 @@ export const eventSubcommand: SubcommandSpec<{ readonly coalesce: boolean }> = {
 export const tooMany =
   'Too many command line arguments. Only a name and payload must be specified.';
 
-/** Returns no payload if the argument is missing. To an agent, that is different from an empty payload. */
+/** Converts an argument to a payload. A missing argument gives `undefined`, which differs from an empty payload. */
 export function payloadOf(
   { argumentBytes }: CommandContext,
   argument: string | undefined,

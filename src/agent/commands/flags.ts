@@ -65,7 +65,7 @@ export function tagsOf(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(entries);
 }
 
-/** Throws `ERR_OPTION` for an invalid regular expression. The agent itself would just close the connection. */
+/** Throws `ERR_OPTION` for an invalid regular expression. If it were sent, the agent would just disconnect. */
 export function checkExpressions(expressions: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, expression = ''] of Object.entries(expressions)) {
     if (expression === '') continue;
@@ -90,13 +90,13 @@ export function tagFilters(pairs: readonly string[]): Record<string, string> {
   return tags;
 }
 
-/** Whether the expression matches any of the strings in full. The expression must be valid. */
+/** Whether the regular expression, which must be valid, matches the whole of any string in `texts`. */
 export function matchesAny(expression: string, texts: readonly string[]): boolean {
   const compiled = compile(expression);
   return texts.some((text) => compiled.matches(text));
 }
 
-/** Loads RE2 on demand, because loading it takes longer than running most subcommands. */
+/** Compiles a regular expression. Loads RE2 on demand, because loading it takes longer than most subcommands. */
 function compile(expression: string): Re2.RE2JS {
   const { RE2JS } = load('re2js') as typeof Re2;
   return RE2JS.compile(expression);
@@ -107,7 +107,7 @@ export function badFlag(text: string, value: string): FolkmootError {
   return new FolkmootError('ERR_OPTION', text, { value });
 }
 
-/** Creates Go's error message for an invalid flag value, and adds which values are expected. */
+/** Creates an error for an invalid flag value. The message is Go's, followed by the values that are expected. */
 export function badValue(flag: string, value: string, wanted: string): FolkmootError {
   return badFlag(`invalid value "${value}" for flag -${flag}: give ${wanted}`, value);
 }

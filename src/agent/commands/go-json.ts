@@ -44,7 +44,7 @@ function quoted(text: string): string {
   return JSON.stringify(text).replaceAll(/[<>&\u2028\u2029]/g, unicodeEscape);
 }
 
-/** Writes each byte of invalid UTF-8 as `\ufffd`. */
+/** Formats bytes as a JSON string. Each byte of invalid UTF-8 becomes `\ufffd`. */
 function quotedBytes(bytes: Uint8Array): string {
   const decoded = (part: Uint8Array): string => quoted(Buffer.from(part).toString());
   if (isUtf8(bytes)) return decoded(bytes);

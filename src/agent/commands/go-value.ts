@@ -10,7 +10,10 @@ export type GoValue =
   | readonly GoValue[]
   | ReadonlyMap<string, GoValue>;
 
-/** `isInner` is true for a value inside an array or map. There, Go prints `[]uint8` instead of `[]byte`. */
+/**
+ * Formats a value like Go's `%#v`. `isInner` marks a value inside an array or map, where Go prints `[]uint8` instead of
+ * `[]byte`.
+ */
 export function goValue(value: GoValue, isInner = false): string {
   if (typeof value === 'string') return goQuoted(value);
   if (typeof value === 'boolean') return String(value);
@@ -28,14 +31,14 @@ export function goValue(value: GoValue, isInner = false): string {
 }
 
 /**
- * Go decodes MessagePack numbers below 128 as signed, and prints them in decimal. It decodes larger numbers as
- * unsigned, and prints them in hexadecimal.
+ * Formats a MessagePack number as Go does: in decimal below 128 (decoded as signed), and in hexadecimal from 128 on
+ * (decoded as unsigned).
  */
 function goNumber(value: number | bigint): string {
   return value < 128 ? String(value) : `0x${value.toString(16)}`;
 }
 
-/** An empty payload is sent as nil, which Go prints as `<nil>`. */
+/** Formats a payload as Go does. An empty payload is sent as nil, so it is printed as `<nil>`. */
 function goBytes(bytes: Uint8Array, isInner: boolean): string {
   if (bytes.length === 0) return '<nil>';
   const digits = Array.from(bytes, (byte) => `0x${byte.toString(16)}`);

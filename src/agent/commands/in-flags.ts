@@ -1,4 +1,4 @@
-/** Rewords errors of the library for the command line, so that they name flags instead of API options. */
+/** Rewords the errors of Folkmoot's API for the command line, so that they name flags instead of API options. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 

@@ -21,14 +21,14 @@ export interface MembersShown {
   readonly show: (members: readonly AgentMember[]) => string;
 }
 
-/** The events that change the list. */
+/** The events that change the member list. */
 const memberEvents = 'member-join,member-leave,member-failed,member-update,member-reap';
-/** How often the list is polled. Polling is needed because no event reports that a member starts to leave. */
+/** How often the member list is polled. Polling is needed because no event reports that a member starts to leave. */
 const pollMs = 2_000;
-/** Minimum time between two requests for the list. It limits the load in a large cluster with many changes. */
+/** Minimum time between two requests for the member list. It limits the load in a large, busy cluster. */
 const askEveryMs = 200;
 
-/** Prints the list after each change. Resolves to exit code 0 on Ctrl-C. Rejects if the agent disconnects. */
+/** Prints the member list after each change. Resolves to exit code 0 on Ctrl-C. Rejects if the agent disconnects. */
 export async function followMembers(
   context: CommandContext,
   client: RpcClient,

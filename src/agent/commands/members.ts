@@ -60,7 +60,7 @@ export const membersSubcommand: SubcommandSpec<MembersFlags> = {
   },
 };
 
-/** The statuses that agents report. */
+/** The statuses that a member can have in an agent's response. */
 const statuses = ['alive', 'leaving', 'left', 'failed', 'none'];
 
 function memberFilter(context: CommandContext, flags: MembersFlags): MemberFilter {

@@ -14,7 +14,10 @@ import type { SideFlags } from './sides.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
 
-/** Minimum `-ttl`. Mirrors use a third of it to detect each other's failure, and backends need at least 1 s. */
+/**
+ * Minimum value of `-ttl`. Mirror processes use a third of the TTL as the timeout to detect each other's failure, and
+ * registry backends need a timeout of at least 1 s.
+ */
 const ttlMsMin = 3_000;
 
 interface MirrorFlags extends SideFlags {

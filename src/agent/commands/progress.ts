@@ -11,7 +11,7 @@ const eraseLine = '\r\u001b[2K';
 export interface Progress extends Disposable {
   /** Changes the text beside the spinner. */
   say(text: string): void;
-  /** Erases the spinner, then writes a result. */
+  /** Erases the spinner, then prints `text` as the command's output. */
   print(text: string | Uint8Array): void;
 }
 

@@ -91,7 +91,7 @@ export class QueryJson implements QueryView {
   }
 
   dispatched(): void {
-    // Nothing is printed before the JSON at the end.
+    // Print nothing here, because the JSON is printed at the end.
   }
 
   show(answer: RpcAnswer): void {

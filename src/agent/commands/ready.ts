@@ -1,4 +1,4 @@
-/** `folkmoot ready`: a readiness probe. */
+/** `folkmoot ready`: tells whether the agent knows its cluster's members and services. Use it as a readiness probe. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -12,7 +12,7 @@ import { fail } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted, reasonOf } from './with-agent.ts';
 
-/** The time between two attempts with `-wait`. */
+/** The delay between two requests to the agent while `-wait` is in effect. */
 const againMs = 100;
 
 export const readySubcommand: SubcommandSpec<{ readonly wait: string }> = {
@@ -46,7 +46,7 @@ export const readySubcommand: SubcommandSpec<{ readonly wait: string }> = {
 interface Verdict {
   readonly text: string;
   readonly isReady?: true;
-  /** Whether another attempt would end the same way. */
+  /** Whether the failure is permanent, so that asking the agent again would not help. */
   readonly isFinal?: boolean;
 }
 

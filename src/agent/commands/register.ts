@@ -121,7 +121,7 @@ function split(flag: string, pair: string, form: string): readonly [string, stri
   return [pair.slice(0, equals), pair.slice(equals + 1)];
 }
 
-/** The flag value that makes a check use the service's own address. */
+/** The flag value that points a health check at the address of the service being registered. */
 const self = 'self';
 
 function checks({ http = [], tcp = [], grpc = [], ttl, interval }: RegisterFlags): object[] {

@@ -1,4 +1,4 @@
-/** `folkmoot report`: reports the status of a service for a TTL check. */
+/** `folkmoot report`: reports a service's status to its TTL check, which fails if no report arrives in time. */
 
 import { Option } from 'commander';
 

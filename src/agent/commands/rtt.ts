@@ -1,4 +1,4 @@
-/** `folkmoot rtt`: estimates the round trip between two members from their network coordinates. */
+/** `folkmoot rtt`: estimates the round-trip time between two members from their network coordinates. */
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import { areCompatible, distance } from '../../coordinates/coordinate.ts';

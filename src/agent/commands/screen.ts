@@ -15,6 +15,6 @@ export function screen(text: string, { rows }: Terminal): string {
   const fitting = Math.max(1, rows() - 1);
   const hidden = lines.length - fitting;
   const shown = hidden > 0 ? [...lines.slice(0, fitting - 1), `... and ${hidden + 1} more`] : lines;
-  // Erase each line before writing it. Erasing afterwards would remove the last character of a full line.
+  // Erase each line before writing it. Erasing afterwards would remove the last character of a full-width line.
   return home + shown.map((line) => `${eraseRight}${line}\n`).join('') + eraseBelow;
 }

@@ -42,7 +42,7 @@ export async function openSides(
   names: Both<string>,
   services: readonly string[] | undefined,
 ): Promise<Both<Side> & AsyncDisposable> {
-  // Loaded on demand, because only `compare` and `mirror` need the backends.
+  // Import on demand, because only `compare` and `mirror` need the registry backends.
   const { openSide } = await import('../../backends/mirror/open-side.ts');
   const { environment } = context;
   const tools = {

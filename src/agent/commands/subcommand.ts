@@ -17,7 +17,10 @@ export interface SubcommandSpec<Flags> {
   readonly summary: string;
   /** The usage text after the subcommand's name, such as `[flags] <name> [payload]`. */
   readonly usage: string;
-  /** The end of the help sentence `Exit code 1 if …`. Do not mention usage errors or an unreachable agent. */
+  /**
+   * When the subcommand fails, worded to complete the help's sentence `Exit code 1 if …`. Do not mention usage errors
+   * or an unreachable agent.
+   */
   readonly failure?: string;
   /** Additional lines for the subcommand's help. */
   readonly details?: string;
@@ -42,7 +45,7 @@ export function misuse(context: CommandContext, subcommand: string, text: string
 
 /** Reports an error, and returns the exit code. */
 export function fail(context: CommandContext, text: string): number {
-  // An agent's error may quote a name that contains control characters.
+  // Sanitise the text for a terminal, because an agent's error may quote a name with control characters.
   context.err(`${context.isErrTerminal ? printableLines(text) : text}\n`);
   return 1;
 }

@@ -19,7 +19,7 @@ const stepsMax = 12;
 const stepLinesMax = 4;
 /** Maximum length of a name in a terminal window. Longer names would leave no room for the rest of the line. */
 const nameMax = 30;
-/** The fractions of the window's height for unhealthy members and for the history. Services get the rest. */
+/** The shares of the window's height for unhealthy members and for the event history. Services get the rest. */
 const illShare = 0.2;
 const historyShare = 0.4;
 
@@ -118,7 +118,7 @@ function table(
   });
 }
 
-/** Formats the history, newest entry first. Long entries are wrapped to the window. */
+/** Formats the history of cluster events, newest first. Long entries are wrapped to the window's width. */
 function stepsLines({ steps, now }: TopRecord, paint: Paint, width: number): readonly string[] {
   const shown = width === Infinity ? steps.slice(0, stepsMax) : steps;
   return shown.flatMap((step) => stepLines(step, now, paint, width));
@@ -148,7 +148,7 @@ function nameText(name: string, width: number): string {
   return clipped(printable(name), width === Infinity ? width : nameMax);
 }
 
-/** A function that styles a text. `kind` is a status, or marks a title. */
+/** A function that styles a text. `kind` selects the style: it is a status name, or `title`. */
 type Paint = (text: string, kind: string) => string;
 
 const styles: Readonly<Record<string, 'bold' | 'green' | 'yellow' | 'red' | 'gray' | undefined>> = {

@@ -45,10 +45,10 @@ export const topSubcommand: SubcommandSpec<{ readonly once: boolean }> = {
     }),
 };
 
-/** The keys that end the command. In raw mode, Ctrl-C arrives as a key instead of a signal. */
+/** The keyboard keys that quit `folkmoot top`. In raw mode, Ctrl-C arrives as a key instead of a signal. */
 const ends: ReadonlySet<string> = new Set(['q', '\u0003']);
 
-/** Draws on the whole screen. Resolves to `true` if the user quit, or `false` if the agent stopped. */
+/** Shows the live overview in full screen. Resolves to `true` if the user quit, or `false` if the agent stopped. */
 async function follow(
   { signal, out }: CommandContext,
   terminal: Terminal,

@@ -16,7 +16,7 @@ export const versionSubcommand: SubcommandSpec<object> = {
   },
 };
 
-/** Returns two lines. The second line is identical to Serf's, because scripts parse it. */
+/** Returns the two lines of version output. The second line is identical to Serf's, because scripts parse it. */
 export function versionText(version: string): string {
   const { delegateCurrent, delegateMin } = ownVersions;
   return `${version}\nAgent Protocol: ${delegateCurrent} (Understands back to: ${delegateMin})\n`;

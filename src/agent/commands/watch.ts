@@ -67,7 +67,7 @@ interface Change extends WatchRecord {
   readonly changed: readonly ServiceInstance[];
 }
 
-/** Runs until Ctrl-C (exit code 0), or until the agent disconnects (exit code 1). */
+/** Shows changes to the instances until Ctrl-C (exit code 0), or until the agent disconnects (exit code 1). */
 async function follow(
   context: CommandContext,
   record$: Observable<unknown>,
@@ -91,7 +91,8 @@ async function follow(
 }
 
 /**
- * Compares two lists of instances. The agent cannot send the differences, because it skips updates for slow clients.
+ * Computes the changes between two lists of service instances. The agent sends whole lists instead of changes, because
+ * it skips updates for slow clients.
  */
 function changesBetween(
   before: readonly ServiceInstance[],

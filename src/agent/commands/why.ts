@@ -1,4 +1,4 @@
-/** `folkmoot why`: explains how a member came to its status. */
+/** `folkmoot why`: explains which events led to a member's current status. */
 
 import type { WhyAnswer } from '../../ports/rpc/extensions/why-command.ts';
 import { demandFormat, formatOption } from './flags.ts';
@@ -35,7 +35,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   },
 };
 
-/** Removes control characters. Line breaks are kept, except inside a name or inside the text of a step. */
+/** Removes control characters from the explanation. Keeps line breaks, except inside a member name or a step's text. */
 function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
   const parts = [...chain.map((step) => step.text), name, observer];
   const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);

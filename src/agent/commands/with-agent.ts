@@ -12,8 +12,8 @@ import { fail } from './subcommand.ts';
 export const interrupted = 130;
 
 /**
- * Connects to the agent, runs `work`, and closes the connection. If `work` rejects, prints `failure` and the reason.
- * Ctrl-C stops waiting for `work`. Set `handlesInterrupt` if `work` reacts to Ctrl-C itself.
+ * Connects to the agent, runs `work`, and closes the connection. If `work` rejects, prints the `failure` text and the
+ * reason. On Ctrl-C, returns without waiting for `work`, unless `handlesInterrupt` is set.
  */
 export async function withAgent(
   context: CommandContext,
@@ -35,7 +35,7 @@ export async function withAgent(
   }
 }
 
-/** Passes each value to `take`. Resolves to `true` when the stream ends, or to `false` on an abort. */
+/** Passes each value of a stream to `take`. Resolves to `true` when the stream ends, or to `false` on an abort. */
 export function untilOver<T>(
   value$: Observable<T>,
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-/** The input for generating completion scripts. It comes from the same definitions as the help and the parser. */
+/** Describes subcommands and flags for the shell completion scripts, from the definitions that the parser uses. */
 
 import type { Command } from 'commander';
 
@@ -8,7 +8,7 @@ import type { ConfigKey } from '../config/config-key.ts';
 import { isSwitch } from '../go-flags.ts';
 
 export interface CompletedFlag {
-  /** The name without dashes. */
+  /** The flag's name without leading dashes. */
   readonly name: string;
   readonly summary: string;
   /** The values to suggest: none (a boolean flag), file names, free text, or one of a list. */

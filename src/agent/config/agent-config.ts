@@ -1,4 +1,4 @@
-/** The configuration of an agent, before it is validated. */
+/** The types of an agent's configuration before validation. */
 
 import type { ServiceInput } from '../../registry/api.ts';
 import type { NamedCheck } from '../../registry/local-registration.ts';
@@ -29,7 +29,7 @@ interface ValueOfKind {
   readonly checks: readonly DeclaredCheck[];
 }
 
-/** The configuration from one source, or from all sources merged. Durations are in milliseconds. */
+/** The configuration from one source (file, variable or flag), or from all merged. Durations are in milliseconds. */
 export type AgentConfig = {
   readonly [Name in ConfigName]?: ValueOfKind[(typeof configKeys)[Name]['kind']];
 };

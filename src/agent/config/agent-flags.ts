@@ -22,7 +22,7 @@ export interface AgentFlags {
   readonly ignored: readonly string[];
 }
 
-/** Stops at the first argument that is not a flag, as Serf does. Throws `ERR_OPTION`. */
+/** Parses the flags up to the first argument that is not a flag, as Serf does. Throws `ERR_OPTION`. */
 export function parseAgentFlags(args: readonly string[]): AgentFlags {
   const files: string[] = [];
   const flags: ConfigSource[] = [];
@@ -52,13 +52,13 @@ function next(rest: string[], where: string): string {
   throw configError(where, `it needs a value: ${where}=…`);
 }
 
-/** Rejects an empty path. That typically comes from `-flag=$VAR` when the shell variable is not set. */
+/** Returns the path, or throws if it is empty. That typically comes from `-flag=$VAR` with an unset variable. */
 function pathOf(text: string, where: string): string {
   if (text !== '') return text;
   throw configError(where, `it has no path. Write ${where}=/etc/folkmoot, or leave it out.`);
 }
 
-/** Parses a flag's value. A list flag adds one item, and is not split at commas, because items may contain commas. */
+/** Parses a flag's value. For a list, the value is one item: it is not split, because items may contain commas. */
 function parseFlag(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   if (kind === 'texts') return [text];

@@ -87,7 +87,10 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   }
 }
 
-/** Splits a line of seeds at commas. A provider such as `exec=…` takes the rest of the line, including commas. */
+/**
+ * Splits a line of seeds (addresses to join) at commas. A seed provider such as `exec=…` takes the rest of the line,
+ * including commas.
+ */
 function seedsOf(line: string): readonly string[] {
   const equals = line.indexOf('=');
   if (equals === -1) return partsOf(line, ',');

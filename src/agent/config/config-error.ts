@@ -15,7 +15,7 @@ export function named<T>({ origin }: MergedConfig, name: ConfigName, resolve: ()
     return resolve();
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    // Remove the `createNode` option's name from the message, because the operator used a key or flag instead.
+    // Remove the API option's name from the message, because the operator used a configuration key or a flag.
     throw configError(origin(name), error.message.replace(/^Option \S+ is /, ''), error);
   }
 }

@@ -48,8 +48,8 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
 export async function overlookedFiles(paths: readonly string[]): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of paths) {
-    // Likely mistakes are `.json.txt` (Windows hides the last extension), `.JSON`, and `.jsonc` or `.json5` (JSON with
-    // comments).
+    // Look for misnamed files: `.json.txt` (Windows hides the last extension), `.JSON`, and `.jsonc` or `.json5` (JSON
+    // with comments).
     const names = (await isFolder(path)) ? await reading(path, () => readdir(path)) : [];
     const present = new Set(names);
     for (const name of names.sort()) {

@@ -1,12 +1,12 @@
-/** The type that describes a configuration key, and its help text. */
+/** Defines the type that describes a configuration key, and builds the key's help text. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 
-/** The type of a key's value. It also decides how values from several sources are merged. */
+/** The type of a configuration key's value. It also decides how values from several sources are merged. */
 export type KeyKind =
   /** A string. The last value wins, unless it is empty. */
   | 'text'
-  /** A boolean. A later file can only set it to `true`, as in Serf. Variables and flags can also set it to `false`. */
+  /** A boolean. As in Serf, a file cannot reset an earlier `true`. Environment variables and flags can. */
   | 'bool'
   /** An integer. The last value wins, unless it is 0. */
   | 'integer'
@@ -14,7 +14,7 @@ export type KeyKind =
   | 'duration'
   /** An array of strings. Items from later sources are appended. */
   | 'texts'
-  /** Tags. Tags from several sources are merged by name. */
+  /** A map of tags. Tags from several sources are merged by name. */
   | 'tags'
   /** An object with mDNS settings. Objects from several sources are merged key by key. */
   | 'mdns'
@@ -35,7 +35,7 @@ export interface ConfigKey {
   readonly kind: KeyKind;
   /** The description for `--help`, shell completion and the manual. */
   readonly help: string;
-  /** The flag of `folkmoot agent`, without its dash. If absent, only files and variables can set the key. */
+  /** The `folkmoot agent` flag that sets this key, without its dash. If absent, the key has no flag. */
   readonly flag?: string;
   /** The default value. Durations are in milliseconds. */
   readonly initial?: string | number;
@@ -48,7 +48,7 @@ export interface ConfigKey {
   readonly own?: true;
 }
 
-/** Marks all the given keys as existing only in Folkmoot. */
+/** Marks all the given configuration keys as Folkmoot extensions, which Serf does not have. */
 export function asOwn<const Keys extends Readonly<Record<string, ConfigKey>>>(keys: Keys): Keys {
   const marked = Object.entries(keys).map(([name, key]) => [name, { ...key, own: true }]);
   return Object.fromEntries(marked) as Keys;
@@ -65,7 +65,7 @@ export function describeKey(key: ConfigKey): string {
   return notes.length === 0 ? help : `${help} (${notes.join('; ')})`;
 }
 
-/** Returns the default as a user would write it, or `undefined` if there is none. */
+/** Returns a key's default value as a user would write it, or `undefined` if there is none. */
 export function initialText({ kind, initial }: ConfigKey): string | undefined {
   if (initial === undefined || initial === 0) return undefined;
   if (kind !== 'duration' || typeof initial !== 'number') return String(initial);

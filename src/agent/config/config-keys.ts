@@ -1,4 +1,4 @@
-/** The table of all configuration keys of an agent. A key that is not marked `own` means the same as in Serf. */
+/** The table of an agent's configuration keys. Keys marked `own` are Folkmoot's. The others behave as in Serf. */
 
 import { gossipPort, rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';

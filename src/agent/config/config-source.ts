@@ -7,16 +7,16 @@ import { mergeConfig, overlayConfig } from './merge-config.ts';
 
 /** The configuration from one file, variable or flag. */
 export interface ConfigSource {
-  /** The file's path, or the name of the variable or flag. It is used in error messages. */
+  /** The source's name for error messages: the file's path, or the name of the variable or flag. */
   readonly where: string;
   readonly config: AgentConfig;
 }
 
 export interface MergedConfig {
   readonly config: AgentConfig;
-  /** Names the source that last set the key. If the key is not set, lists the ways to set it. */
+  /** Names the file, variable or flag that last set the key. If the key is not set, lists the ways to set it. */
   readonly origin: (name: ConfigName) => string;
-  /** Returns the name of the source that declared this service or check. */
+  /** Names the file, variable or flag that declared this service or check. */
   readonly originOf: (definition: object) => string;
 }
 

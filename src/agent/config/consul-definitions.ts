@@ -11,7 +11,7 @@ import { configError } from './config-error.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Allowing script checks adds no risk, because the configuration can already run commands as event handlers. */
+/** Parsing rules that allow script checks. This adds no risk, because event handlers can already run commands. */
 const rules = { scriptChecks: true };
 
 /** Reads a service in Folkmoot's format if it has a `service` field, and in Consul's format otherwise. */

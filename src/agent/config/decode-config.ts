@@ -12,7 +12,7 @@ import { parseGoDuration } from '../../model/go-duration.ts';
 import { declaredCheck, declaredService } from './consul-definitions.ts';
 import { meantKey } from './meant-key.ts';
 
-/** Consul accepts both the singular and the plural key, even in the same file. */
+/** The keys that declare services and checks. As in Consul, one file may use both the singular and the plural. */
 const lists: ReadonlyMap<string, ConfigName> = new Map([
   ['service', 'services'],
   ['services', 'services'],
@@ -106,7 +106,7 @@ export function decodeDuration(text: string, where: string): number | undefined 
   throw configError(where, `"${text}" is not a duration. Write it as 30s, 1m30s or 250ms.`);
 }
 
-/** Accepts one definition or an array of them. Errors omit the value, because checks may contain credentials. */
+/** Decodes one service or check, or an array of them. Errors omit the value, because it may contain credentials. */
 function definitions(
   value: unknown,
   where: string,

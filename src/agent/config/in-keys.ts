@@ -1,10 +1,10 @@
-/** Rewords messages of the library so that they name the agent's configuration keys instead of API options. */
+/** Rewords the messages of Folkmoot's API so that they name the agent's configuration keys instead of API options. */
 
 import { configKeys } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 import { nodeLimits, registryLimitName, registryLimits } from './limit-keys.ts';
 
-/** Maps the node's limits to the keys that Serf's agent has for them. */
+/** Maps the node's limit options to the equivalent configuration keys of Serf's agent. */
 export const serfLimits = {
   userEventBytesMax: 'userEventSizeLimit',
   queryBytesMax: 'querySizeLimit',
@@ -30,13 +30,13 @@ const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>
   ).map((name) => [name, name] as const),
 ]);
 
-/** Matches an option name as a whole word. Names next to a quote or a slash are skipped: they are user input. */
+/** Matches an API option's name as a whole word, except next to a quote or a slash, where the word is user input. */
 const optionWord = new RegExp(
   String.raw`(?<=^|[ (])(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$))`,
   'g',
 );
 
-/** Replaces each library option that the text names by the agent's configuration key for that option. */
+/** Replaces each API option name in the text with the agent's configuration key for that option. */
 export function inKeys(text: string): string {
   return text.replaceAll(optionWord, (_, option: string) => keyName(option));
 }

@@ -10,7 +10,7 @@ import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
 import { inKeys } from './in-keys.ts';
 
-/** The services and node checks that the configuration declares. */
+/** The services and the node-level health checks that the configuration declares. */
 export interface Declarations {
   readonly services: readonly ServiceInput[];
   readonly nodeChecks: readonly NamedCheck[];
@@ -34,7 +34,7 @@ export function judgeDeclarations(
   const checksById = new Map<string, NamedCheck[]>(checks.map(({ serviceId }) => [serviceId, []]));
   for (const { serviceId, check } of checks) checksById.get(serviceId)?.push(check);
   const checksOf = (id: string): readonly NamedCheck[] => checksById.get(id) ?? [];
-  // Any address will do here, because it does not affect the validation.
+  // Use a dummy node address, because the address does not affect the validation.
   const setting = { zone, limits, nodeAddress: '127.0.0.1' };
   const services = given.map((own, index) =>
     judged(`${originOf(own)}: services: ${labelOf(own, index)}`, () => {

@@ -67,7 +67,7 @@ export const registryLimitKeys = Object.fromEntries(
   }),
 ) as Readonly<Record<RegistryLimitName, LimitKey>>;
 
-/** Adds the prefix `registry`, because the node has limits with similar names, for tags and tombstones. */
+/** Prefixes a registry limit's name with `registry`, because the node has similar limits for tags and tombstones. */
 export function registryLimitName(limit: RegistryLimit): RegistryLimitName {
   return `registry${limit.replace(/^./, (first) => first.toUpperCase())}` as RegistryLimitName;
 }

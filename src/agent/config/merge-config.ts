@@ -17,7 +17,7 @@ export function overlayConfig(base: AgentConfig, over: AgentConfig): AgentConfig
 
 type MergeBoolean = (before: unknown, value: unknown) => unknown;
 
-/** The result is `true` if either value is. Otherwise it is `false`, which is different from a key that is not set. */
+/** Merges two booleans with OR. The result is never `undefined`, because `false` differs from "not set". */
 const mergeBoolean: MergeBoolean = (before, value) => before === true || value === true;
 
 function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): AgentConfig {

@@ -4,10 +4,10 @@ import { configError } from './config-error.ts';
 import type { KeyKind } from './config-key.ts';
 import { decodeDuration } from './decode-config.ts';
 
-/** The kinds of keys that have a single value. */
+/** The kinds of configuration keys that hold a single value. */
 export type ScalarKind = Extract<KeyKind, 'text' | 'bool' | 'integer' | 'duration'>;
 
-/** Returns `undefined` if the key counts as not set. Throws `ERR_OPTION`. */
+/** Parses a text as the key's type. Returns `undefined` if the value counts as not set. Throws `ERR_OPTION`. */
 export function parseScalar(
   kind: ScalarKind,
   text: string,

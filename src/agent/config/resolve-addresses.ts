@@ -34,7 +34,7 @@ export interface AgentAddresses {
   readonly bind: Address;
   readonly advertise: Address | undefined;
   readonly rpc: Address;
-  /** The address of the DNS port; `undefined` if it is not configured. */
+  /** The address on which the agent's DNS server listens; `undefined` if it is not configured. */
   readonly dns: Address | undefined;
   readonly http: Address | undefined;
   readonly notices: readonly string[];
@@ -101,7 +101,7 @@ async function addressOf({
   }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
-  // Skip this for the advertised address: it need not belong to this machine, for instance behind NAT.
+  // Prefer an address of this machine, except for `advertise`: that address may be external, as behind NAT.
   const own = name === 'advertise' ? undefined : ownAddress(ips, interfacesOf(network, where));
   return { ip: own ?? (ips[0] as string), port };
 }
@@ -135,7 +135,7 @@ function ownAddress(ips: readonly string[], interfaces: Interfaces): string | un
   });
 }
 
-/** Applies `-iface` as Serf does: picks an address of that interface, or checks that `-bind` names one of them. */
+/** Applies `-iface` as Serf does: picks one of the interface's addresses, or checks that `-bind` is among them. */
 function bindToInterface(
   bound: Address,
   { config, origin }: MergedConfig,
@@ -176,7 +176,7 @@ export function interfaceOf(
   return named?.[0];
 }
 
-/** Lists the network interfaces. This fails if no file descriptor is free, and a reload must survive that. */
+/** Lists the network interfaces. Listing fails if no file descriptor is free, which must not crash a reload. */
 function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
   try {
     return interfaces();

@@ -122,7 +122,10 @@ function resolveProfile({ config, origin }: MergedConfig): Profile {
   throw configError(origin('profile'), `Unknown profile: ${profile}. Give lan, wan or local.`);
 }
 
-/** Only validates the protocol version. The agent always uses the newest version, and understands older ones. */
+/**
+ * Validates the configured protocol version, but does not apply it. The agent always uses the newest version, and
+ * understands older ones.
+ */
 function resolveProtocol({ config, origin }: MergedConfig, warnings: string[]): void {
   const { protocol = newestProtocol } = config;
   if (protocol < oldestProtocol || protocol > newestProtocol) {
@@ -142,7 +145,10 @@ function resolveProtocol({ config, origin }: MergedConfig, warnings: string[]): 
 const oldestProtocol = 2;
 const newestProtocol = configKeys.protocol.initial;
 
-/** Enforces `validate_node_names` with the rule of Serf's library. Serf's own agent ignores that key. */
+/**
+ * Validates the node name by the rule of Serf's library if `validate_node_names` is set. Serf's agent ignores that
+ * configuration key.
+ */
 function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   if (/^[A-Za-z0-9.-]+$/.test(name)) return;
   const text = `Node name contains invalid characters: '${name}'. Use letters, digits, dots and dashes only, or drop ${origin('validateNodeNames')}.`;

@@ -54,7 +54,7 @@ export function resolveHttp(
 
 const tlsFiles = ['httpCertFile', 'httpKeyFile', 'httpCaFile'] as const;
 
-/** Reads the certificates; `undefined` if none are configured. */
+/** Reads the TLS certificates of the HTTP API. Returns `undefined` if none are configured. */
 function resolveTls(merged: MergedConfig): ServerTls | undefined {
   const first = tlsFiles.find((name) => merged.config[name] !== undefined);
   if (first === undefined) return undefined;

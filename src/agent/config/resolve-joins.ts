@@ -10,7 +10,7 @@ import { atLeast, whole } from './resolve-numbers.ts';
 
 export interface JoinPlan {
   readonly start: readonly string[];
-  /** The seeds of `retry_join` that can be used. */
+  /** The usable seeds (addresses to join, or providers of addresses) in `retry_join`. */
   readonly retry: readonly string[];
   /** One error message for each unusable seed provider in `retry_join`. The agent logs them and continues. */
   readonly refused: readonly string[];
@@ -72,7 +72,7 @@ function providerFault(seed: string): string | undefined {
   }
 }
 
-/** Validates the `…_verify_…` keys, which introduce encryption or a label in stages. Throws `ERR_OPTION`. */
+/** Validates the `…_verify_…` settings, which roll out encryption or a cluster label in stages. Throws `ERR_OPTION`. */
 export function resolveVerify(
   { config, origin }: MergedConfig,
   what: 'encrypt' | 'label',

@@ -29,7 +29,7 @@ export function whole(
   );
 }
 
-/** Like {@link whole}, for several keys. The result maps library option names to values, and omits unset keys. */
+/** Like {@link whole}, for several configuration keys. Returns the values by API option name, without unset keys. */
 export function wholes(
   merged: MergedConfig,
   keys: readonly (readonly [option: string, name: RangedName])[],

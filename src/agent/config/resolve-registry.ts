@@ -15,7 +15,7 @@ import { wholes } from './resolve-numbers.ts';
 /** The location of the file in which an agent stores the services that clients have registered. */
 export interface StatePlace {
   readonly path: string;
-  /** The file, variable or flag that set `data_dir`; `undefined` if `path` is derived from the snapshot's path. */
+  /** The file, variable or flag that set `data_dir`; `undefined` if `path` is derived from the snapshot file's path. */
   readonly dataDirOrigin: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface RegistryPlan extends Declarations {
   readonly limits: RegistryLimits;
   /** Whether clients may register script checks. */
   readonly scriptChecks: boolean;
-  /** `undefined` if registrations are not stored across restarts. */
+  /** Where the services that clients register are stored across restarts; `undefined` if they are not stored. */
   readonly state: StatePlace | undefined;
 }
 
@@ -50,8 +50,9 @@ export function resolveRegistry(
 }
 
 /**
- * Chooses the registrations file. Its name must not end in `.json`, because its folder may also be a `-config-dir`.
- * Without `data_dir`, the file is named after the snapshot, because several agents may share the snapshot's folder.
+ * Chooses the file that stores the clients' registrations. Its name must not end in `.json`, because its folder may
+ * also be a `-config-dir`. Without `data_dir`, it is named after the snapshot file, because several agents may share
+ * that file's folder.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
   const { dataDir, snapshotPath } = config;

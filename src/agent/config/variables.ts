@@ -2,9 +2,7 @@
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/**
- * Returns a variable's value, or `undefined` if it is empty. Removes final line breaks, which secret files often have.
- */
+/** Returns a variable's value, or `undefined` if it is empty. Removes trailing newlines, as secrets often have them. */
 export function valueOf(environment: Variables, name: string): string | undefined {
   const text = environment[name]?.replace(/[\r\n]+$/, '') ?? '';
   return text === '' ? undefined : text;

@@ -13,7 +13,7 @@ export interface Banner {
   /** The advertised address; `undefined` if none is configured. */
   readonly advertise: string | undefined;
   readonly rpc: Address;
-  /** The address of the DNS port; `undefined` if the agent does not answer DNS queries. */
+  /** The address on which the agent answers DNS queries; `undefined` if it has no DNS server. */
   readonly dns?: Address | undefined;
   readonly http?: Address | undefined;
   readonly isEncrypted: boolean;
@@ -52,7 +52,7 @@ export class AgentConsole {
     if (this.#isForPeople) this.#output.out(`==> ${text}\n`);
   }
 
-  /** Prints like {@link say}. With the `json` and `journald` formats, logs the text instead. */
+  /** Prints a status message like {@link say}. With the `json` and `journald` log formats, logs it instead. */
   announce(text: string): void {
     if (this.#isForPeople) this.say(text);
     else this.#logger?.info({ component: 'agent' }, text);
@@ -63,7 +63,7 @@ export class AgentConsole {
     if (this.#isForPeople) this.#output.out(`    ${text}\n`);
   }
 
-  /** Prints to standard error, in every format. */
+  /** Prints an error message to standard error, whatever the log format is. */
   complain(text: string): void {
     this.#output.err(`==> ${printableLines(text)}\n`);
   }
@@ -74,7 +74,7 @@ export class AgentConsole {
     for (const line of bannerLines(banner)) this.info(line);
   }
 
-  /** Announces that log lines follow. */
+  /** Prints the notice that the agent's log output starts here. */
   logFollows(): void {
     if (this.#isForPeople) this.#output.out('\n==> Log data will now stream in as it occurs:\n\n');
   }

@@ -23,13 +23,13 @@ import { Saver } from './saver.ts';
 
 export { RegistrationsFile };
 
-/** How long other members keep this agent's services if it stops without leaving. This gives it time to restart. */
+/** How long other members keep this agent's services after it stops without leaving, so that it can restart. */
 const restartGraceMs = 5_000;
 
 export interface ServicesSetting {
   readonly node: FolkmootNode;
   readonly plan: RegistryPlan;
-  /** `undefined` if registrations are not stored. */
+  /** The file that stores the clients' registrations; `undefined` if they are not stored. */
   readonly file: RegistrationsFile | undefined;
   readonly log: NodeLogger;
   readonly closers: Closers;
@@ -95,7 +95,7 @@ export class AgentServices {
     const first = await this.#resume(declared);
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // Register the configured services first, so that clients' services cannot use up the limits.
+    // Register the configured services first, so that clients' services cannot fill the registry before them.
     await this.declared.follow(plan);
     const others = await this.#resume(registered);
     for (const registration of others) this.#restored.add(registration);
@@ -136,7 +136,7 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // Never rejects.
-    // Rewrite the file, so that services that were not restored this time do not return at the next start.
+    // Rewrite the registrations file, so that services that were not restored do not return at the next start.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();
@@ -159,7 +159,7 @@ export class AgentServices {
   }
 }
 
-/** Whether the changes include a new status of a check on this node. */
+/** Whether any health check on this node has a new status in these changes. */
 function hasNewVerdict(services: ServiceChanges, self: string): boolean {
   const statuses = ({ checks }: ServiceInstance): string =>
     checks.map(({ status }) => status).join();

@@ -1,4 +1,4 @@
-/** Starts an agent's parts in Serf's order: log, metrics, handlers, node, services, ports. Closes them in reverse. */
+/** Starts an agent's parts in Serf's order: log, metrics, handlers, node, services, servers. Closes them in reverse. */
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { AgentActions } from '../../ports/consul-http/agent-actions.ts';
@@ -47,12 +47,12 @@ export interface Agent {
   readonly log: AgentLog;
   readonly handlers: EventHandlers;
   readonly metrics: Metrics;
-  /** `undefined` if the registry is disabled. */
+  /** The manager of this agent's services; `undefined` if the registry is disabled. */
   readonly services: AgentServices | undefined;
   readonly http: ConsulHttpServer | undefined;
   /** Resolves when the agent has left the cluster at the request of a client. */
   readonly left: Promise<void>;
-  /** Never rejects. */
+  /** Closes all parts of the agent. Never rejects. */
   close(): Promise<void>;
 }
 
@@ -174,7 +174,7 @@ async function prepareServices(
   closers: Closers,
 ): Promise<(node: FolkmootNode) => Promise<AgentServices | undefined>> {
   if (plan === undefined) return async () => undefined;
-  // Loaded on demand, because many agents have no registry.
+  // Import on demand, because many agents have no registry.
   const { AgentServices, RegistrationsFile } = await import('./agent-services.ts');
   const file = RegistrationsFile.open(plan.state, log);
   return (node) => AgentServices.open({ node, plan, file, log, closers });
@@ -229,7 +229,7 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // This stream delivers its buffered events before it completes. So scripts also run when this node itself leaves.
+  // Scripts also run when this node itself leaves, because `event$` emits its buffered events before it completes.
   backend.event$.subscribe((event) => {
     own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);
@@ -270,7 +270,7 @@ async function openDns(
 ): Promise<DnsServer | undefined> {
   const { dns: plan } = resolved;
   if (plan === undefined) return undefined;
-  // Loaded on demand, because most agents do not answer DNS.
+  // Import on demand, because most agents have no DNS server.
   const dns = await import('../../ports/dns/open-dns.ts');
   const server = await dns.openDns(node, plan.listen, plan.zone);
   closers.add(() => server.close());

@@ -8,7 +8,7 @@ export class Closers {
     this.#closers.push(close);
   }
 
-  /** Idempotent. Never rejects, because the caller could do nothing about an error during shutdown. */
+  /** Closes all resources. Idempotent. Never rejects, because the caller could not act on an error during shutdown. */
   close(): Promise<void> {
     this.#closed ??= this.#closeAll();
     return this.#closed;

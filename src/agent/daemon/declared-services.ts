@@ -34,7 +34,7 @@ export class DeclaredServices {
   readonly #zone: string;
   readonly #services = new Map<string, Declared>();
   readonly #nodeChecks = new Map<string, NamedCheck>();
-  /** The declarations that {@link follow} is applying at the moment. */
+  /** The configured services and checks that {@link follow} is applying at the moment. */
   #next: Declarations | undefined;
 
   /** `zone` is the default zone of the registry. */
@@ -131,7 +131,7 @@ export class DeclaredServices {
 
   async #followCheck(check: NamedCheck): Promise<Change> {
     const { own } = this.#registry;
-    // Ask the registry too, because a client may have deregistered the check.
+    // Confirm that the registry still has the check, because a client may have deregistered it.
     const known = own.check(check.name) && this.#nodeChecks.get(check.name);
     if (isDeepStrictEqual(known, check)) return undefined;
     await own.putCheck('', check);
@@ -152,7 +152,8 @@ export class DeclaredServices {
     const saved = registry.own.saved().find((one) => one.input.id === id);
     await known.registration.update({
       ...changeTo(saved === undefined ? input : withAddedChecks(input, saved), this.#zone),
-      // Set the mode only if the configured mode changed. Otherwise a reload would end manually enabled maintenance.
+      // Set the service's mode only if its configured mode changed. Otherwise a reload would end maintenance that an
+      // operator enabled by hand.
       ...(input.mode !== known.input.mode && { mode: input.mode ?? 'serving' }),
     });
     this.#services.set(id, { ...known, input });
@@ -162,7 +163,7 @@ export class DeclaredServices {
 
 type Change = 'added' | 'changed' | undefined;
 
-/** Registers a service, replacing any with the same id. If the name matches too, updates the service in place. */
+/** Registers a service, replacing any service with the same id. If the name matches too, updates it in place. */
 export async function replace(
   registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,
   input: ServiceInput,

@@ -1,4 +1,4 @@
-/** Joins the cluster through `start_join` and the seeds, and logs the progress with Serf's messages. */
+/** Joins the cluster through `start_join` and other seed addresses. Logs the progress with Serf's messages. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 import { joinable } from '../../node/address-resolver.ts';
@@ -21,7 +21,7 @@ export interface JoinSetting {
 }
 
 /**
- * Resolves to the number of other members that answered. That is 0 if the agent reached only itself.
+ * Tries once to join. Resolves to the number of other members that answered: 0 if the agent reached only itself.
  *
  * @throws FolkmootError `ERR_JOIN` if nobody answered.
  */
@@ -40,7 +40,7 @@ export async function joinOnce(
   return joined.length;
 }
 
-/** Adds the agent's seeds to the node's options. The node does not use the seeds until {@link startSeeding} runs. */
+/** Adds the agent's seeds (addresses to join) to the node's options. They are unused until {@link startSeeding}. */
 export function withSeeds(options: ResolvedOptions, plan: JoinPlan): ResolvedOptions {
   const { retry: seeds, seedIntervalMs, minMembers, replay } = plan;
   const seeding = parseSeeds({ seeds, seedIntervalMs, minMembers });
@@ -54,7 +54,10 @@ export interface SeedingSetting {
   readonly mdns: Mdns | undefined;
 }
 
-/** Starts the search for members (`retry_join`, mDNS, snapshot). The node is not ready until `startJoin` ends. */
+/**
+ * Starts looking for members through `retry_join`, mDNS and the snapshot file. The node does not report itself as ready
+ * until `startJoin` has finished.
+ */
 export async function startSeeding(
   { node, log, plan, mdns }: SeedingSetting,
   startJoin: () => Promise<void>,
@@ -83,9 +86,9 @@ export interface RetrySetting {
 }
 
 /**
- * Waits until another member is known, and logs a failed attempt after each `retry_interval`. Resolves to `false` if
- * the attempts are used up, which means that the agent must exit. An agent that is listed among its own seeds never has
- * to exit, because it may be the cluster's first member. Rejects only when aborted.
+ * Waits until another member is known, and logs a failed attempt after each `retry_interval`. If no attempts are left,
+ * resolves to `false`, and the agent must exit. An agent that is among its own seed addresses continues alone instead,
+ * because it may be the cluster's first member. Rejects only when aborted.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
   const { seeder, log, plan, pause, signal } = setting;
@@ -106,7 +109,7 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // The sum can still be 0, if the join is not counted yet or if the other member started the join.
+    // `joins` can still be 0 if the join is not counted yet, or if the other member started it. So log at least 1.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

@@ -10,13 +10,13 @@ import type { Declarations } from '../config/judge-services.ts';
 
 export interface KeptService extends SavedService {
   /**
-   * The mode that the configuration sets. This field exists only for configured services and for the node's own record.
-   * If it exists, `input` holds only the checks that clients added.
+   * The mode (such as `serving`) that the configuration sets. Only configured services and the record of the node's own
+   * checks have this field. For those, `input` holds only the checks that clients added.
    */
   readonly declaredMode?: ServiceMode;
 }
 
-/** Returns the state to store. Omits fields from the configuration, because the next start reads them from there. */
+/** Returns the services as they are stored. Omits configured fields, because each start reads the configuration. */
 export function keptServices(
   saved: readonly SavedService[],
   declarations: Declarations,
@@ -47,7 +47,7 @@ export interface RestoreRules {
 }
 
 export interface Restoration {
-  /** The configured services and the node's own record, with their stored state. */
+  /** The configured services and the record of the node's own checks, each with its stored state. */
   readonly declared: readonly SavedService[];
   /** The services that clients had registered. */
   readonly registered: readonly SavedService[];

@@ -42,7 +42,7 @@ const nothing: Kept = { savedAt: 0, services: [] };
 
 export class RegistrationsFile {
   readonly path: string;
-  /** Whether a usable file existed when the agent started. */
+  /** Whether a usable registrations file existed when the agent started. */
   readonly exists: boolean;
   readonly #log: NodeLogger;
   /** Caches the JSON of each service. Encoding takes longer than writing, and most services do not change. */
@@ -68,7 +68,7 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // Only warn, so that an agent with its snapshot in a read-only folder still starts, as it did before 0.3.0.
+      // Only warn, so that an agent whose snapshot file is in a read-only folder still starts.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }
@@ -81,7 +81,7 @@ export class RegistrationsFile {
     this.#log = log;
   }
 
-  /** Returns the contents that were read at start-up, and frees them. Later calls return no services. */
+  /** Returns the registrations that were read at start-up, and forgets them. Later calls return no services. */
   take(): Kept {
     const kept = this.#kept;
     this.#kept = nothing;
@@ -103,7 +103,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Makes a backup, because the next save drops the services that could not be restored. */
+  /** Makes a backup of the file, because the next save drops the services that could not be restored. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {
@@ -121,7 +121,7 @@ function read(path: string, log: NodeLogger): Kept {
   if (!stats.isFile()) throw new Error('it is not a regular file');
   try {
     const kept = parseKept(readTextFile(path, registrationsFileBytesMax));
-    // Restrict access, because checks may contain credentials. Kubernetes or a backup tool may have widened it.
+    // Tighten the file's permissions, as checks may hold credentials. Kubernetes or a backup tool may loosen them.
     if ((stats.mode & 0o077) !== 0) closeToOthers(path, log);
     return kept;
   } catch (error) {
@@ -167,7 +167,7 @@ function isListOf<T>(value: unknown, is: (item: unknown) => item is T): value is
   return Array.isArray(value) && value.every(is);
 }
 
-/** Checks only the shape. The registry validates `input` later, as it does for any client. */
+/** Whether a value has the shape of a stored service. The registry validates its `input` later, as for a client. */
 function isKeptService(value: unknown): value is KeptService {
   if (!isObject(value) || !isObject(value['input'])) return false;
   const { id, checks = [] } = value['input'];

@@ -1,5 +1,5 @@
 /**
- * Reloads these settings after SIGHUP: log level, handlers, tags, whether signals make the agent leave, the HTTP port's
+ * Reloads these settings after SIGHUP: log level, event handlers, tags, leaving on signals, the HTTP API's
  * certificates, and configured services. As in Serf, other settings need a restart.
  */
 
@@ -15,7 +15,7 @@ import { withoutRegistry } from './tags-file.ts';
 /** The settings that the rest of the agent reads again after a reload. */
 export type Reloaded = Pick<ResolvedAgent, 'leaveOnTerminate' | 'skipLeaveOnInterrupt'>;
 
-/** Applies each setting independently. If one is refused, it keeps its old value and `complain` gets the reason. */
+/** Applies each reloaded setting independently. A refused setting keeps its old value, and `complain` is told why. */
 export async function reload(
   agent: Agent,
   resolved: ResolvedAgent,
@@ -41,7 +41,7 @@ export async function reload(
   return resolved;
 }
 
-/** Updates the tags. Does nothing if a tags file is used, whereas Serf would empty that file at a reload. */
+/** Applies the reloaded tags. Does nothing if a tags file is used. Serf would empty that file at a reload. */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,

@@ -1,4 +1,7 @@
-/** Schedules the writes of a file. Changes are written at once. TTL renewals and retries wait up to a second. */
+/**
+ * Schedules the writes of a file. Changes are written at once, but renewals of TTL checks and retries of failed writes
+ * wait up to a second.
+ */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 

@@ -70,7 +70,7 @@ export function tagsFileWarning(path: string): string | undefined {
   }
 }
 
-/** Removes the tag that the registry sets. That tag is valid only until the node stops, so it must not be stored. */
+/** Removes the tag that the service registry adds. It must not be stored, because it expires when the node stops. */
 export function withoutRegistry(tags: Tags): Tags {
   const kept = new Map(tags);
   kept.delete(registryTag);

@@ -21,7 +21,7 @@ interface Job {
   readonly script: string;
 }
 
-/** @throws FolkmootError `ERR_OPTION` for an invalid specification. */
+/** Creates the runner of event handlers. Throws `ERR_OPTION` if the definition of a handler is invalid. */
 export function openEventHandlers(
   options: EventHandlersOptions,
   limits: HandlerLimits = handlerLimits,
@@ -80,7 +80,7 @@ class ScriptHandlers implements EventHandlers {
       if (this.#options.timeoutMs > 0) {
         running.kill();
       } else {
-        // As in Serf, let the script continue. A restart of the agent must not interrupt a deployment, for example.
+        // As in Serf, let the script keep running, so that restarting the agent does not interrupt a deployment, say.
         this.#log('warn', `Script '${script}' is still running, and goes on without the agent`);
         running.abandon();
       }

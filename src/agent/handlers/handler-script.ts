@@ -11,8 +11,9 @@ export interface HandlerScript {
 }
 
 /**
- * Parses handler specifications. As in Serf, each filter becomes a separate handler. So a script runs twice if two of
- * its filters match the same event. The first `=` ends the filters, so a script that contains `=` needs a filter.
+ * Parses the definitions of event handlers. As in Serf, each filter becomes a separate handler, so a script runs twice
+ * if two of its filters match one event. The first `=` ends the list of filters, so a script that contains `=` needs a
+ * filter in front.
  *
  * @throws FolkmootError `ERR_OPTION` for an unknown filter.
  */
@@ -40,7 +41,7 @@ function parseFilter(text: string, script: string): EventFilter {
   );
 }
 
-/** Formats a filter as `stats` shows it: `user:deploy`, or `*:` for a filter that has no name. */
+/** Formats an event filter as the `stats` command shows it: `user:deploy`, or `*:` if the filter has no name. */
 export function filterText({ kind, name }: EventFilter): string {
   return `${kind}:${name ?? ''}`;
 }

@@ -30,8 +30,8 @@ export interface ScriptResult {
 }
 
 /**
- * Two nested shells run a script. The inner one runs it as Serf's agent does. The outer one only redirects standard
- * error to standard output, so that both share one pipe and keep their order.
+ * The command of an outer shell, which starts the inner shell that runs the script as Serf's agent does. The outer
+ * shell only redirects standard error to standard output, so that both share one pipe and keep their order.
  */
 const outerScript = 'exec /bin/sh -c "$0" 2>&1';
 
@@ -137,7 +137,7 @@ export class RunningScript {
   }
 }
 
-/** Describes an exit with the same message as Go's `os/exec`. */
+/** Describes how a script exited, with the same message as Go's `os/exec`. */
 function failureText(code: number | null, signal: NodeJS.Signals | null): string | undefined {
   if (signal !== null) return `signal: ${signal}`;
   return code === 0 ? undefined : `exit status ${code}`;

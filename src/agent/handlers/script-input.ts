@@ -36,7 +36,10 @@ export function scriptEnvironment(
   return environment;
 }
 
-/** Converts a tag name to upper case. As in Go, any character except ASCII letters and digits becomes one `_`. */
+/**
+ * Converts a tag name to an upper-case variable name. As in Go, any character except ASCII letters and digits becomes
+ * one `_`.
+ */
 function variableName(tag: string): string {
   return Array.from(tag, (character) => {
     const upper = character.toUpperCase();

@@ -1,4 +1,4 @@
-/** The log of an agent. It goes to the console, to syslog, and to a ring buffer for `monitor`. */
+/** The log of an agent. It goes to the console, to syslog, and to a ring buffer that `folkmoot monitor` reads. */
 
 import pino from 'pino';
 import type { Observable } from 'rxjs';
@@ -58,7 +58,7 @@ class RunningLog implements AgentLog {
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
         this.#write(level, fields, text);
-    // The library's warnings and errors mention API options. Replace them with the agent's configuration keys.
+    // Warnings and errors of Folkmoot's API mention option names. Replace those with the agent's configuration keys.
     const withKeys =
       (level: NodeLevel) =>
       (fields: object, text: string): void =>

@@ -10,11 +10,11 @@ export interface LogRecord {
   readonly at: number;
   /** The component that wrote the line, named as in Serf's log: `agent`, `agent.ipc`, `serf`. */
   readonly component: string;
-  /** A single line, with control characters escaped. */
+  /** The log message: a single line, with control characters escaped. */
   readonly text: string;
 }
 
-/** The default component. Log entries that have no component come from the node. */
+/** The component name for log entries that have none. Such entries come from the gossip node. */
 const componentDefault = 'serf';
 
 /**
@@ -73,7 +73,7 @@ const journalPriorities: Readonly<Record<LogLevel, number>> = {
   ERR: 3,
 };
 
-/** The syslog severities that Serf's agent uses. For `DEBUG` and `INFO` they are one step higher than usual. */
+/** The syslog severities that Serf's agent uses. `DEBUG` and `INFO` are one step more severe than usual. */
 export const syslogPriorities: Readonly<Record<LogLevel, number>> = {
   TRACE: 7,
   DEBUG: 6,

@@ -24,7 +24,7 @@ export function logMembers(
   });
   shown.add(
     node.suspicion$.subscribe(({ kind, members, cause }) => {
-      // As in memberlist, log a suspicion only if this node's own probe failed.
+      // As in HashiCorp's memberlist, log that a member is suspected only if this node's own probe of it failed.
       if (kind !== 'member-suspect' || cause.kind !== 'probe') return;
       for (const { name } of members) {
         const text = `Suspect ${name} has failed, no acks received`;

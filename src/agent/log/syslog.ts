@@ -21,7 +21,7 @@ export interface SyslogOptions {
 
 /** How to reach syslog on this machine. Tests replace it. */
 export interface SyslogSystem {
-  /** Possible paths of the socket. The first one that exists is used, as in Go. */
+  /** Possible paths of the syslog socket. The first one that exists is used, as in Go. */
   readonly sockets: readonly string[];
   /** A command that reads `<priority>text` lines from standard input. The argument `--socket=path` is appended. */
   readonly command: readonly [file: string, ...args: string[]];
@@ -29,7 +29,7 @@ export interface SyslogSystem {
 
 export const syslogSystem: SyslogSystem = {
   sockets: ['/dev/log', '/var/run/syslog', '/var/run/log'],
-  // Use Serf's tag, so that existing syslog rules still match.
+  // Use the same syslog tag (program name) as Serf, so that existing syslog rules still match.
   command: [
     'logger',
     '--prio-prefix',
@@ -123,7 +123,7 @@ export class Syslog {
     this.#command = command;
   }
 
-  /** Rejects if the command does not exist. */
+  /** Starts the `logger` process. Rejects if that command does not exist. */
   async start(): Promise<void> {
     const [file, ...args] = this.#command;
     this.#startedAt = performance.now();
@@ -132,7 +132,7 @@ export class Syslog {
       detached: true, // Otherwise Ctrl-C would kill `logger` before the agent's last lines.
     });
     const started = once(child, 'spawn');
-    // Ignore write errors, because the `exit` event reports a dead `logger`. Without a pid, there may be no pipe.
+    // Ignore write errors, because the `exit` event reports a dead `logger`. A child without a pid may have no stdin.
     if (child.pid !== undefined) child.stdin.on('error', () => undefined);
     await started;
     child.unref();
@@ -142,7 +142,7 @@ export class Syslog {
     this.#waiting = [];
   }
 
-  /** Never throws and never blocks. `priority` is a severity from 0 to 7; `text` must be a single line. */
+  /** Sends one line to syslog. `priority` is a severity from 0 to 7. Never throws and never blocks. */
   write(priority: number, text: string): void {
     if (this.#isClosed) return;
     const line = `<${this.#facility * 8 + priority}>${text}\n`;

@@ -12,7 +12,10 @@ import { pollStats } from './poll-stats.ts';
 export const feedTimes = {
   /** Interval for reading the node's counters if metrics are sent to a server. */
   pollMs: 2_000,
-  /** Interval for reading the counters without a metrics server. It is longer, because each read wakes both threads. */
+  /**
+   * Interval for reading the node's counters if there is no metrics server. It is longer, because each read wakes the
+   * main thread and the worker thread.
+   */
   restfulPollMs: metricTimes.intervalMs,
   /** A failed member that comes back within this time counts as flapping, as in Serf. */
   flapMs: 60_000,
@@ -83,7 +86,7 @@ function countMember(
   }
 }
 
-/** Reports the garbage collector's pauses in this thread, under the metric names that the Go runtime has in Serf. */
+/** Reports this thread's garbage collection pauses, under the names that Serf uses for Go's garbage collector. */
 function feedPauses(metrics: Metrics): () => void {
   const nanoseconds = 1e6;
   const totals = { runs: 0, pauseNs: 0 };

@@ -24,7 +24,7 @@ export type FullName = (kind: MetricKind, name: string) => string;
 export class InMemory {
   readonly #now: () => number;
   readonly #fullName: FullName;
-  /** The stored intervals, oldest first. */
+  /** The aggregated metrics of each stored time interval, oldest first. */
   readonly #intervals: Interval[] = [];
 
   /** `fullName` is called only by {@link dump}, because building a name for every recorded value would be slow. */
@@ -51,7 +51,7 @@ export class InMemory {
     known.updatedAt = now;
   }
 
-  /** Formats the completed intervals as the go-metrics library does. */
+  /** Formats the metrics of the completed time intervals as the go-metrics library does. */
   dump(): string {
     const current = this.#current(this.#now());
     return this.#intervals

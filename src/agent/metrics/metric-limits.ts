@@ -7,9 +7,12 @@ export const metricLimits = {
   packetBytesMax: 1400,
   /** Maximum number of bytes that wait for statsite to read them. Beyond this limit, new lines are dropped. */
   statsiteUnsentBytesMax: 1024 * 1024,
-  /** Maximum number of metric names per interval. It is needed because names include arbitrary user event names. */
+  /**
+   * Maximum number of distinct metric names per time interval. It is needed because a metric name can contain the name
+   * of any user event.
+   */
   metricNamesMax: 4096,
-  /** Maximum number of intervals that are kept in memory for printing. */
+  /** Maximum number of time intervals whose metrics are kept in memory for printing. */
   intervalsMax: 6,
 } as const;
 

@@ -1,4 +1,4 @@
-/** Formats a value as a line for statsd and statsite, which share one format. */
+/** Formats a metric as a line for statsd and statsite, which share one format. */
 
 export type MetricKind = 'count' | 'sample' | 'gauge';
 
@@ -10,8 +10,8 @@ export function metricLine(kind: MetricKind, name: string, value: number): strin
 }
 
 /**
- * Replaces spaces and colons with `_`, as Serf does. Also replaces `|` and control characters, because they would
- * corrupt the line. They can occur in `agent.invoke.…`, which contains the text of a script.
+ * Replaces spaces and colons in a metric name with `_`, as Serf does. Also replaces `|` and control characters, which
+ * would corrupt the line. They can occur in `agent.invoke.…` names, which contain a script's text.
  */
 function cleanName(name: string): string {
   // oxlint-disable-next-line no-control-regex -- Control characters are what is looked for.

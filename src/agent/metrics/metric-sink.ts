@@ -75,7 +75,7 @@ export class MetricSink {
     // `close` never rejects.
     if (connection !== undefined && !this.#isClosed) void connection.close();
     if (this.#isClosed) return;
-    // With UDP, every reconnect seems to succeed, and then fails at the first packet. So do not log every failure.
+    // Do not log every failure, because with UDP each reconnect seems to succeed and then fails at the first packet.
     const isNew = performance.now() - this.#openedAt > metricTimes.complainAgainMs;
     if (isNew || !this.#hasComplained) this.#options.complain(error);
     this.#hasComplained = true;

@@ -15,7 +15,7 @@ import { MetricSink } from './metric-sink.ts';
 const prefix = 'serf-agent';
 
 /**
- * Returns without waiting for the servers. Metrics recorded before a connection is open are lost.
+ * Creates the metrics without waiting for connections. Values recorded before a connection is open are lost.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid address.
  */

@@ -7,12 +7,12 @@ import { samplesSince } from '../../model/samples.ts';
 import type { FolkmootNode, NodeStats } from '../../node/api.ts';
 import type { Metrics } from '../agent-parts.ts';
 
-/** Interval at which Serf samples its queues. */
+/** Interval for reporting the lengths of the node's queues, as in Serf. */
 const queueSampleMs = 30_000;
 
 type Polled = Pick<FolkmootNode, 'members' | 'stats'>;
 
-/** Returns a function that stops the polling. */
+/** Polls the node's counters every `everyMs`, and reports them. Returns a function that stops the polling. */
 export function pollStats(node: Polled, metrics: Metrics, everyMs: number): () => void {
   const poll = new Poll(node, metrics, queueSampleMs / everyMs);
   const timer = setInterval(() => poll.run(), everyMs).unref();
@@ -45,7 +45,7 @@ const samplers: Readonly<Record<string, (stats: NodeStats) => Samples | undefine
   'memberlist.probeNode': ({ measures }) => measures.probeMs,
   'memberlist.gossip': ({ measures }) => measures.gossipMs,
   'memberlist.pushPullNode': ({ measures }) => measures.pushPullMs,
-  // memberlist reports this size for encrypted messages only.
+  // HashiCorp's memberlist reports this metric for encrypted messages only.
   'memberlist.size.remote': ({ encrypted, measures }) =>
     encrypted ? measures.stateBytesReceived : undefined,
   'serf.msgs.received': ({ measures }) => measures.messageBytesReceived,
@@ -116,7 +116,7 @@ class Poll {
     const last = this.#last;
     for (const [name, read] of Object.entries(counters)) {
       const now = read(stats);
-      // A lower value means that the counter started from zero again.
+      // If `now` is lower than `before`, the counter has restarted from zero.
       const before = last === undefined ? 0 : read(last);
       const more = now >= before ? now - before : now;
       if (more > 0) this.#metrics.count(name, more);
