@@ -1,6 +1,7 @@
 /**
  * The interface that Folkmoot implements for each kind of server (Consul, etcd, ZooKeeper). This folder also holds the
- * logic that all backends share: the view, stale entries, reconnecting, renewing and registering again.
+ * logic that all backends share. That logic caches the server's entries, reconnects, renews leases, and registers lost
+ * services again.
  */
 
 import type { CheckOutput, ServiceRecord } from '../model/service.ts';
@@ -15,8 +16,8 @@ export interface Entry {
   /** The service record. Its address is never empty. */
   readonly record: ServiceRecord;
   /**
-   * When the owning registry was opened, in milliseconds since the Unix epoch. 0 means that other software wrote the
-   * entry.
+   * When the registry that wrote this entry was opened, in milliseconds since the Unix epoch. 0 means that other
+   * software wrote the entry.
    */
   readonly epoch: number;
   /** A number that orders the changes of this entry. */
@@ -35,7 +36,7 @@ export interface Entry {
 /** Entries by their unique key on the server. */
 export type Entries = ReadonlyMap<string, Entry>;
 
-/** Receives what a backend reads. A backend may report an unchanged entry again, which has no effect. */
+/** Receives the service entries that a backend reads from its server. Reporting an unchanged entry has no effect. */
 export interface Sink {
   /** Replaces all entries. */
   all(entries: Entries): void;
@@ -46,13 +47,13 @@ export interface Sink {
   /** Replaces one entry; `undefined` removes it. */
   entry(key: string, entry: Entry | undefined): void;
   /**
-   * Reports that the first complete read has finished. `Backend.follow` must call this method once in each run. After a
-   * lost connection, the view stays stale until this call.
+   * Reports that the first complete read has finished. Each call of `Backend.follow` must call this method once. After
+   * a lost connection, the cached entries count as stale until this method is called.
    */
   current(): void;
   /**
    * Reports that the server has lost its data while the connection stayed open. Call this before you report the missing
-   * entries. The view then keeps those entries for a while, so that their owners can register them again.
+   * entries. The registry then keeps those entries for a while, so that their owners can register them again.
    */
   restarted(): void;
   /** Reports an entry that is skipped because it cannot be read. */
@@ -78,7 +79,7 @@ export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
 export interface Backend {
   /** The server's product name, such as `Consul`, for messages. */
   readonly product: string;
-  /** Maximum interval between calls of `renew`, and between calls of `audit`. It is a third of the lease or TTL. */
+  /** Maximum interval between calls of `renew`, and between calls of `audit`: a third of the lease time or TTL. */
   readonly renewMs: number;
   /** Returns this machine's address, which is the default address of its services. */
   ownAddress(signal: AbortSignal): Promise<string>;
@@ -98,9 +99,9 @@ export interface Backend {
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /**
    * Compares this registry's entries on the server with `wanted`, and deletes unwanted entries. Returns the entries
-   * that are missing or differ, so that the caller writes them again. Covers all storage formats, whatever the
-   * `services` option says. Ignores entries that a newer process with the same name has written. May run concurrently
-   * with `put` and `remove`.
+   * that are missing or differ, so that the caller writes them again. The comparison covers all storage formats, and is
+   * not limited by the `services` option. Entries written by a newer process with the same name are ignored. This
+   * method may run concurrently with `put` and `remove`.
    */
   audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]>;
   /** Releases sockets and the lease. */

@@ -14,10 +14,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** `cause` is the error of the last attempt, or `undefined` if the first attempt is still pending. */
+/** Builds the error. `cause` is the last connection attempt's error, or `undefined` if no attempt has ended yet. */
 export function connectionError(server: string, timeoutMs: number, cause: unknown): FolkmootError {
   const reason = reasonOf(cause ?? 'no answer');
-  // If no pattern matches, the reason comes from the server itself and needs no further advice.
+  // If no pattern matches, the error text comes from the server itself, so the user needs no further advice.
   const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? '';
   const message = `No connection to ${server} within ${timeoutMs} ms: ${reason}. ${remedy}`.trim();
   return new FolkmootError('ERR_BACKEND_CONNECTION', message, { server, reason }, { cause });

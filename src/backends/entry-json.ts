@@ -30,7 +30,7 @@ export interface StoredEntry extends Omit<
   readonly node: string;
   readonly epoch: number;
   readonly ttlMs?: number;
-  /** `null` means no port. Versions before 0.3.0 skip such an entry, whereas they would connect to port 0. */
+  /** The port, or `null` if there is none. Folkmoot before 0.3.0 skips `null`, but would try to connect to port 0. */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
   readonly checks: readonly (CheckSummary & CheckOutput)[];
@@ -127,7 +127,7 @@ export function checkDetails({ kind, id, title, notes }: Json): Partial<CheckSum
   return Object.fromEntries(said);
 }
 
-/** Returns `undefined` for invalid JSON, which other software may have written. */
+/** Parses JSON. Returns `undefined` for invalid JSON, which other software may have written. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -157,7 +157,7 @@ export function metaOf(value: unknown): ReadonlyMap<string, string> {
   return new Map(pairs.map(([key, one]) => [key, String(one)]));
 }
 
-/** If several checks have the same name, the last one wins. */
+/** Parses the stored health checks. If several checks have the same name, the last one wins. */
 function checksOf(value: unknown): readonly StoredCheck[] {
   const checks = new Map<string, StoredCheck>();
   for (const stored of listOf(value).map(objectOf)) {

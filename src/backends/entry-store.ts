@@ -12,22 +12,22 @@ export interface Stored {
   readonly entry: Entry;
   /** The service as the registry shows it. The same object is reused until the record changes. */
   readonly known: KnownService;
-  /** Whether the server has lost this entry, and the store is only holding (keeping) it until `release`. */
+  /** Whether the server has lost this entry. The store keeps such an entry until `release` is called. */
   readonly isHeld: boolean;
-  /** While the entry is held: the dead or outdated version of it that the server has, if any. */
+  /** The dead or outdated version that the server has, if any, while the store keeps this entry (see `isHeld`). */
   readonly instead?: Entry | undefined;
 }
 
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
-  /** The keys of each service's entries. Names pass through {@link nameKey}, because Consul ignores their case. */
+  /** The keys of each service's entries. {@link nameKey} normalises the service names, because Consul ignores case. */
   readonly #byService = new Map<string, Set<string>>();
   /** The keys of the entries, grouped by the TTL that their owners have stored. */
   readonly #byTtl = new Map<number, Set<string>>();
   readonly #isHolding: () => boolean;
 
-  /** While `isHolding` returns true, entries that vanish or are marked as dead are kept until `release`. */
+  /** Creates an empty store. While `isHolding` returns true, vanished or dead entries are kept until `release`. */
   constructor(isHolding: () => boolean) {
     this.#isHolding = isHolding;
   }
@@ -117,8 +117,8 @@ export class EntryStore {
   }
 
   /**
-   * Keeps a lost entry if that is allowed, and returns whether it did. Entries of other software are never kept,
-   * because only Folkmoot is known to write lost entries again.
+   * Keeps an entry that the server has lost, if that is allowed. Returns whether the entry was kept. Entries of other
+   * software are never kept, because only Folkmoot is known to write lost entries again.
    */
   #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
     const { key, entry, isHeld } = stored;
@@ -141,13 +141,13 @@ export class EntryStore {
 }
 
 /**
- * Whether `entry` would take an instance out of service although its owner did not ask for that. This happens if the
- * entry is marked as dead or comes from a backup.
+ * Whether `entry` would make an instance unavailable although its owner did not ask for that. This happens if the entry
+ * is marked as dead or comes from a backup.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A server that was restored from a backup continues from its older, lower versions. So only the first older entry is
-  // treated as coming from the backup. Any further change is treated as the owner's.
+  // After a restore from a backup, the server counts on from its older version numbers. So only the first entry with a
+  // lower version is treated as coming from the backup. Any later change is treated as made by the owner.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }
@@ -158,8 +158,8 @@ function isHealthy(record: ServiceRecord): boolean {
 
 function knownOf({ record, version, epoch }: Entry, before: Stored | undefined): KnownService {
   if (before !== undefined && isSameRecord(before.known.record, record)) return before.known;
-  // Always give a changed record a higher version than before. The server's version cannot be used as it is, because it
-  // can fall, for example when a check is removed in Consul.
+  // Always give a changed record a higher version than before. The server's version number is not enough, because it
+  // can decrease, for example when a check is removed in Consul.
   const isLater = before === undefined || before.entry.epoch !== epoch;
   const least = isLater ? version : before.known.version + 1;
   return { id: record.id, version: Math.max(version, least), time: 0, record };

@@ -8,9 +8,9 @@ import type { Clock } from '../registry/clock.ts';
 
 export interface HoldWindowOptions {
   readonly clock: Clock;
-  /** The time that owners get to write their entries again. */
+  /** How long vanished entries are kept, so that their owners can write them to the server again. */
   readonly holdMs: number;
-  /** Called when the hold window closes. Entries that are still missing from the server then count as deleted. */
+  /** Called when the grace period (hold window) ends. Entries that the server still lacks then count as deleted. */
   closed(this: void): void;
 }
 
@@ -32,11 +32,11 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // Open the hold window after 1.5 intervals, because a lease can expire after two missed renewals.
+    // Treat the server as unresponsive after 1.5 renewal intervals, because two missed renewals can expire a lease.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
-  /** Records a lost connection. The hold window stays open until `holdMs` after the call of {@link back}. */
+  /** Records a lost connection. Vanished entries are then kept until `holdMs` after the call of {@link back}. */
   lost(): void {
     this.#isLost = true;
   }
@@ -47,13 +47,13 @@ export class HoldWindow {
     this.open();
   }
 
-  /** Opens the hold window for the next `holdMs`. */
+  /** Starts a grace period (hold window) of `holdMs`, during which vanished entries are kept. */
   open(): void {
     const { clock, holdMs, closed } = this.#options;
     this.end();
     this.#cancel = clock.after(holdMs, () => {
       this.#cancel = undefined;
-      // If the server is still unavailable, the window stays open. The server's next answer restarts the timer.
+      // While the server is unavailable, vanished entries are still kept. The server's next answer restarts the timer.
       if (!this.#isAway) closed();
     });
   }

@@ -30,7 +30,7 @@ export interface HttpServersOptions {
 
 export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST';
-  /** URL-encoded, with a leading slash. It is appended to the path of the server's URL. */
+  /** The request path, URL-encoded and with a leading slash. It is appended to the path of the server's URL. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly headers?: Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** Blocking requests have their own connection pools, so that they cannot delay other requests. */
+  /** The connection pools for blocking requests. They are separate, so that these requests cannot delay others. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
   readonly #streams = new Set<IncomingMessage>();
@@ -65,7 +65,7 @@ export class HttpServers {
     return this.#options.urls[this.#at] as URL; // `#at` is always within the list, which is not empty.
   }
 
-  /** Returns the response if `isServed` accepts it. Otherwise switches to the next server and throws. */
+  /** Sends a request. If `isServed` rejects the response, this method switches to the next server and throws. */
   async send(
     request: HttpRequest,
     signal: AbortSignal,
@@ -128,7 +128,7 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close the streams from the previous server, because no more requests go there to detect that it hangs.
+    // Close the previous server's streams. That server gets no more requests, so a hang there would go unnoticed.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

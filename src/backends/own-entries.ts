@@ -24,7 +24,7 @@ export interface OwnEntriesOptions {
   address(this: void): string;
   /** Returns the latest outputs of a service's checks. */
   outputs(this: void, id: string): Promise<readonly CheckOutput[]>;
-  /** Returns the abort signal of the current session, or `undefined` while disconnected. */
+  /** Returns a signal that is aborted when the current connection is lost, or `undefined` while disconnected. */
   session(this: void): AbortSignal | undefined;
 }
 
@@ -70,7 +70,7 @@ export class OwnEntries {
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
-      // If the service had an earlier record, the caller (the registrar) restores that record with another `put`.
+      // Forget a new service. For an existing service, the caller restores the earlier record with another `put`.
       if (before === null) this.#forget(own);
       return { ok: false, error: error.toRecord() };
     }
@@ -103,7 +103,7 @@ export class OwnEntries {
       log.warn({ id: wrong[0]?.id, services: wrong.length }, text);
       await Promise.all(wrong.map((own) => this.#writeLater(own)));
     } catch (error) {
-      // A failed audit does not end the session. Only renewals decide whether the connection is lost.
+      // A failed audit does not cause a reconnect. Only lease renewals decide whether the connection is lost.
       const text = `the services of this registry could not be read back from ${backend.product}`;
       if (!signal.aborted) log.warn({ reason: reasonOf(error) }, text);
     }
@@ -246,7 +246,7 @@ export class OwnEntries {
       if (own.entry !== undefined && !own.isTaken) await backend.remove(own.entry, signal);
       return;
     }
-    // The record of the node itself is not written. Each service's record includes the result of the node's checks.
+    // Skip the record of the node itself, because each service's record includes the result of the node's checks.
     if (record.service === nodeRecordService) return;
     const lease = { isAlive: true, ttlMs: 3 * backend.renewMs };
     const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
@@ -263,7 +263,7 @@ export class OwnEntries {
    */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
-    // Skip services without a port, because several running processes can offer those at the same address.
+    // Skip services without a port, because several live processes can offer such a service at the same address.
     if (port === 0) return;
     await this.#removeLeft(({ record: other, node }) => {
       const isReplaced = node === this.#options.node && other.id === id;

@@ -1,5 +1,5 @@
 /**
- * Connects a registry to its server. This class owns the view of the server's entries, the reconnect loop, the writer
+ * Connects a registry to its server. This class owns the cache of the server's entries, the reconnect loop, the writer
  * of this registry's entries, and the health checks.
  */
 
@@ -39,7 +39,7 @@ export class ServerConnection {
   #address: string;
   #isClosed = false;
 
-  /** `checks` has the registry's callbacks for the registrar, which runs the health checks. */
+  /** Creates the connection. `checks` holds the registry's callbacks for the code that runs the health checks. */
   constructor(
     backend: Backend,
     options: ResolvedServerOptions,
@@ -137,7 +137,7 @@ export class ServerConnection {
     return (encoded === null ? undefined : decodeCheckOutputs(encoded)) ?? [];
   }
 
-  /** Writes all these services. Returns the first failure, if there is one. */
+  /** Writes these services to the server. Returns the first failure, if there is one. */
   async #put(services: Parameters<RegistrarOptions['put']>[0]): Promise<CommandResult> {
     const results = await Promise.all(services.map(({ id, body }) => this.#own.put(id, body)));
     const done = { kind: 'put-services', version: 0, complete: true } as const;
@@ -145,7 +145,7 @@ export class ServerConnection {
   }
 }
 
-/** Loads the code for health checks on demand, because it is half of all the code that a backend needs. */
+/** Creates the runner of health checks. Its code is loaded on demand, because it is half of a backend's code. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

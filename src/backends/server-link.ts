@@ -21,10 +21,10 @@ import type { ServerView } from './server-view.ts';
 const reconnectMsMin = 100;
 const reconnectMsMax = 10_000;
 
-/** Minimum interval between renewals. It applies even if another registry's entries have a very short TTL. */
+/** Minimum interval between lease renewals. It applies even if another registry's entries have a very short TTL. */
 const paceMsMin = 333;
 
-/** If a connection session lasts this long, the back-off is reset. */
+/** If a connection lasts this long, the back-off for reconnecting is reset. */
 export const steadyMs = 10_000;
 
 export interface ServerLinkOptions {
@@ -42,14 +42,14 @@ export class ServerLink {
   readonly #closing = new AbortController();
   #session: AbortController | undefined;
   #running: Promise<void> = Promise.resolve();
-  /** Why the last session ended. */
+  /** Why the last connection to the server ended. */
   #reason: unknown;
 
   constructor(options: ServerLinkOptions) {
     this.#options = options;
   }
 
-  /** The abort signal of the current session, or `undefined` while disconnected. */
+  /** A signal that is aborted when the current connection is lost, or `undefined` while disconnected. */
   get session(): AbortSignal | undefined {
     return this.#session?.signal;
   }
@@ -110,14 +110,15 @@ export class ServerLink {
       // Every attempt is logged, because the reason can change, for example from a timeout to a wrong password.
       if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
-      // Keep the delay short, because after a server restart other registries keep missing entries for only one TTL.
+      // Keep the reconnect delay short. After a server restart, other registries keep this registry's lost entries for
+      // only one TTL.
       const maxMs = Math.min(reconnectMsMax, backend.renewMs);
       const delayMs = backOffMs(failures + 1, { firstMs: reconnectMsMin, maxMs }, random);
       await pause(delayMs, signal).catch(ignore);
     }
   }
 
-  /** Runs one connection session, and returns the reason why it ended. */
+  /** Connects and stays connected until the first failure. Returns the reason why the connection ended. */
   async #runSession(own: OwnEntries, current: () => void): Promise<unknown> {
     const { backend, view } = this.#options;
     const session = new AbortController();
@@ -145,8 +146,8 @@ export class ServerLink {
   }
 
   /**
-   * The interval between renewals. It is based on the shortest TTL of any entry on the server. The reason is that
-   * renewals also detect a paused server, and such a server expires the shortest leases first.
+   * The interval between lease renewals. It depends on the shortest TTL of any entry on the server, because renewals
+   * also detect a paused server. Such a server expires the shortest leases first.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;
@@ -176,7 +177,7 @@ export class ServerLink {
   }
 }
 
-/** Wraps the view in a sink that ignores late responses after the session has ended. */
+/** Returns a sink that passes reports on to `view`, but ignores reports that arrive after `signal` is aborted. */
 function guarded(view: ServerView, signal: AbortSignal, current: () => void): Sink {
   const unless = <Args extends readonly unknown[]>(take: (...args: Args) => void) => {
     return (...args: Args): void => {

@@ -72,7 +72,11 @@ export const serverRegistryOptions = [
 
 export const serverDefaults = Object.freeze({ ttlMs: 15_000, connectTimeoutMs: 10_000 });
 
-/** @throws FolkmootError `ERR_OPTION`. */
+/**
+ * Validates the options and fills in the defaults.
+ *
+ * @throws FolkmootError `ERR_OPTION`.
+ */
 export function resolveServerOptions(options: ServerRegistryOptions): ResolvedServerOptions {
   const { zone, limits, minHealthy, services, tls } = options;
   const { ttlMs, connectTimeoutMs } = { ...serverDefaults, ...options };
@@ -125,8 +129,9 @@ function parseServices(services: unknown): readonly string[] {
 }
 
 /**
- * The timeout for a request to the server: a third of the TTL. A renewal starts after the first third, so the last
- * third remains for trying the next server. The minimum is 2 s, so that a busy server does not count as dead.
+ * The timeout for a request to the server: a third of the TTL. A renewal starts a third of the way into the TTL, so
+ * after a timeout one third remains for trying the next server. The minimum is 2 s, so that a busy server does not
+ * count as dead.
  */
 export function requestTimeoutMsOf(ttlMs: number): number {
   return Math.max(2_000, Math.floor(ttlMs / 3));

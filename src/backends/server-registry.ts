@@ -24,7 +24,7 @@ const systemTools: ServerTools = {
   pause: (ms, signal) => pauseFor(ms, undefined, signal === undefined ? {} : { signal }),
 };
 
-/** An empty map, because servers have no network coordinates. The option `near` therefore gives a random order. */
+/** The network coordinates. The map is empty because only gossip measures them, so `near` gives a random order. */
 const nowhere: CoordinateView = new Map();
 
 /**

@@ -1,4 +1,4 @@
-/** Provides check outputs and statistics for a registry on a server. */
+/** Provides health check outputs and statistics for a registry that uses Consul, etcd or ZooKeeper. */
 
 import { FolkmootError } from '../model/error.ts';
 import { noInstance } from '../registry/member-source.ts';

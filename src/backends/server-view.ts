@@ -35,12 +35,12 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #options: ServerViewOptions;
   readonly #window: HoldWindow;
   readonly #store = new EntryStore(() => this.#window.isOpen);
-  /** This registry's own services, by id. The view shows their local state, even if the server has another. */
+  /** This registry's own services, by id. Readers see this local state, even if the server has a different state. */
   readonly #own = new Map<string, KnownService>();
   readonly #byKey = new WeakMap<KnownService, KnownService>();
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
-  /** Whether the view is frozen (disconnected). `#freeze` emits a new state only after the instances match it. */
+  /** Whether the view is frozen (disconnected). `#freeze` emits this state only after the instances are updated. */
   #state: Freeze = steady;
   #freezes = 0;
   #unreadable = 0;
@@ -207,9 +207,9 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   /**
-   * Returns a node's entries by id. A service can be on the server twice, for example at two Consul agents after a
-   * failover. The newer entry then wins. An entry from other software may have an id that is already in use. Such an
-   * entry is listed under its key on the server instead.
+   * Returns a node's entries, keyed by service id. If a service is on the server twice, the newer entry wins. That can
+   * happen with two Consul agents after a failover. If an entry from other software has an id that is already in use,
+   * its key on the server serves as its id.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;

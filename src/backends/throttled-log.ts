@@ -3,7 +3,7 @@
 import { LogThrottle } from '../core/log-throttle.ts';
 import type { NodeLogger } from '../node/logger.ts';
 
-/** Two log entries count as repeats if they have the same message and the same `reason`. */
+/** Wraps a logger to suppress repeats. Entries are repeats if they have the same message and the same `reason`. */
 export function throttledLog(log: NodeLogger, now: () => number): NodeLogger {
   const throttle = new LogThrottle();
   const at = (level: keyof NodeLogger) => {

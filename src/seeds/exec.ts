@@ -1,4 +1,6 @@
-/** The seed source `exec=COMMAND`, which runs a shell command and uses the addresses that it prints. */
+/**
+ * Finds addresses to join for the seed `exec=COMMAND`. Runs the shell command and uses the addresses that it prints.
+ */
 
 import { spawn } from 'node:child_process';
 

@@ -26,7 +26,7 @@ interface Container {
 export interface AddressChoice {
   /** Whether to join pods at the address and port of their host. */
   readonly isHostNetwork: boolean;
-  /** The port for pods without the port annotation. If `undefined`, the node uses its own port. */
+  /** The gossip port for pods that have no port annotation. If `undefined`, this node's own port is used. */
   readonly port: number | undefined;
 }
 
@@ -52,9 +52,9 @@ export function parsePort(text: string): number | undefined {
 }
 
 /**
- * Whether a pod may be running a node. Readiness is ignored, because a pod only becomes ready by joining. A pending pod
- * is included, because its status may be outdated and its sidecars may already run. A finished pod is excluded, because
- * its address may now belong to another pod.
+ * Whether a pod may be running a Folkmoot node. Readiness is ignored, because a pod only becomes ready by joining. A
+ * pending pod is included, because its status may be outdated and its sidecars may already run. A finished pod is
+ * excluded, because its address may now belong to another pod.
  */
 function mayGossip({ metadata, status }: Pod): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';

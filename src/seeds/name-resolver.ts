@@ -1,6 +1,6 @@
 /**
- * Resolves host names and SRV names with look-ups that can be aborted. The system's `getaddrinfo` cannot be aborted. If
- * a DNS server does not answer, such a call keeps the process alive, and two of them block all other look-ups.
+ * Resolves host names and SRV names with look-ups that can be aborted, unlike the system's `getaddrinfo`. If a DNS
+ * server does not answer, a `getaddrinfo` call keeps the process alive, and two such calls block all other look-ups.
  */
 
 import type { SrvRecord } from 'node:dns';
@@ -24,7 +24,7 @@ export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
 
 const queries = { timeout: 2_000, tries: 2 };
 
-/** Time to wait for the other IP family after the first answer, because some servers never answer AAAA queries. */
+/** Time to wait for IPv4 or IPv6 addresses once the other kind has arrived. Some servers never answer AAAA queries. */
 const otherFamilyMs = 100;
 
 /** Uses the system's resolver, which cannot look up SRV records. */
@@ -43,8 +43,9 @@ export function isAbsence(error: unknown): boolean {
 
 /**
  * Creates a resolver. On Linux, it reads `/etc/hosts`, and then queries DNS with the search domains of
- * `/etc/resolv.conf`. If DNS returns no address, it asks the system's resolver, which may know other sources. On other
- * systems it always uses the system's resolver, because there these files do not reliably list the DNS servers.
+ * `/etc/resolv.conf`. If DNS returns no address, it asks the system's resolver, which may know other sources. Other
+ * operating systems always use the system's resolver, because their `/etc/resolv.conf` does not reliably list the DNS
+ * servers.
  */
 export const openResolver: OpenResolver = (signal) => {
   let dns: Resolver | undefined;

@@ -18,7 +18,10 @@ export interface FileEnd {
   readonly lacksLineBreak: boolean;
 }
 
-/** Each method rejects if the disk fails. The file is then unchanged, except that its last line may be incomplete. */
+/**
+ * An append-only file of lines. Each method rejects if the disk fails. The file is then unchanged, except that its last
+ * line may be incomplete.
+ */
 export class LogFile {
   readonly #disk: Disk;
   readonly #path: string;
@@ -109,7 +112,7 @@ export class LogFile {
       await quietly(this.#disk.remove(path));
       throw error;
     }
-    // Ignore errors, because some file systems cannot sync a folder. There, a power failure may undo the rename.
+    // Ignore errors, because some file systems cannot sync a folder. On those, a power failure may undo the rename.
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 

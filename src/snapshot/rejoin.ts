@@ -1,4 +1,4 @@
-/** Selects the members of a snapshot through which to rejoin the cluster. */
+/** Selects the members to contact when this node rejoins the cluster from its snapshot file. */
 
 import type { JoinTarget } from '../core/input.ts';
 import type { Address } from '../model/address.ts';

@@ -43,7 +43,7 @@ export interface SnapshotFileOptions extends FoldOptions {
   /** A monotonic clock in milliseconds. {@link SnapshotFile.expire} must be called with times from this clock. */
   now(): number;
   note(note: Note): void;
-  /** The newest Lamport times seen so far; `undefined` while there is no engine. */
+  /** Returns the newest Lamport times seen so far, or `undefined` while the protocol engine is not running. */
   clocks(): SnapshotClocks | undefined;
   /** The interval between writes. A longer one means fewer writes, but a killed process loses more history. */
   readonly flushIntervalMs?: number;
@@ -87,7 +87,7 @@ function isForeign(replay: SnapshotReplay): boolean {
   return replay.isForeign || wholeBytes + tornBytes > snapshotBytesMax;
 }
 
-/** The open snapshot. Call {@link expire} after each step of the engine, and no later than {@link deadline}. */
+/** An open snapshot file. Call {@link expire} after each step of the engine, and no later than {@link deadline}. */
 export class SnapshotFile {
   /** The state of the file when it was opened. */
   readonly state: SnapshotState;
@@ -193,8 +193,8 @@ export class SnapshotFile {
   }
 
   /**
-   * The size above which the file is compacted. In addition to Serf's rule, the file must have doubled since the last
-   * compaction. Otherwise a file with long member names would be compacted all the time.
+   * The size above which the file is compacted. Serf's threshold applies, and the file must also have doubled since the
+   * last compaction. Otherwise a file with long member names would be compacted all the time.
    */
   get #bytesMax(): number {
     return Math.max(

@@ -13,7 +13,7 @@ export interface SnapshotClocks {
 }
 
 export interface FoldOptions {
-  /** Whether to ignore a recorded leave, so that this node rejoins as if it had been killed. */
+  /** Whether to ignore a record saying that this node left. The node then rejoins as if it had been killed. */
   readonly rejoinAfterLeave: boolean;
   /** Maximum number of members to remember. Further members are counted, but not stored. */
   readonly nodesMax: number;
@@ -22,7 +22,7 @@ export interface FoldOptions {
 /** Maximum number of failed members to remember. The member that failed earliest is forgotten first. */
 export const failedMax = 64;
 
-/** The state after the records applied so far. */
+/** The members and Lamport times that result from the snapshot records applied so far. */
 export class SnapshotFold implements SnapshotClocks {
   readonly nodes = new Map<string, Address>();
   /** The failed members, in the order in which they failed. */
@@ -102,7 +102,7 @@ export class SnapshotFold implements SnapshotClocks {
         const meant = known.filter((name) => name.startsWith(record.name));
         return meant.length === 1 && meant[0] === record.name;
       }
-      // A truncated time is lower than the real one. That is harmless unless it would set the clock back.
+      // A Lamport time with missing digits is too low. That is harmless unless it would set the Lamport clock back.
       case 'clock':
         return record.time >= this.memberTime;
       case 'event-clock':

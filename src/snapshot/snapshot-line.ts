@@ -17,7 +17,9 @@ export type SnapshotRecord =
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
   /** The member left or failed. */
   | { readonly kind: 'not-alive'; readonly name: string }
-  /** The member at this address has failed. The line is a comment, so Serf and older Folkmoot releases skip it. */
+  /**
+   * The member at this address has failed. The line has comment syntax, so Serf and older Folkmoot releases skip it.
+   */
   | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
   /** The newest time seen on one of the three Lamport clocks: for join and leave intents, user events or queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }
@@ -110,7 +112,7 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a name is safe to write. A name that contains `alive: ` is refused, because it is a sign of damage: Serf
+ * Whether a member name is safe to write. A name that contains `alive: ` is refused as a sign of a damaged file. Serf
  * produces such names when it appends to an incomplete line.
  */
 export function isRecordable(name: string): boolean {

@@ -34,7 +34,7 @@ export function replaySnapshot(bytes: Uint8Array, options: SnapshotReplayOptions
   return replay.state;
 }
 
-/** Call `push` for each chunk in order, then call `end`, then read the state. Invalid data never makes it throw. */
+/** Parses a snapshot file. Call `push` for each chunk, then `end`, then read the state. Never throws on bad data. */
 export class SnapshotReplay {
   readonly #options: SnapshotReplayOptions;
   readonly #fold: SnapshotFold;
@@ -75,7 +75,7 @@ export class SnapshotReplay {
     };
   }
 
-  /** Whether the data is some other kind of file. This is `false` for a snapshot that is only damaged. */
+  /** Whether the file is not a snapshot at all. This is `false` for a snapshot that is only damaged. */
   get isForeign(): boolean {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
     if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
@@ -141,8 +141,8 @@ export class SnapshotReplay {
   }
 
   /**
-   * Parses a line, and tolerates what editors add, such as CR LF. A member name may end with a space, so a valid line
-   * is normally not trimmed. It is trimmed only if an earlier line showed that an editor added whitespace.
+   * Parses a line, and tolerates what text editors add, such as CR LF. A valid line is normally not trimmed, because a
+   * member name may end with a space. It is trimmed only if an earlier line showed that an editor added whitespace.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
@@ -168,7 +168,7 @@ export class SnapshotReplay {
 /** Maximum number of invalid lines per valid line. A file that has more is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** Maximum size of a snapshot that has no valid line. A larger file cannot be the result of a crash. */
+/** Maximum size of a snapshot that has no valid line. A crash cannot explain a larger one, so it is not a snapshot. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

@@ -93,7 +93,7 @@ export class SnapshotWriter {
         this.#failed(fact.name);
         return;
       case 'member-reaped':
-        // Serf writes nothing here. Without this line, a member pruned while leaving would stay in the file for ever.
+        // Record the removal, unlike Serf. Otherwise a member pruned while leaving would stay in the file for ever.
         if (this.#file.nodes.has(fact.name) || this.#file.failed.has(fact.name)) {
           this.#record({ kind: 'not-alive', name: fact.name });
         }
@@ -113,7 +113,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Records the Lamport times that have advanced. After this node has left, only the member clock is recorded. */
+  /** Records the Lamport times that have advanced. After this node has left, only the join/leave clock is recorded. */
   seen(clocks: SnapshotClocks): void {
     const { memberTime, eventTime, queryTime } = this.#seen;
     this.#seen = {
@@ -138,7 +138,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Records that this node is leaving. After that, only the Lamport clock for member intents is recorded. */
+  /** Records that this node is leaving. After that, only the Lamport clock for joins and leaves is recorded. */
   leave(): void {
     if (this.#hasLeft) return;
     this.#record({ kind: 'leave' });
@@ -152,7 +152,7 @@ export class SnapshotWriter {
     return text;
   }
 
-  /** Returns text to the front of the queue after appending it has failed. */
+  /** Puts text back at the front of the pending lines, after appending it to the file has failed. */
   putBack(text: string): void {
     const later = this.take();
     this.#append(text);
@@ -180,7 +180,7 @@ export class SnapshotWriter {
     if (address !== undefined) this.#record({ kind: 'alive', name, address });
   }
 
-  /** Remembers a failed member. By the time this node restarts, that member may be the only one that is reachable. */
+  /** Remembers a failed member. When this node restarts, that member may be up again and be the only reachable one. */
   #failed(name: string): void {
     const address = this.#file.nodes.get(name);
     this.#record({ kind: 'not-alive', name });

@@ -9,8 +9,8 @@ export const dnsHeaderBytes = 12;
 const countOffsets = [4, 6, 8, 10];
 
 /**
- * Returns `undefined` if the message is malformed or exceeds a limit. `recordsMax` is needed because the dns-packet
- * library trusts the counts in the header: a message of 100 bytes could keep it busy for 0.3 s.
+ * Decodes a DNS message. Returns `undefined` if it is malformed or exceeds a limit. `recordsMax` is needed because the
+ * dns-packet library trusts the counts in the header: a message of 100 bytes could keep it busy for 0.3 s.
  */
 export function decodeDns(
   bytes: Uint8Array,

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 
 /**
  * The number of file descriptors reserved for files, outgoing connections and a new thread. Incoming connections may
- * not use them. If none were left, the event loop would close new connections before any listener is called.
+ * not use them. With no free descriptor, Node.js would close new connections before any listener is called.
  */
 export const descriptorsKept = 16;
 

@@ -26,7 +26,7 @@ export interface Outcome {
 }
 
 export interface OperationObserver {
-  /** Runs a part of the operation in the observer's own context, and returns its result. */
+  /** Runs a part of the operation in the tracer's async context, and returns the result. */
   run<T>(part: () => T): T;
   /** Called once, when the operation ends. */
   ended(outcome: Outcome): void;
@@ -58,7 +58,7 @@ export class ObservedOperation {
   }
 }
 
-/** Returns `undefined` if nobody observes operations. */
+/** Begins a traced operation. Returns `undefined` if no tracer is subscribed. */
 export function beginOperation(info: () => OperationInfo): ObservedOperation | undefined {
   if (!operations.hasSubscribers) return undefined;
   const operation = new ObservedOperation(info());
@@ -66,7 +66,7 @@ export function beginOperation(info: () => OperationInfo): ObservedOperation | u
   return operation;
 }
 
-/** Runs a part of an operation in the contexts of its observers. Without observers, it simply calls `part`. */
+/** Runs a part of an operation in the async contexts of its tracers. Without tracers, it simply calls `part`. */
 export function runIn<T>(operation: ObservedOperation | undefined, part: () => T): T {
   return operation === undefined ? part() : operation.run(part);
 }

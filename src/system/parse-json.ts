@@ -21,7 +21,7 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
-/** Maximum length of JSON that may contain comments. Removing comments needs many times the text's size in memory. */
+/** Maximum length of JSON that may contain comments. Removing comments takes much more memory than the text itself. */
 const lenientLengthMax = 4 * 1024 * 1024;
 
 /** Replaces comments, trailing commas and odd whitespace with spaces, so that positions do not change. */

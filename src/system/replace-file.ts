@@ -26,7 +26,7 @@ export function replaceFile(path: string, content: string): void {
   // Refuse to replace a device. As root, the rename could replace even /dev/null for the whole machine.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
-  // The name is unusual on purpose: a file named `PATH.new` may belong to the user.
+  // The temporary file has an unusual name on purpose, because a file named `PATH.new` may belong to the user.
   const temporary = `${target}.folkmoot.new`;
   rmSync(temporary, { force: true });
   try {
@@ -79,6 +79,6 @@ function quietly(attempt: () => void): void {
   try {
     attempt();
   } catch {
-    // Errors are ignored. The callers explain why.
+    // Errors are ignored, because this function only runs steps that are optional.
   }
 }

@@ -9,8 +9,8 @@ export interface Signals {
 }
 
 /**
- * A repeated signal within this time is ignored. Under npm, one Ctrl-C arrives twice: once from the terminal, and once
- * forwarded by npm.
+ * A signal that is repeated within this time is ignored. Under npm, one Ctrl-C arrives twice: once from the terminal,
+ * and once forwarded by npm.
  */
 const echoMs = 400;
 

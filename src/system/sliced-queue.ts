@@ -1,6 +1,6 @@
 /** Runs jobs in order on the main thread. Long jobs are split into slices, so that the event loop stays responsive. */
 
-/** A job may be interrupted wherever it yields. */
+/** A job for the queue, written as a generator. The job may be paused at each `yield`. */
 export type SlicedJob = Generator<void, void, void>;
 
 /** Maximum time that jobs may run in one event loop tick, measured from the first `yield`. */
@@ -10,9 +10,7 @@ export class SlicedQueue {
   readonly #jobs: SlicedJob[] = [];
   #sliceEndsAt: number | undefined;
 
-  /**
-   * Queues a job, and runs it at once if the queue was empty. If it throws, the error propagates and other jobs go on.
-   */
+  /** Queues a job, and runs it at once if the queue was empty. A job's error is rethrown, but other jobs still run. */
   add(job: SlicedJob): void {
     if (this.#jobs.push(job) === 1) this.#run();
   }

@@ -11,7 +11,11 @@ interface Member {
   readonly Addr: string;
 }
 
-/** @throws FolkmootError `ERR_BACKEND` if the token lacks the permissions to find the address. */
+/**
+ * Returns the address that the local Consul agent advertises.
+ *
+ * @throws FolkmootError `ERR_BACKEND` if the ACL token lacks the permissions to find the address.
+ */
 export async function agentAddress(client: ConsulClient, signal: AbortSignal): Promise<string> {
   const request = { path: ['agent', 'self'] };
   const self = await client.send(request, signal);

@@ -1,6 +1,6 @@
 /**
- * Watches a Consul endpoint with blocking queries, following the rules in Consul's documentation. It starts again if
- * the index goes backwards, never blocks with index 0, and limits the rate if the data changes constantly.
+ * Watches a Consul endpoint with blocking queries (long polling), as Consul's documentation prescribes. The watch
+ * restarts if Consul's index decreases, and never blocks with index 0. Constantly changing data is rate-limited.
  */
 
 import type { ConsulAnswer } from './consul-client.ts';
@@ -12,7 +12,7 @@ export const pacedMs = 1_000;
 export interface BlockingQuery {
   /** Blocks until the data is newer than `index`. With index 0, it returns the current data at once. */
   ask(this: void, index: number): Promise<ConsulAnswer>;
-  /** Called with each response that may have new data. `isBack` is true if the index went backwards. */
+  /** Called with each response that may have new data. `isBack` is true if Consul's index has decreased. */
   take(this: void, answer: ConsulAnswer, isBack: boolean): void;
   now(this: void): number;
   pause(this: void, ms: number): Promise<void>;

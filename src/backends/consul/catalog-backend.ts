@@ -1,7 +1,7 @@
 /**
- * Registers services directly in Consul's catalog. They belong to a Folkmoot node that is a member of Consul's gossip
- * pool. No Consul agent knows these services. They count as healthy while the node is alive. All reading is delegated
- * to {@link ConsulBackend}.
+ * Registers services directly in Consul's catalog, without a Consul agent. The services belong to a Folkmoot node that
+ * is a member of Consul's gossip pool. They count as healthy while that node is alive. All reading is delegated to
+ * {@link ConsulBackend}.
  */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
@@ -16,13 +16,15 @@ import { aliveCheckId, plainServiceId } from './consul-ids.ts';
 import { toConsul } from './consul-layout.ts';
 import type { ConsulRegistration } from './consul-layout.ts';
 
-/** The member to which the services belong. */
+/** The member of Consul's gossip pool that owns the registered services. */
 export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
-  /** A service whose registry opened before this time is from an ended process. 0 if processes share the member. */
+  /**
+   * Services from a registry opened before this time are leftovers of a dead process. 0 if processes share the member.
+   */
   readonly ownedSince: number;
-  /** Whether the member is still in the gossip pool. A write after it has left would add it to the catalog again. */
+  /** Whether the member is still in the gossip pool. Once it has left, a write would add it to the catalog again. */
   isAlive(this: void): boolean;
 }
 
@@ -36,8 +38,8 @@ export class CatalogBackend implements Backend {
   readonly #reader: ConsulBackend;
   readonly #owner: CatalogOwner;
   /**
-   * The running deregistration of unwanted services. New registrations wait for it, because Consul has no conditional
-   * deregistration and could remove them too.
+   * Resolves when the current deregistration of unwanted services is done. New registrations wait for this promise,
+   * because Consul has no conditional deregistration and could remove the new services too.
    */
   #sweep: Promise<unknown> = Promise.resolve();
 
@@ -83,8 +85,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * This audit is needed because no Consul agent repairs these services (anti-entropy). The catalog also drops them if
-   * Consul briefly believes that the node has left.
+   * Compares Consul's catalog with `wanted`. This is needed because no Consul agent repairs these services
+   * (anti-entropy). The catalog also drops the services if Consul briefly believes that the node has left.
    */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     const { name, isAlive } = this.#owner;
@@ -105,8 +107,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * Builds a registration without the process's TTL check, because the node's `serfHealth` check replaces that check.
-   * The id needs no escaping, because it never appears in a URL path.
+   * Builds an entry's registration for the catalog. It has no TTL check for the process, because the node's
+   * `serfHealth` check does that job. The service id needs no escaping, because it never appears in a URL path.
    */
   #registrationOf(entry: Entry): ConsulRegistration {
     const { id, body, results } = toConsul(entry, this.renewMs, plainServiceId(entry));

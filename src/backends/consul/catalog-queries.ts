@@ -1,4 +1,4 @@
-/** The queries that read the services of a Consul datacenter during one connection session. */
+/** The queries that read the services of a Consul datacenter. They run until the connection to Consul is lost. */
 
 import type { Entry, Sink } from '../backend.ts';
 import { isPort } from '../entry-json.ts';
@@ -10,10 +10,10 @@ import type { ConsulAnswer, ConsulClient, ConsulRequest } from './consul-client.
 import { fromConsul, keyOf } from './consul-layout.ts';
 import type { ConsulInstance } from './consul-layout.ts';
 
-/** Maximum time that Consul may hold a blocking query. It is under a minute, because many proxies time out then. */
+/** Maximum time that Consul may hold a blocking query. It is below the one-minute timeout of many proxies. */
 export const waitMs = 50_000;
 
-/** These HTTP statuses mean that the problem is the service name in the path, not the agent or the token. */
+/** The HTTP statuses that blame the service name in the request path, rather than the agent or the token. */
 const aboutName: ReadonlySet<number> = new Set([301, 307, 308, 400, 404, 414, 431]);
 
 export interface CatalogQueryOptions {
@@ -36,7 +36,7 @@ export class CatalogQueries {
     this.#options = options;
   }
 
-  /** Calls `take` with the first parsed response and again after each change, until a request fails. */
+  /** Runs a blocking query until a request fails. Calls `take` with the first parsed response and with each change. */
   follow(query: Query, signal: AbortSignal, take: (value: unknown) => void): Promise<never> {
     const { sink, now, pause } = this.#options;
     return followQuery({
@@ -81,8 +81,8 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // Consul adds up to 1/16 of the wait time as jitter. Non-blocking reads set a wait of 1 ms, so that they use the
-    // connections for blocking queries and cannot delay renewals.
+    // Consul adds up to 1/16 of the wait time as jitter. A non-blocking read sets a wait of 1 ms, so that it goes to
+    // the connection pool for blocking queries. There it cannot delay the renewals of TTL checks.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);
@@ -91,7 +91,7 @@ export class CatalogQueries {
     throw new NameError(`Consul answers ${answer.status} ${firstLine(answer.text)}`.trim());
   }
 
-  /** Skips a service that cannot be read. Rethrows any other error. */
+  /** Skips the service if `error` means that only this service is unreadable. Rethrows any other error. */
   #skip(name: string, error: unknown): void {
     if (!(error instanceof NameError || error instanceof TooLargeError)) throw error;
     const { sink } = this.#options;

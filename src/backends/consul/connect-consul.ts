@@ -34,8 +34,8 @@ export interface ConsulOptions extends ServerRegistryOptions {
    */
   readonly datacenter?: string;
   /**
-   * The maximum number of connections for watching services. Up to this many services each get their own connection,
-   * and more services share the connections. Default 8.
+   * The maximum number of connections for watching services. Each service gets its own connection. If there are more
+   * services than connections, the services share the connections. Default 8.
    */
   readonly connectionsMax?: number;
 }

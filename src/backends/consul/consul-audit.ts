@@ -20,8 +20,8 @@ export interface Found {
 }
 
 /**
- * Returns Consul's ids of the services that this registry has registered but no longer offers. Services that Folkmoot
- * registered under the same name before `ownedSince` are included.
+ * Returns Consul's ids of the services that this registry has registered but no longer offers. The result includes
+ * leftovers from any registry with the same name that was opened before `ownedSince`.
  */
 export function straysOf(
   { services }: Found,
@@ -56,7 +56,7 @@ export function wrongEntries(
   });
 }
 
-/** Returns the start time (epoch) of the registry that wrote the service, or 0 if its name is not `node`. */
+/** Returns when the registry that wrote this service was opened, or 0 if that registry is not named `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;

@@ -32,13 +32,13 @@ export class ConsulBackend implements Backend {
   readonly renewMs: number;
   readonly #client: ConsulClient;
   readonly #options: ConsulBackendOptions;
-  /** The registrations that the agent is known to have, by Consul's service id. */
+  /** The registrations that the Consul agent is known to have, keyed by each service's id in Consul. */
   readonly #registered = new Map<string, ConsulRegistration>();
   /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
   #hasWritten = false;
   /**
-   * The running deregistration of unwanted services. New registrations wait for it, because Consul has no conditional
-   * deregistration and could remove them too.
+   * Resolves when the current deregistration of unwanted services is done. New registrations wait for this promise,
+   * because Consul has no conditional deregistration and could remove the new services too.
    */
   #sweep: Promise<unknown> = Promise.resolve();
 
@@ -84,12 +84,12 @@ export class ConsulBackend implements Backend {
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
-      // Forget the registration first, because the agent's state is unknown if the request fails.
+      // Remove the cached registration first, because the agent's state is unknown if the request fails.
       this.#registered.delete(id);
       const query = { 'replace-existing-checks': 'true' };
       const path = ['agent', 'service', 'register'];
       await this.#client.ask({ method: 'PUT', path, query, body }, signal);
-      // Report all results again, because the agent restores the old status of any check that it already knew.
+      // Send all check results again, because the agent restores the old status of any check that it already knew.
       await this.#report(registration, undefined, signal);
     }
     this.#registered.set(id, registration);
@@ -120,10 +120,11 @@ export class ConsulBackend implements Backend {
     return gone.flat();
   }
 
-  /** Compares only with the agent, not with the catalog. Consul's anti-entropy keeps the catalog in sync. */
+  /** Compares `wanted` with the Consul agent's services. Consul itself syncs the catalog with the agent. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // The filter only shrinks the response, so it can use just the last part of the name, which needs no escaping.
+    // Filter by the last part of the registry's name, which needs no escaping. A loose filter is fine, because it only
+    // serves to make the response smaller.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };

@@ -14,7 +14,9 @@ export interface ConsulClientOptions {
 
 export interface ConsulRequest {
   readonly method?: 'GET' | 'PUT';
-  /** The path segments, not yet URL-encoded. Each must pass {@link isRoutable}, even though it is encoded later. */
+  /**
+   * The path segments, not yet URL-encoded. Each must pass {@link isRoutable}, because encoding does not make it safe.
+   */
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly body?: object;
@@ -50,7 +52,7 @@ export class ConsulClient {
   }
 
   /**
-   * Returns the response if its status is 2xx.
+   * Sends a request, and returns the response if its status is 2xx.
    *
    * @throws FolkmootError `ERR_BACKEND` if Consul refuses the request (4xx). Any other error is temporary.
    */
@@ -61,8 +63,8 @@ export class ConsulClient {
   }
 
   /**
-   * Returns the response, even if Consul refuses the request. Throws if the agent is temporarily unable to serve. That
-   * is the case with status 429 (too many requests or connections) and 5xx (no reachable leader).
+   * Sends a request and returns the response, even if Consul refuses the request. Throws if the agent is temporarily
+   * unavailable: on status 429 (too many requests or connections) and 5xx (no reachable leader).
    */
   async send(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
     const { method = 'GET', path, query, body, waitMs } = request;

@@ -9,7 +9,7 @@ type Pair = readonly [string, string];
 
 const prefix = 'folkmoot-';
 
-/** Consul's limits for metadata. User keys must not start with the reserved prefixes `consul-` and `folkmoot-`. */
+/** Matches the metadata keys that can be stored unchanged. The prefixes `consul-` and `folkmoot-` are reserved. */
 const plainKey = /^(?!consul-|folkmoot-)[A-Za-z0-9_-]{1,128}$/;
 const valueBytesMax = 512;
 const pairsMax = 64;

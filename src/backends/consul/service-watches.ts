@@ -14,7 +14,7 @@ export interface ServiceWatchOptions extends CatalogQueryOptions {
   /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
   readonly connectionsMax: number;
-  /** Called when any query fails. The connection session then ends, because the view would be incomplete. */
+  /** Called when any query fails. The registry then reconnects, because its list of services would be incomplete. */
   failed(this: void, error: unknown): void;
 }
 
@@ -38,8 +38,8 @@ export class ServiceWatches {
     const { services, connectionsMax, signal, failed } = this.#options;
     signal.addEventListener('abort', () => this.#stopBut(new Set()));
     if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // Watch the list of services even if the names are given. The list's index changes with every registration, and
-    // `SharedWatch` relies on that signal.
+    // Watch Consul's list of services even if the `services` option names them. The list's Consul index changes with
+    // every registration, and `SharedWatch` needs that notification.
     const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
     this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }
@@ -94,7 +94,7 @@ export class ServiceWatches {
     return new SharedWatch({
       ...this.#options,
       queries: this.#queries,
-      // The blocking query for the checks uses one of the connections.
+      // Subtract one connection, which is needed for the blocking query that watches the health checks.
       readsMax: Math.max(1, this.#options.connectionsMax - 1),
       read: (name) => this.#read([name]),
     });

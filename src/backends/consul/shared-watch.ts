@@ -19,7 +19,7 @@ const filterLengthMax = 2_000;
 export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'pause'> {
   readonly queries: CatalogQueries;
   readonly signal: AbortSignal;
-  /** The `services` option. If it is set, the query for the checks is filtered to these services. */
+  /** The services that the user chose to follow. If set, the query for health checks is limited to these services. */
   readonly services: readonly string[] | undefined;
   /** Maximum number of concurrent reads. */
   readonly readsMax: number;
@@ -35,7 +35,7 @@ interface Check {
   readonly ModifyIndex: number;
 }
 
-/** For each service and each node, a fingerprint: a string that changes when any of its checks changes. */
+/** A fingerprint for each service and each node. It is a string that changes when any of their checks changes. */
 type Fingerprints = Readonly<Record<'services' | 'nodes', ReadonlyMap<string, string>>>;
 
 export class SharedWatch {
@@ -100,7 +100,7 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // Read the checks before any service. Otherwise a change between those two reads would go unnoticed.
+    // Wait until the health checks have been read. If a service were read first, a change in between would be missed.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;
@@ -131,7 +131,7 @@ export class SharedWatch {
       this.#waiting.delete(name);
       this.#due.add(name);
       this.#run();
-      // Add one name at a time, so that services with a known change do not wait behind a long queue.
+      // Queue one service at a time, so that services with a known change do not wait behind a long queue.
       do await pause(turnMs, signal);
       while (this.#due.has(name));
     }

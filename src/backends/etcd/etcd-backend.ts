@@ -45,7 +45,7 @@ export class EtcdBackend implements Backend {
   readonly #client: EtcdClient;
   readonly #options: EtcdBackendOptions;
   readonly #reader: EtcdReader;
-  /** The keys that were written for each service, by service id. */
+  /** The etcd keys that were written for each service, indexed by service id. */
   readonly #written = new Map<string, Written>();
   #lease: Promise<string> | undefined;
 
@@ -99,7 +99,7 @@ export class EtcdBackend implements Backend {
     this.#written.set(id, { keys: keys.add(key), lease });
     const answer = await this.#client.send('kv/txn', { success }, signal);
     if (isUnknownLease(answer)) {
-      // All other entries have expired with the lease too. The next renewal reports them as lost.
+      // This registry's other entries have expired too, because they shared the lease. The next renewal reports them.
       if (this.#lease === pending) this.#lease = undefined;
       return false;
     }

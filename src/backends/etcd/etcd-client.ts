@@ -37,8 +37,8 @@ export interface WatchAnswer {
 const codes = { notFound: 5, unauthenticated: 16 };
 
 /**
- * The gRPC status codes of temporary errors: etcd is overloaded, has no leader, has lost the request, or has compacted
- * the revision.
+ * The gRPC status codes of temporary errors. They mean that etcd is overloaded, has no leader, has lost the request, or
+ * has discarded (compacted) the requested revision.
  */
 const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
 
@@ -55,8 +55,9 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, which concurrent requests share. It is dropped whenever the connection is lost, because etcd may
-   * have lost its data. etcd would then block requests with the old token until it reached that token's revision again.
+   * The login token, which concurrent requests share. The token is dropped when the connection is lost, because etcd
+   * may have lost its data. In that case, etcd would block requests that use the old token until its data reached the
+   * revision at which the token was issued.
    */
   #token: Promise<string> | undefined;
 
@@ -91,7 +92,7 @@ export class EtcdClient {
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
-    // etcd's user list has changed again since the new login. Treat that as a temporary error, not as a refusal.
+    // etcd's user list has changed again since this client logged in. That is a temporary error, not a refusal.
     if (isOldToken(again)) throw new Error(`${method}: ${reasonIn(again)}`);
     return again;
   }

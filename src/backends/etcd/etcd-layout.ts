@@ -45,8 +45,8 @@ export function serviceValue(entry: Entry): string {
 }
 
 /**
- * The value that gRPC clients read. Returns `undefined` if the instance should get no requests, because gRPC clients
- * cannot see health and would use any instance that is listed.
+ * Returns the etcd value that lists an instance for gRPC clients, or `undefined` if the instance should get no
+ * requests. Such an instance must not be listed, because gRPC clients cannot see its health.
  */
 export function endpointValue({ record }: Entry): string | undefined {
   if (!isOffered(record)) return undefined;

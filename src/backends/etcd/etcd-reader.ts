@@ -15,8 +15,8 @@ import type { EtcdPrefixes } from './etcd-layout.ts';
 const pageKeysMax = 500;
 
 /**
- * Maximum number of watches, because each needs a connection. If more would be needed, one watch covers all full
- * records, and another covers all gRPC endpoints.
+ * Maximum number of etcd watches, because each needs a connection. Above this number, only two watches are used: one
+ * for all service records, and one for all gRPC endpoints.
  */
 const watchesMax = 8;
 
@@ -46,7 +46,8 @@ export class EtcdReader {
     below.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
     const layouts = [prefixes.services, prefixes.grpc];
     this.#followed = layouts.flatMap((prefix) => below.map((name) => prefix + name));
-    // Find the prefix whose range ends last. It may not sort last: `a/` sorts before `a/b/`, but ends later.
+    // Find the prefix whose key range ends last. That is not always the last prefix in sort order: `a/` sorts before
+    // `a/b/`, but its range ends later.
     const last = below.find((name) => below.at(-1)?.startsWith(name));
     this.#watched =
       this.#followed.length <= watchesMax
@@ -54,7 +55,9 @@ export class EtcdReader {
         : layouts.map((prefix) => rangeOf(`${prefix}${below[0]}`, `${prefix}${last}`));
   }
 
-  /** Resolves if etcd has a leader. Any read that is not `serializable` needs a leader, so a small read is enough. */
+  /**
+   * Resolves if etcd has a leader. A small read tests this, because reads need a leader unless they are `serializable`.
+   */
   async probe(signal: AbortSignal): Promise<void> {
     const range = { key: this.#watched[0]?.key, keys_only: true };
     await this.#client.ask('kv/range', range, signal);
@@ -93,7 +96,7 @@ export class EtcdReader {
     signal: AbortSignal,
   ): Promise<void> {
     for await (const answer of this.#client.watch(watch, signal)) {
-      // No changes are missed, because the next connection session reads everything again.
+      // Throwing loses no changes, because everything is read again after the reconnect.
       if (answer.canceled === true) throw cancellation(answer);
       if (answer.created === true) created();
       for (const { type, kv } of answer.events ?? []) {

@@ -10,13 +10,13 @@ import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { ExtensionName } from '../../ports/rpc/server/extensions.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
-/** The name of the TTL check that the mirror renews. */
+/** The name of the TTL check that this process renews for each copied service. */
 const lifeCheck = 'mirror';
 
 /** The number of renewals within one TTL. */
 const renewalsPerTtl = 3;
 
-/** The service fields that were added in 0.3.0. */
+/** The service fields that were added in Folkmoot 0.3.0. Older agents reject them. */
 const wideFields: ReadonlySet<string> = new Set([
   'taggedAddresses',
   'warningWeight',
@@ -30,12 +30,14 @@ export class AgentOffers implements CopyTarget {
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
   #renewing: Promise<void> | undefined;
-  /** Resolves when all pending replacements have finished. Each replaces a copy that a dead mirror left behind. */
+  /** Resolves when all pending replacements are done. Each replaces a service that a dead mirror process had copied. */
   #replaced: Promise<unknown> = Promise.resolve();
   /** Whether the agent is older than 0.3.0, and therefore rejects the {@link wideFields}. */
   #isNarrow = false;
 
-  /** `client` must reconnect automatically. Disposing of this object closes `client`. */
+  /**
+   * Registers services through `client`, which must reconnect automatically. Disposing of this object closes `client`.
+   */
   constructor(client: RpcClient, ttlMs: number) {
     this.#client = client;
     this.#ttlMs = ttlMs;
@@ -51,7 +53,7 @@ export class AgentOffers implements CopyTarget {
     const id = input.id ?? input.service;
     if (orphan === undefined) await this.#put(id, input);
     else {
-      // Replace one copy at a time, so that the agent needs room for only one extra service.
+      // Replace one copied service at a time, so that the agent needs room for only one extra service.
       const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
       this.#replaced = replaced.catch(() => undefined);
       await replaced;
@@ -80,7 +82,7 @@ export class AgentOffers implements CopyTarget {
       await this.#put(id, input);
     } catch (error) {
       if (!isRefused(error) || !error.message.includes('The limit ')) throw error;
-      // The agent has no room for both copies, so the old copy has to go first.
+      // The agent has no room for both copies of the service, so deregister the old copy first.
       await this.#deregister(orphan);
       return this.#put(id, input);
     }
@@ -100,8 +102,8 @@ export class AgentOffers implements CopyTarget {
   }
 
   /**
-   * Registers a service, or updates it if the agent already has it. That happens if the response to an earlier request
-   * was lost.
+   * Registers a service, or updates it if the agent already has it. The agent can already have the service if the
+   * response to an earlier request was lost.
    */
   async #put(id: string, input: ServiceInput): Promise<void> {
     try {
@@ -147,7 +149,7 @@ export class AgentOffers implements CopyTarget {
       await this.#client.ask('folkmoot-deregister', { id });
     } catch (error) {
       if (!isRefused(error)) throw error;
-      // A refusal means that the agent no longer has the service, which is the goal.
+      // Ignore a refusal. It means that the agent no longer has the service, so nothing is left to deregister.
     }
   }
 

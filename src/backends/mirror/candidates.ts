@@ -1,6 +1,7 @@
 /**
- * Elects the active mirror of a group, which is the one that has run longest. A mirror is a process that copies
- * services to a target registry. Each mirror registers itself there as a service, so that the others can see it.
+ * Elects the active mirror of a group: the mirror that has run longest. A mirror is a process that copies services to a
+ * target registry. Each mirror registers itself as a service in the target registry, so that the other mirrors can see
+ * it.
  */
 
 import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
@@ -8,7 +9,7 @@ import { mirrorService } from '../../registry/comparison.ts';
 
 export interface MirrorCandidate {
   readonly name: string;
-  /** Mirrors that do the same work have the same group. */
+  /** The name of the mirror's group. Mirrors in one group copy the same services, and only one of them is active. */
   readonly group: string;
   /** When the mirror started, in milliseconds since the Unix epoch. */
   readonly since: number;

@@ -1,4 +1,4 @@
-/** Writes a mirror's copies of services to the target registry. The latest state wins. Failed writes are retried. */
+/** Writes the latest state of each copied service to a mirror's target registry, and retries failed writes. */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -8,7 +8,7 @@ import { endpointKey } from '../../registry/comparison.ts';
 import { reasonOf } from '../../model/check-result.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
-/** Maximum number of copies that are written concurrently. */
+/** Maximum number of services that are written to the target registry concurrently. */
 const writesMax = 16;
 
 /** Interval at which unchanged check results are reported again, because a check's TTL cannot be infinite. */
@@ -16,13 +16,14 @@ const reportAgainMs = 24 * 60 * 60 * 1_000;
 
 interface Kept {
   readonly offer: OfferedCopy;
-  /** The copy as it was last written, with the last reported check statuses. */
+  /** The copied service as it was last written to the target registry, with the last reported check statuses. */
   readonly input: ServiceInput;
-  /** When all checks of the copy were last reported. */
+  /** When the results of all the service's health checks were last reported to the target registry. */
   readonly reportedAt: number;
   /**
-   * The write that has started but not yet succeeded: the new copy, or `null` for a deregistration. While it is set,
-   * the target's state may differ from `input`, because the target may have applied a write that seemed to fail.
+   * The write that has started but not yet succeeded: the new service definition, or `null` for a deregistration. While
+   * this is set, the target registry may differ from `input`, because a write that seemed to fail may have been
+   * applied.
    */
   readonly pending?: ServiceInput | null;
 }
@@ -36,7 +37,7 @@ export interface CopierOptions {
 export class Copier {
   readonly #options: CopierOptions;
   readonly #kept = new Map<string, Kept>();
-  /** The reason for each failed write, by the id of the copy. */
+  /** The reason for each failed write, keyed by the id of the copied service. */
   #failures: ReadonlyMap<string, string> = new Map();
   #wanted: ReadonlyMap<string, ServiceInput> = new Map();
   #orphans: ReadonlyMap<string, string> = new Map();
@@ -47,14 +48,15 @@ export class Copier {
     this.#options = options;
   }
 
-  /** The number of copies on the target. */
+  /** The number of services that have been copied to the target registry. */
   get size(): number {
     return this.#kept.size;
   }
 
   /**
-   * Writes the wanted copies, and resolves when each write has been tried. Call this again to retry failed writes.
-   * `orphans` maps an endpoint to the id of a copy that a dead mirror left behind. The new copy replaces that one.
+   * Writes these services to the target registry, and resolves when each write has been tried. Call this again to retry
+   * failed writes. `orphans` maps an endpoint to the id of a service that a dead mirror process left behind. The new
+   * service at that endpoint replaces the leftover one.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
@@ -69,7 +71,7 @@ export class Copier {
     return this.#writing;
   }
 
-  /** Deregisters these copies and keeps the others. */
+  /** Deregisters the copied services that have these ids. */
   async drop(ids: ReadonlySet<string>): Promise<void> {
     const kept = [...this.#kept].filter(([id, { pending }]) => !ids.has(id) && pending !== null);
     return this.keep(new Map(kept.map(([id, { input }]) => [id, input])));
@@ -94,11 +96,11 @@ export class Copier {
     }
   }
 
-  /** Writes or deregisters one copy. Resolves to the reason for a failure, or to `undefined` on success. */
+  /** Writes or deregisters one copied service. Resolves to the reason for a failure, or to `undefined` on success. */
   async #writeOne(id: string): Promise<string | undefined> {
     const input = this.#wanted.get(id);
     try {
-      // Finish a deregistration that has already started, even if the copy is wanted again.
+      // Finish a deregistration that has already started, even if the service should be copied again.
       if (input === undefined || this.#kept.get(id)?.pending === null) await this.#deregister(id);
       if (input !== undefined) await this.#put(id, input);
       return undefined;
@@ -131,7 +133,7 @@ export class Copier {
     this.#kept.set(id, { offer, input, reportedAt: isDue ? now() : reportedAt });
   }
 
-  /** Logs each new reason once, with the id of one affected copy as an example. */
+  /** Logs each new reason for a failed write once, with the id of one affected service as an example. */
   #warnOf(failures: ReadonlyMap<string, string>): void {
     const byReason = new Map<string, string[]>();
     for (const [id, reason] of failures) {
@@ -154,7 +156,7 @@ async function change(
 ): Promise<void> {
   if (pending !== undefined || !isDeepStrictEqual(definitionOf(before), definitionOf(input))) {
     const { service: _service, id: _id, ...fields } = input;
-    // Send `null` for each field that the copy no longer has, to reset that field.
+    // Send `null` for each field that the service no longer has, to reset that field.
     const lost = Object.keys({ ...before, ...pending }).filter((name) => !(name in input));
     await offer.update({ ...Object.fromEntries(lost.map((name) => [name, null])), ...fields });
   }

@@ -9,12 +9,13 @@ import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import { byEndpoint, endpointKey, isCopy, mirrorMark } from '../../registry/comparison.ts';
 import { candidateNames } from './candidates.ts';
 
-/** The id of every copy starts with this prefix, followed by the name of the mirror. */
+/** The prefix of the id of every copied service. The name of the mirror process follows the prefix. */
 const idPrefix = 'mirror-';
 
 /**
- * Returns the copies that the target should have, by id. Two kinds of instances are not copied: those that are copies
- * themselves, and those that are registered directly on the target. So two mirrors can run in opposite directions.
+ * Returns the copies of services that the target registry should have, keyed by id. An instance is not copied if it is
+ * itself a copy, or if it is registered directly in the target registry. These rules let two mirrors run in opposite
+ * directions.
  */
 export function wantedCopies(
   source: readonly ServiceInstance[],
@@ -32,7 +33,7 @@ export function wantedCopies(
   );
 }
 
-/** Returns the ids of this mirror's copies for which another mirror has a copy of the same instance. */
+/** Returns the ids of the services that this mirror has copied and that another mirror has copied too. */
 export function replacedCopies(
   target: readonly ServiceInstance[],
   mirror: string,
@@ -45,8 +46,8 @@ export function replacedCopies(
 }
 
 /**
- * Returns the ids of the copies that dead mirrors have left on the target, by {@link endpointKey}. These copies would
- * expire eventually. Until then, they count towards the target's limits and may block the new copies.
+ * Returns the ids of the copied services that dead mirrors have left in the target registry, keyed by {@link
+ * endpointKey}. Until these services expire, they count towards the registry's limits and may block new copies.
  */
 export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<string, string> {
   const prefixes = candidateNames(target).map((name) => `${idPrefix}${name}/`);
@@ -56,10 +57,10 @@ export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<
   return new Map(orphans.map((copy) => [endpointKey(copy), copy.id]));
 }
 
-/** Maximum size of a copy's id, because agents before 0.3.0 accept no longer ids. */
+/** Maximum size of the id of a copied service. Agents before 0.3.0 reject ids that are longer. */
 const idBytesMax = 128;
 
-/** Builds a copy's id from the original's node and id. If the result would be too long, uses their hash instead. */
+/** Builds the id of a copied service from the original's node name and id. If that is too long, uses their hash. */
 function copyId(mirror: string, { node, id }: ServiceInstance): string {
   const original = `${node}/${id}`;
   const prefix = `${idPrefix}${mirror}/`;
@@ -85,7 +86,7 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
     ...(taggedAddresses !== undefined && { taggedAddresses }),
     ...(warningWeight !== undefined && { warningWeight }),
     ...(enableTagOverride !== undefined && { enableTagOverride }),
-    // The TTL is as long as possible, because the mirror reports each change of status itself.
+    // Use the longest possible TTL, because the mirror reports each status change, so the check need not expire.
     checks: checksOf(instance).map(({ name, status }) => ({
       name,
       ttlMs: timerMsMax,
@@ -94,7 +95,7 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
   };
 }
 
-/** Returns a copy's checks. The copy is on another node, so one extra check stands for the original's node checks. */
+/** Returns the checks for a copied service. It is on another node, so an extra check represents the original node. */
 function checksOf(instance: ServiceInstance): readonly CheckSummary[] {
   // Instances that were read from an agent's RPC port already include the extra check for the node.
   return instance.checks.some(isOfNode) ? instance.checks : writtenChecks(instance);

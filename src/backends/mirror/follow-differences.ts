@@ -8,23 +8,25 @@ import { Ledger } from './ledger.ts';
 import type { LastingDifference } from './ledger.ts';
 import type { Side, Snapshot } from './side.ts';
 
-/** A value for each of the two registries (sides). */
+/** A pair of values, one for each of the two registries that are compared. */
 export interface Both<T> {
   readonly from: T;
   readonly to: T;
 }
 
 export interface Report {
-  /** The number of comparable instances on each side. */
+  /** The number of comparable service instances in each of the two registries. */
   readonly instances: Both<number>;
   readonly differences: readonly LastingDifference[];
-  /** For each side, the reason why its data may be outdated, or an empty string. */
+  /** For each of the two registries, the reason why its data may be outdated, or an empty string. */
   readonly outdated: Both<string>;
-  /** Whether all differences are reported. It is false while some are too recent, and may still disappear. */
+  /**
+   * Whether the report is complete. It is false while recent differences are left out because they may still disappear.
+   */
   readonly isSettled: boolean;
 }
 
-/** `now` returns milliseconds since the Unix epoch. */
+/** Emits reports on the differences between two registries. `now` returns milliseconds since the Unix epoch. */
 export function followDifferences(
   { from, to }: Both<Side>,
   settleMs: number,

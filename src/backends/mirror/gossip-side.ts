@@ -1,4 +1,4 @@
-/** Uses a gossip cluster as one of the two registries in a mirror or comparison, through an agent's RPC port. */
+/** Adapts a gossip cluster so that it can be mirrored or compared with another registry. Uses an agent's RPC port. */
 
 import { Observable } from 'rxjs';
 
@@ -13,7 +13,7 @@ import type { Side } from './side.ts';
 /** How long to keep services that are missing after an agent's restart, while the agent learns them again. */
 const holdMs = 15_000;
 
-/** `connect` must return a client that reconnects automatically. */
+/** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */
 export async function gossipSide(
   connect: () => Promise<RpcClient>,
   services: readonly string[] | undefined,

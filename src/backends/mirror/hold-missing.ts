@@ -1,6 +1,6 @@
 /**
- * Keeps the instances that an agent reported for a while after that agent restarts, because the new process must first
- * learn the cluster's services again.
+ * After an agent restarts, keeps the service instances that it reported earlier for a while. This is needed because the
+ * new agent process must first learn the cluster's services again.
  */
 
 import { Observable } from 'rxjs';

@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** When the next difference will have lasted `settleMs`, or `undefined` if all already have. */
+  /** The time when the next difference reaches the age `settleMs`, or `undefined` if all differences are that old. */
   readonly nextAt: number | undefined;
 }
 
@@ -24,7 +24,7 @@ export class Ledger {
     this.#settleMs = settleMs;
   }
 
-  /** Records the current differences. If an endpoint keeps differing, even in a new way, its start time stays. */
+  /** Records the current differences. A difference keeps its start time as long as its endpoint differs in any way. */
   judge(differences: readonly Difference[], now: number): Judgement {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {

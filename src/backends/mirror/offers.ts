@@ -1,4 +1,4 @@
-/** The interface for registering copies of services in the target registry. They last as long as this process. */
+/** The interface for registering copies of services in the target registry. The copies last as long as this process. */
 
 import type { Registry, ServiceChange, ServiceInput } from '../../registry/api.ts';
 import type { CheckStatus } from '../../model/service.ts';
@@ -10,16 +10,17 @@ export interface OfferedCopy {
   deregister(): Promise<void>;
 }
 
-/** A target for copies. Its services vanish if this process dies. Disposing of the target deregisters them all. */
+/** A registry that services are copied to. The copies vanish when this process dies or this object is disposed of. */
 export interface CopyTarget extends AsyncDisposable {
   /**
-   * Registers a copy. Its id must be unique among all processes that register on this target. `orphan` is the id of a
-   * dead mirror's copy of the same instance. A target that limits the number of services removes that old copy.
+   * Registers a copy of a service. Its id must be unique among all processes that write to this registry. `orphan` is
+   * the id of an older copy of the same instance, left by a dead mirror process. A registry that limits the number of
+   * services removes that older copy.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
-/** Uses a registry as a target. It must expire the services of dead processes, as Consul, etcd and ZooKeeper do. */
+/** Adapts a registry to receive copied services. It must expire the services of dead processes, as Consul does. */
 export function registryOffers(registry: Registry): CopyTarget {
   return {
     register: (input) => registry.register(input),

@@ -22,7 +22,11 @@ export interface SideTools {
 
 const gossip = 'gossip';
 
-/** @throws FolkmootError `ERR_OPTION` for an invalid URL, or the error of the failed connection. */
+/**
+ * Opens the registry at the URL `text`, for mirroring or comparison.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an invalid URL, or the error of the failed connection.
+ */
 export async function openSide(text: string, tools: SideTools): Promise<Side> {
   const { logger, environment, connectAgent } = tools;
   // Always follow `mirrorService` too, because mirrors find each other through that service.

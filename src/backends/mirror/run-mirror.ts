@@ -22,13 +22,13 @@ import type { Side } from './side.ts';
 export interface MirrorState {
   /** The name of the active mirror, or `undefined` if none is elected yet. */
   readonly working: string | undefined;
-  /** The number of copies that this mirror keeps. */
+  /** The number of copied services that this mirror keeps in the target registry. */
   readonly copies: number;
 }
 
 export interface MirrorOptions extends MirrorCandidate {
   readonly sides: Both<Side>;
-  /** How long copies stay registered after their mirror dies. */
+  /** How long copied services stay registered after the mirror process dies. */
   readonly ttlMs: number;
   readonly stop$: Observable<unknown>;
   /** Called after each round of copying. */
@@ -37,14 +37,14 @@ export interface MirrorOptions extends MirrorCandidate {
 }
 
 /**
- * The TTL of a mirror's own registration, as a fraction of the copies' TTL. It is shorter so that a standby mirror
- * notices a dead mirror in time to replace the copies before they expire.
+ * The TTL of a mirror's own registration, as a fraction of the TTL of the services that it copies. The shorter TTL lets
+ * a standby mirror notice a dead mirror in time to replace those services before they expire.
  */
 const candidateShare = 1 / 3;
 /** The number of times that failed writes are retried within one TTL. */
 const triesPerTtl = 3;
 
-/** Runs until `stop$` emits. The copies are then removed or handed over to the next mirror. */
+/** Copies services until `stop$` emits. The copies are then removed or handed over to the next mirror. */
 export async function runMirror(options: MirrorOptions): Promise<void> {
   const { sides, ttlMs, name, group, stop$, copied, warn } = options;
   const { from, to } = sides;
@@ -71,7 +71,7 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
   await handOver(to, copier, options);
 }
 
-/** Waits until the next mirror, if there is one, has made its own copies. So no service is missing in between. */
+/** Waits until the next mirror, if there is one, has copied the services too, so that no service is ever missing. */
 async function handOver(to: Side, copier: Copier, { name, group, ttlMs }: MirrorOptions) {
   const left$ = to.snapshot$.pipe(
     filter(({ instances }) => chosenMirror(instances, group) !== name),

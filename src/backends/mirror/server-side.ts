@@ -1,4 +1,4 @@
-/** Uses a server, such as Consul, as one of the two registries in a mirror or comparison. */
+/** Adapts a server, such as Consul, so that it can be mirrored or compared with another registry. */
 
 import { auditTime, map, merge, startWith } from 'rxjs';
 
@@ -11,7 +11,7 @@ import { registryOffers } from './offers.ts';
 import { gatherMs } from './side.ts';
 import type { Side, Snapshot } from './side.ts';
 
-/** Copies get the highest possible limits, because the source registry may allow larger services than the default. */
+/** The highest possible size limits for copied services, because the source registry may exceed the default limits. */
 const widest = Object.fromEntries(
   (
     [
@@ -28,7 +28,7 @@ const widest = Object.fromEntries(
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
-/** `connect` opens a registry on the server with additional options. `services` defaults to all services. */
+/** Opens a server for mirroring or comparison. `connect` opens a registry on it. `services` defaults to all. */
 export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
@@ -45,7 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // This registry only writes. So it follows just one service, because each followed service can cost a connection.
+      // This registry only writes. It watches just one service, because each watched service can cost a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

@@ -24,7 +24,7 @@ export interface ServerKind {
   readonly port: number;
   /** The query parameters that the URL may have, besides `tls`. */
   readonly settings: readonly string[];
-  /** Connects to the server. Secrets come from the same environment variables as for its own command-line tool. */
+  /** Connects to the server. Secrets are read from the environment variables that the server's own CLI uses. */
   connect(
     place: ServerLocation,
     options: ServerRegistryOptions,
@@ -86,7 +86,7 @@ function urlsOf({ hosts, isTls }: ServerLocation): readonly string[] {
   return hosts.map((host) => `http${isTls ? 's' : ''}://${host}`);
 }
 
-/** As with `etcdctl`, `user` may have the form `name:password`. */
+/** Builds the credentials for a server. As with `etcdctl`, `user` may have the form `name:password`. */
 function loginOf(
   user = '',
   password?: string,

@@ -1,4 +1,4 @@
-/** A side is one of the two registries that are compared or mirrored. It uses either gossip or a server. */
+/** Defines a side: one of the two registries that are compared or mirrored. A side uses either gossip or a server. */
 
 import type { Observable } from 'rxjs';
 

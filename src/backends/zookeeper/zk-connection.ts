@@ -186,7 +186,7 @@ export class ZkConnection {
   async #begin(former: ZkSession | undefined, timeoutMs: number): Promise<boolean> {
     const { id = 0n, password = Buffer.alloc(16) } = former ?? {};
     // Send 0 as the last seen transaction id, so that even a server restored from a backup accepts the connection. If
-    // the server lags behind, the later `sync` request makes it catch up.
+    // the server lags behind its leader, the later `sync` request makes it catch up.
     const request = new JuteWriter().int(0).long(0n).int(timeoutMs).long(id).bytes(password);
     const answered = new Promise<JuteReader>((resolve) => {
       this.#welcome = resolve;

@@ -17,9 +17,9 @@ export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
   ownAddress(this: void): string;
 }
 
-/** The nodes that the server may have for one of this registry's services. */
+/** The znodes that ZooKeeper may have for one of this registry's services. */
 interface Written {
-  /** The node's current path, and its paths under earlier service names. All are relative to the base paths. */
+  /** The znode's current path, and its paths under earlier service names. All are relative to the base paths. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
 }
@@ -28,14 +28,14 @@ const ephemeral = 1;
 const container = 4;
 const permissions = { read: 1, all: 31 };
 
-/** Maximum number of attempts to write a node that other clients are creating or deleting at the same time. */
+/** Maximum number of attempts to write a znode that other clients are creating or deleting at the same time. */
 const attemptsMax = 5;
 
 export class ZooKeeperBackend implements Backend {
   readonly product = 'ZooKeeper';
   readonly #client: ZkClient;
   readonly #options: ZooKeeperBackendOptions;
-  /** The nodes that were written for each service, by service id. */
+  /** The znodes that were written for each service, keyed by service id. */
   readonly #written = new Map<string, Written>();
   /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
   #hasWritten = false;
@@ -101,7 +101,7 @@ export class ZooKeeperBackend implements Backend {
   }
 
   /**
-   * Sends `sync`, because any request renews the session, and `sync` also makes the server catch up with the leader.
+   * Renews the session with a `sync` request. Any request would do, but `sync` also updates the server from its leader.
    */
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const connection = await request('connect', () => this.#client.connect(signal));

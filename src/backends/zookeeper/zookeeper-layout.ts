@@ -18,8 +18,8 @@ export function isPath(path: string): boolean {
 }
 
 /**
- * The path of an instance, relative to either base path. A comma separates the node name from the id. That is
- * unambiguous, because commas inside names are URL-encoded.
+ * The ZooKeeper path of an instance, relative to either base path. A comma separates the Folkmoot node's name from the
+ * service id. That is unambiguous, because commas inside names are URL-encoded.
  */
 export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `/${encodeURIComponent(record.service)}/${idOf({ node, record })}`;
@@ -34,8 +34,8 @@ export function serviceData(entry: Entry): string {
 }
 
 /**
- * The data that Curator reads. Returns `undefined` if the instance should get no requests. Setting `enabled` to false
- * would not be enough, because some clients ignore that field.
+ * Returns the data that lists an instance for Apache Curator, or `undefined` if the instance should get no requests.
+ * Setting Curator's field `enabled` to false would not be enough, because some clients ignore that field.
  */
 export function curatorData(entry: Entry): string | undefined {
   const { record, epoch } = entry;
@@ -76,7 +76,7 @@ export function readEntry(
 
 function fromCurator(value: unknown, version: number): Entry | undefined {
   const { name, id, address, port, sslPort, payload, enabled } = objectOf(value);
-  // Spring stores its metadata in the payload. Drop the class name that its JSON library (Jackson) adds.
+  // Spring stores its metadata in the payload. Drop the class name that Spring's JSON library (Jackson) adds.
   const all = objectOf(payload);
   const { '@class': _class, ...meta } = objectOf(all['metadata'] ?? all);
   const mode = enabled === false ? 'maintenance' : 'serving';

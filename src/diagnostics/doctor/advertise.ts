@@ -11,7 +11,7 @@ import { namesOf } from './words.ts';
 export interface AdvertisedAddress {
   /** The address that this node advertises. */
   readonly address: string;
-  /** The same address without its port. */
+  /** The advertised address without its port. */
   readonly ip: string;
   /** The addresses of this machine. */
   readonly ownIps: ReadonlySet<string>;
@@ -40,7 +40,7 @@ export function advertiseFinding(
   if (self === undefined) return { check, verdict: 'ok', text: `${whose}, and leads here` };
   const able = visitors(tests);
   if (able.some(({ report }) => report.udp > 0)) {
-    // Many routers do not let a machine reach itself by its external address.
+    // This is no fault, because many routers do not let a machine reach itself by its external address.
     const text = `${whose}; this node does not reach itself there, but members do`;
     return { check, verdict: 'ok', text };
   }

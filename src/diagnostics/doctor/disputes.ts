@@ -1,11 +1,11 @@
-/** Records every name conflict since the agent started, so that the doctor can report them. */
+/** Records every name conflict since the agent started, so that `folkmoot doctor` can report the conflicts. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { FolkmootNode, NameConflict } from '../../index.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 
-/** A conflict counts as resolved after this long, because each push/pull would repeat an unresolved one. */
+/** A name conflict counts as resolved after this long, because each push/pull would report an unresolved one again. */
 const freshMs = 5 * 60_000;
 
 export class Disputes {
@@ -22,7 +22,7 @@ export class Disputes {
     });
   }
 
-  /** `now`: milliseconds since the Unix epoch. */
+  /** Returns the findings about name conflicts. `now` is in milliseconds since the Unix epoch. */
   findings(now: number): readonly Finding[] {
     const check = 'names';
     if (this.#byName.size === 0) {

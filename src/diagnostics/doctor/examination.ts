@@ -1,4 +1,4 @@
-/** The result of an examination by the doctor: one finding for each check. */
+/** The result of one run of `folkmoot doctor`: one finding for each check. */
 
 export type FindingVerdict = 'ok' | 'warn' | 'fail';
 

@@ -1,11 +1,11 @@
 /** The limits of one run of `folkmoot doctor` (an examination). */
 
-/** Maximum number of members that one examination asks to connect back to this node. */
+/** Maximum number of members that one run of `folkmoot doctor` asks to connect back to this node. */
 export const peersMax = 64;
 export const peersDefault = 8;
-/** Maximum number of failed members that one examination tries to reach. */
+/** Maximum number of failed members that one run of `folkmoot doctor` tries to reach. */
 export const missingMax = 8;
-/** Maximum number of concurrent connection tests for other members. Further requests get the answer `busy`. */
+/** Maximum number of connection tests that this node runs at once for other members. Further requests get `busy`. */
 export const visitsMax = 4;
 /** Maximum number of name conflicts that are remembered. The oldest are forgotten first. */
 export const conflictsMax = 64;
@@ -15,7 +15,7 @@ export const fullBytes = 1_400;
 export const streamBytes = 20_000;
 /** Maximum time to wait for a TCP connection, or for an answer on that connection. */
 export const dialMsMax = 3_000;
-/** How long the doctor watches for more packets with a wrong key or label. */
+/** How long `folkmoot doctor` watches for more packets with a wrong encryption key or label. */
 export const watchMs = 2_500;
 /** Maximum time to wait for an ack by UDP. After this time, the ping counts as lost. */
 export const pingMsMax = 1_000;
@@ -23,5 +23,5 @@ export const pingMsMax = 1_000;
 export const pingTriesMax = 3;
 /** Maximum time to wait for the answer to an echo query. Most answers take one or two gossip rounds. */
 export const echoMsMax = 2_500;
-/** Maximum time to wait for another member's report. That member has to run its own tests first. */
+/** Maximum time to wait for another member to test its connection to this node and report the result. */
 export const visitMsMax = 12_000;

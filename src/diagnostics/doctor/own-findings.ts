@@ -13,7 +13,7 @@ export interface Numbers {
   readonly after: NodeStats;
 }
 
-/** Minimum pause that is reported. It equals the LAN probe timeout, so such a pause can cause a suspicion. */
+/** Minimum process pause that is reported. It equals the LAN probe timeout, so it can make this node look failed. */
 const pauseMsBad = 500;
 /** Lowest Lifeguard health score that counts as bad (8 is the worst). At 4, probes take several times longer. */
 const healthScoreBad = 4;

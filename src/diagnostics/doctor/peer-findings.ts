@@ -39,7 +39,7 @@ function tcpOut(tests: readonly PeerTest[]): Finding {
   return { check: 'tcp-out', verdict: 'fail', text, remedy };
 }
 
-/** The members that could test the connection back to this node. */
+/** Returns the tests of those members that were able to test the connection back to this node. */
 export function visitors(tests: readonly PeerTest[]) {
   return tests.flatMap(({ name, out, report }) =>
     report === undefined || report.busy ? [] : [{ name, out, report }],
@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** This is a function, not a constant, because the first use of a locale would delay every start by about 20 ms. */
+/** The phrase for the packet size. It is built on demand, because loading a locale would delay start-up by 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }

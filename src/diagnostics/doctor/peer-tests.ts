@@ -12,15 +12,15 @@ type TestingNode = Pick<FolkmootNode, 'query' | 'ping' | 'name'>;
 
 export interface PeerTest {
   readonly name: string;
-  /** The outbound direction, as tested by this node. */
+  /** The result of testing the connection from this node to the member. */
   readonly out: Reachability;
   /** Whether the member acknowledged or answered this node's query, directly or through a relay. */
   readonly isHeard: boolean;
-  /** The inbound direction, as tested by the member; `undefined` if the member cannot test it or did not answer. */
+  /** The member's report on its connection to this node; `undefined` if the member cannot test it or did not answer. */
   readonly report: VisitReport | undefined;
 }
 
-/** The number of other members that relay a copy of each answer, if the cluster has that many. */
+/** The number of other members that relay a copy of each query response, if the cluster has that many. */
 const relayFactor = 2;
 
 export async function testPeer(node: TestingNode, member: Member): Promise<PeerTest> {

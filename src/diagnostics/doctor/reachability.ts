@@ -17,7 +17,7 @@ export interface Reachability {
   readonly udp: number;
 }
 
-/** The size to request for a ping without padding. */
+/** The packet size to request for a minimal ping, which has no padding. */
 export const smallBytes = 1;
 
 /** Tests TCP and UDP at the same time. Rejects only if the node ends. */

@@ -8,19 +8,19 @@ export interface NodeUsage {
   readonly expected: RestingCost;
   readonly uptimeMs: number;
   readonly bytesSent: number;
-  /** The usage of the process; `undefined` if the process also runs an application besides the node. */
+  /** The memory and CPU usage of the process; `undefined` if the process also runs an application besides the node. */
   readonly process: { readonly memoryMb: number; readonly cpuMs: number } | undefined;
   /** The size of the service catalogue; `undefined` if the node has no registry. */
   readonly catalogue: { readonly bytes: number; readonly bytesMax: number } | undefined;
 }
 
-/** Minimum uptime for reporting averages. Before that, the cost of starting dominates them. */
+/** Minimum uptime before average resource usage is reported. Until then, start-up costs would distort the averages. */
 const settledMs = 10 * 60_000;
 
 /** The catalogue counts as nearly full at this fraction of its limit. */
 const fullShare = 0.8;
 
-/** A cost is reported if it exceeds `factor` times the cost of an idle node. */
+/** The resources that are checked. Usage is reported if it exceeds `factor` times the usage of an idle node. */
 const costs = {
   memoryMb: {
     unit: 'MB of memory',

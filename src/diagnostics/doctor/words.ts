@@ -1,4 +1,4 @@
-/** Phrases for findings about several members. */
+/** Text helpers for the messages of `folkmoot doctor` that mention several members. */
 
 /** Maximum number of names or faults in one line. */
 const shown = 5;

@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * The name of the node at an `ip:port`. TCP streams come from an unknown port, so the IP address alone is enough if
-   * only one node has that address.
+   * Returns the name of the node at an `ip:port`. If only one node has that IP address, the port need not match,
+   * because TCP connections come from an unknown port.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

@@ -6,13 +6,15 @@
 
 import type { Cause, Fact, Grounds } from '../../model/fact.ts';
 
-/** Processes the facts from one node's engine in order and completes their causes. */
+/** Adds details to the cause of each fact (recorded change). Pass it the facts of one node's engine, in order. */
 export class Causes {
   /** For each suspected member, the names of the nodes that suspect it. */
   readonly #accusers = new Map<string, readonly string[]>();
   /** The leave intent of each member that is leaving. */
   readonly #leaves = new Map<string, Grounds>();
-  /** The cause of the latest fact. Facts that are its consequences follow it directly and get this cause too. */
+  /**
+   * The cause of the latest fact (recorded change). The consequences of that fact follow it, and get the same cause.
+   */
   #last: Cause = { kind: 'checkpoint' };
 
   /** Returns the fact with the details added to its cause. */
@@ -36,7 +38,8 @@ export class Causes {
         return {
           ...this.#acquit(name),
           ...this.#leaves.get(name),
-          // `from` is empty if the fact was derived from a checkpoint, so the accuser is unknown.
+          // `from` is empty if this change was inferred from a copy of the member list, which does not say who reported
+          // it.
           ...(fact.from !== '' && { by: fact.from }),
         };
       case 'node-left':
@@ -71,15 +74,15 @@ export class Causes {
   }
 
   #accuse(name: string, before: readonly string[], by: string): Grounds | undefined {
-    // The accuser is unknown, because the fact was derived from a checkpoint.
+    // The suspecting node is unknown, because this change was inferred from a checkpoint (a copy of all members).
     if (by === '') return undefined;
-    // The accuser may be listed already, because a probe on demand can confirm a node's own suspicion.
+    // The suspecting node may be listed already, because an on-demand probe can confirm that node's own suspicion.
     const accusers = before.includes(by) ? before : [...before, by];
     this.#accusers.set(name, accusers);
     return { accusers, by };
   }
 
-  /** Ends the suspicion of a member and returns its accusers. */
+  /** Ends the suspicion of a member, and returns the nodes that suspected it. */
   #acquit(name: string): Grounds | undefined {
     const accusers = this.#accusers.get(name);
     this.#accusers.delete(name);
@@ -96,8 +99,8 @@ export class Causes {
 }
 
 /**
- * Whether a member was removed on request (pruned). A fact derived from a checkpoint does not count, because its reason
- * `prune` is only a guess.
+ * Whether a member was removed on request (pruned). A removal that was inferred from a checkpoint (a copy of all
+ * members) does not count, because its reason `prune` is only a guess.
  */
 function isPrune(fact: Extract<Fact, { kind: 'member-reaped' }>, { kind }: Cause): boolean {
   return fact.reason === 'prune' && kind !== 'checkpoint';

@@ -10,11 +10,12 @@ import type { Member, MemberState, NodeState } from '../../model/member.ts';
 import { sameDescription, sameTags } from './same-member.ts';
 
 /**
- * Returns the shortest sequence of facts that turns `known` into `members`. All facts have the cause `checkpoint`.
+ * Returns the shortest sequence of facts (change records) that turns `known` into `members`. All these facts have the
+ * cause `checkpoint`.
  *
  * Changes that left no trace, such as a refuted suspicion, are not reconstructed. A member that both joined and
  * departed between the two states still gets a join fact first. Times come from the member records where possible, and
- * otherwise from `at`. The accusers are unknown, so they are empty.
+ * otherwise from `at`. The names of suspecting nodes are unknown, so those fields are empty.
  */
 export function factsBetween(
   known: ReadonlyMap<string, Member>,
@@ -36,10 +37,10 @@ export function factsBetween(
 
 const cause: Cause = { kind: 'checkpoint' };
 
-/** A fact without the fields that `NodeFacts` fills in. The type distributes over the union. */
+/** A fact (change record) without the fields that `NodeFacts` fills in. `Omit` is applied to each kind of fact. */
 type FactParts<F extends Fact> = F extends Fact ? Omit<F, 'name' | 'cause'> : never;
 
-/** Collects the derived facts about one node, and tracks the state that they lead to. */
+/** Collects the inferred facts (change records) about one node, and tracks the node's state after those facts. */
 class NodeFacts {
   readonly #name: string;
   readonly #facts: Fact[];
@@ -114,15 +115,15 @@ function hasNodeJoined(before: Member | undefined, now: Member): boolean {
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // A departed node is forgotten after a while. A rejoin before that would show in its member record.
+  // The departed node was simply forgotten. If it had rejoined before that, its member record would show the rejoin.
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);
 }
 
 /**
- * Adds a fact for the newer alive message of a node that stayed up. If the node was suspected, the fact is a
- * refutation.
+ * Adds a fact (change record) for a node that stayed up and sent a newer alive message. If the node was suspected, the
+ * fact is a refutation.
  */
 function addDescription(facts: NodeFacts, now: Member, at: number): void {
   const before = facts.member;
@@ -132,7 +133,7 @@ function addDescription(facts: NodeFacts, now: Member, at: number): void {
     facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
     return;
   }
-  // If the state changes too, the next fact carries the new incarnation.
+  // If the node's state changes too, keep the old incarnation here, because the state change records the new one.
   const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
   const described = isNext ? { ...now, incarnation: before.incarnation } : now;
   if (!sameDescription(before, described)) {
@@ -159,7 +160,7 @@ function addNodeState(facts: NodeFacts, now: Member): void {
   }
 }
 
-/** Adds the departure that must precede forgetting a node. The member's state shows whether it left or failed. */
+/** Records that a node left or failed, which must happen before it is forgotten. The member's state says which. */
 function addDeparture(facts: NodeFacts, now: Member): void {
   if (!isUp(facts.nodeState)) return;
   const at = now.goneSince ?? now.nodeStateSince;

@@ -1,4 +1,4 @@
-/** An explanation as text for a terminal or a log: one line per step. */
+/** Formats the explanation of a member's status as text for a terminal or a log, with one line per step. */
 
 import type { Reasons } from './explanation.ts';
 import { agoText, durationText, timeText } from './time-text.ts';

@@ -9,7 +9,7 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 /** Maximum number of steps in an explanation. Beyond this, the oldest step after the join is dropped. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts in an explanation, and also of this node's own refutations. The latest are kept. */
+/** Maximum number of name conflicts, and of this node's own refutations, in an explanation. The latest are kept. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
@@ -22,10 +22,10 @@ export interface Step {
   readonly text: string;
 }
 
-/** The explanation of a member's status. Plain data. */
+/** The explanation of a member's status, as plain data. */
 export interface Reasons {
   readonly name: string;
-  /** The node whose view is explained. */
+  /** The name of the node that observed the member and gives this explanation. */
   readonly observer: string;
   readonly status: KnownStatus;
   /** When the member got this status, by the observer's clock; `undefined` if that is unknown. */
@@ -71,7 +71,7 @@ class Story {
   readonly #narrator: Narrator;
   #steps: NarratedFact[] = [];
   refutedBefore = 0;
-  /** Whether the chain begins with the member's join. */
+  /** Whether the collected steps begin with the member's join. */
   hasBeginning = false;
 
   constructor(narrator: Narrator) {
@@ -97,14 +97,14 @@ class Story {
     this.#shorten();
   }
 
-  /** Restarts the chain at a join, because earlier steps do not explain the current status. */
+  /** Discards the collected steps when the member joins, because earlier steps do not explain its current status. */
   #beginWith(narrated: NarratedFact): void {
     this.#steps = [narrated];
     this.hasBeginning = true;
     this.refutedBefore = 0;
   }
 
-  /** A new suspicion or leave removes the steps of the previous one. Refuted suspicions are still counted. */
+  /** On a new suspicion or leave, removes the steps of the previous suspicion or leave. Refutations stay counted. */
   #forgetWhatIsSettled(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;
@@ -143,7 +143,7 @@ const suspicionKinds: ReadonlySet<Fact['kind']> = new Set([
 const leaveKinds: ReadonlySet<Fact['kind']> = new Set(['member-leaving', 'member-stayed'] as const);
 const asideKinds = ['name-conflicted', 'node-refreshed'] as const;
 
-/** Whether a fact helps to explain a member's status. */
+/** Whether a fact (recorded change) helps to explain a member's status. */
 function bears(fact: Fact): boolean {
   switch (fact.kind) {
     case 'node-suspected':
@@ -171,7 +171,7 @@ function bears(fact: Fact): boolean {
   }
 }
 
-/** Whether a fact starts a new explanation, because the node joined or rejoined. */
+/** Whether a fact (recorded change) starts a new explanation, because the node joined or rejoined. */
 function comes(fact: Fact): boolean {
   return fact.kind === 'node-joined' || (fact.kind === 'member-joined' && isMissed(fact));
 }

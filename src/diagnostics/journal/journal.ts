@@ -9,11 +9,12 @@ import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
 /**
- * The default number of facts to keep. This many take a few megabytes, and cover at least an hour in a busy cluster.
+ * The default number of facts (recorded changes) to keep. They take a few megabytes, and cover at least an hour in a
+ * busy cluster.
  */
 export const journalEntriesMaxDefault = 10_000;
 
-/** A fact and its index. Indexes start at 1 and have no gaps. */
+/** A fact (recorded change) and its position in the journal. Positions start at 1 and have no gaps. */
 export interface JournalEntry {
   readonly index: number;
   readonly fact: Fact;
@@ -52,8 +53,8 @@ export class Journal {
   }
 
   /**
-   * The time of the latest dropped fact, which is the earliest time that {@link Journal.at} accepts. It is `undefined`
-   * if no fact was dropped.
+   * The earliest time that {@link Journal.at} accepts, which is the time of the last entry that the journal dropped. It
+   * is `undefined` if no entry was dropped.
    */
   get baseAt(): number | undefined {
     return this.#baseAt;
@@ -107,8 +108,8 @@ export class Journal {
   }
 
   /**
-   * The members as they were at `time`, as a new map. `time` is in Unix epoch ms, and must not be before {@link
-   * Journal.baseAt}. A change that was learnt late, from a checkpoint, counts from the time when it happened.
+   * Returns the members as they were at `time`, in a new map. `time` is in Unix epoch ms, and must not be before {@link
+   * Journal.baseAt}. A change that this thread learnt of late counts from the time when it happened.
    */
   at(time: number): Members {
     const wanted = this.entries.filter(({ fact }) => fact.at <= time);

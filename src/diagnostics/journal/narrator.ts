@@ -9,10 +9,10 @@ import type { JournalEntry } from './journal.ts';
 import { consequenceText, sentenceOf } from './sentences.ts';
 import type { Setting } from './sentences.ts';
 
-/** `reaped` means that the node was a member and has been removed. `unknown` means that nothing is known about it. */
+/** A member's status, or else `reaped` (the member has been removed) or `unknown` (nothing is known about it). */
 export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
 
-/** A fact and its consequences. Consequences are appended as they arrive. */
+/** A fact (recorded change) and the facts that it caused. Those are appended as they arrive. */
 export interface NarratedFact {
   readonly entries: JournalEntry[];
   text: string;
@@ -31,7 +31,7 @@ export class Narrator {
   readonly #observer: string;
   readonly #book: AddressBook;
   readonly #members: Members = new Map();
-  /** The latest step, which may still get further consequences. */
+  /** The latest step of the description. Changes that this step caused may still be added to it. */
   #open: NarratedFact | undefined;
   #suspectedAt: number | undefined;
   #confirmations = 0;
@@ -66,7 +66,7 @@ export class Narrator {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
-  /** Returns the step that an entry belongs to. A consequence of the latest step is added to that step. */
+  /** Returns the step that a journal entry belongs to. An entry that the latest step caused is added to that step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);
@@ -142,8 +142,8 @@ function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
 }
 
 /**
- * Whether a fact about a Serf member is a direct consequence of the previous fact. Such a previous fact is either a
- * SWIM state change or an intent with `prune`.
+ * Whether a fact (recorded change) about a Serf member was directly caused by the previous fact. The cause can be a
+ * SWIM state change, or a leave intent with `prune`.
  */
 function isConsequence(fact: Fact, { kind }: Fact): boolean {
   switch (fact.kind) {
@@ -174,7 +174,7 @@ function isConsequence(fact: Fact, { kind }: Fact): boolean {
   }
 }
 
-/** Whether this fact was derived from a checkpoint, because the original fact was missed. */
+/** Whether this change was missed, and was later inferred from a checkpoint (a copy of all members). */
 export function isMissed(fact: Fact | undefined): boolean {
   return fact?.cause.kind === 'checkpoint';
 }

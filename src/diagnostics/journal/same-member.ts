@@ -29,7 +29,7 @@ export function sameDescription(a: Member, b: Member): boolean {
   );
 }
 
-/** Whether both have the same keys and values, in any order. */
+/** Whether two sets of tags have the same keys and values, in any order. */
 export function sameTags(a: Tags, b: Tags): boolean {
   if (a.size !== b.size) return false;
   for (const [key, value] of a) if (b.get(key) !== value) return false;

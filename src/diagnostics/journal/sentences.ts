@@ -7,7 +7,7 @@ import type { LamportTime } from '../../model/lamport.ts';
 import type { Member, Tags } from '../../model/member.ts';
 import { durationText } from './time-text.ts';
 
-/** The context of a sentence: the observing node, and the state before the fact. */
+/** The context needed to describe a change: the node that observed it, and the member's state before it. */
 export interface Setting {
   /** The node that keeps the journal. */
   readonly observer: string;
@@ -21,7 +21,7 @@ export interface Setting {
   readonly nameAt: (address: string) => string | undefined;
 }
 
-/** The sentence for a fact that is not a consequence of another fact. */
+/** Returns the English sentence for a fact (recorded change) that was not caused by another fact. */
 export function sentenceOf(fact: Fact, setting: Setting): string {
   const { observer } = setting;
   const heard = heardText(fact.cause, setting);
@@ -65,7 +65,7 @@ export function sentenceOf(fact: Fact, setting: Setting): string {
   }
 }
 
-/** The sentence to append for a fact that is a consequence of `first`; empty if the consequence is obvious. */
+/** Returns the sentence to append for a change that `first` caused; empty if that change is obvious. */
 export function consequenceText(fact: Fact, first: Fact): string {
   if (fact.kind === 'member-joined' && fact.memberState === 'leaving') {
     return ` Its leave intent (Lamport time ${fact.statusTime}) had been heard before, so it is leaving at once.`;

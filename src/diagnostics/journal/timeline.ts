@@ -67,7 +67,10 @@ export class Timeline {
     );
   }
 
-  /** Frees the data of a forgotten node, or a node's old addresses, because a web page may stay open for months. */
+  /**
+   * Frees a node's old addresses, or all its data if the node is forgotten. This limits memory, because the web page
+   * that shows the timeline may stay open for months.
+   */
   #dropPast(name: string): void {
     const member = this.#narrators.get(name)?.member;
     if (member !== undefined && !this.#book.hasMoved(name)) return;
@@ -83,7 +86,7 @@ export class Timeline {
   }
 }
 
-/** Whether a fact has an effect that is worth showing. `first` is the first fact of the same step. */
+/** Whether a fact (recorded change) is worth showing. `first` is the first fact of the same timeline step. */
 function isNoteworthy(fact: Fact, first: Fact): boolean {
   switch (fact.kind) {
     case 'member-updated':

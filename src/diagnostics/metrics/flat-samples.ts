@@ -6,7 +6,7 @@ import type { MetricValues } from './metric.ts';
 export interface FlatSample {
   /** The suffix of the metric's name: `_bucket`, `_sum` or `_count` for histograms. */
   readonly suffix: string;
-  /** Label values are strings, except for a bucket's upper limit, `le`. */
+  /** The labels as name-value pairs. Values are strings, except for `le`, the upper limit of a histogram bucket. */
   readonly labels: readonly (readonly [string, string | number])[];
   readonly value: number;
 }

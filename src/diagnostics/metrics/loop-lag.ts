@@ -24,7 +24,7 @@ export class LoopLag {
     this.#now = now;
   }
 
-  /** The delays in ms that were measured so far. */
+  /** Returns a histogram of the event loop delays measured so far, in ms. */
   read(): HistogramCounts {
     this.#readAt = this.#now();
     if (this.#timer === undefined) {

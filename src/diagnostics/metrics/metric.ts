@@ -3,7 +3,7 @@
 import type { HistogramCounts } from '../../model/histogram.ts';
 
 export interface MetricDescription {
-  /** The name follows Prometheus's conventions: it uses a base unit, and a counter ends in `_total`. */
+  /** The metric's name. By Prometheus's conventions, it uses a base unit, and a counter's name ends in `_total`. */
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
   /** The help text: one sentence, without a full stop. */
@@ -11,7 +11,7 @@ export interface MetricDescription {
   readonly labels: readonly string[];
 }
 
-/** One value of a metric, with its label values. They are in the same order as the description's label names. */
+/** One value of a metric, with its label values. Those are in the order of the metric's label names. */
 export interface Sample {
   readonly labels: readonly string[];
   readonly value: number | HistogramCounts;

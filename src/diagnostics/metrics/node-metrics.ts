@@ -17,7 +17,7 @@ export class NodeMetrics {
   #stats: NodeStats | undefined;
   #pending: Promise<readonly MetricValues[]> | undefined;
 
-  /** Use {@link metricsOf}, so that all readers see the same counters. */
+  /** Do not call this constructor directly. Use {@link metricsOf}, so that all readers see the same counters. */
   constructor(node: FolkmootNode) {
     this.#node = node;
     this.#internals = internalsOf(node);

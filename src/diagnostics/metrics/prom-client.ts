@@ -13,7 +13,7 @@ export interface PromRegistry {
 
 /** The part of a metric's interface that a prom-client registry uses. */
 class Collector {
-  /** Mutable, because for OpenMetrics the registry removes `_total` from the name and expects the new name back. */
+  /** The metric's name. It is mutable, because for OpenMetrics prom-client removes `_total` and reads the name back. */
   name: string;
   readonly help: string;
   readonly type: MetricDescription['type'];
@@ -60,7 +60,7 @@ class Collector {
 }
 
 export function collectInto(register: PromRegistry, source: NodeMetrics, isShared: boolean): void {
-  // The registry uses only the members that `Collector` implements.
+  // The cast is safe, because prom-client uses only the properties and methods that `Collector` implements.
   for (const metric of metrics)
     register.registerMetric(new Collector(metric, source, isShared) as never);
 }

@@ -9,9 +9,9 @@ import type { Freeze, ServiceInstance } from '../../registry/api.ts';
 export interface Reading {
   readonly name: string;
   readonly members: Iterable<Member>;
-  /** `undefined` until the engine's thread has answered for the first time. */
+  /** The node's statistics; `undefined` until the engine's thread has answered for the first time. */
   readonly stats: NodeStats | undefined;
-  /** `undefined` if the node has no open registry. */
+  /** The data about services; `undefined` if the node has no open registry. */
   readonly services: Services | undefined;
   readonly requests: Pick<RequestTally, 'http' | 'dns' | 'waiting'>;
   /** Delays of the main thread's event loop in ms. */

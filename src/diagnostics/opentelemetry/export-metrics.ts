@@ -41,13 +41,15 @@ export function exportMetrics(
 }
 
 interface Instrument {
-  /** The name of the metric in `metrics/table.ts`. */
+  /** The metric's name, as it is defined in `metrics/table.ts`. */
   readonly metric: string;
   readonly instrument: Observable;
   readonly valueOf: (sample: Sample) => number;
 }
 
-/** OpenTelemetry has no observable histograms, so a histogram becomes a count and a sum. */
+/**
+ * Creates a metric's instruments. A histogram becomes a count and a sum, as OpenTelemetry cannot observe histograms.
+ */
 function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instrument[] {
   const { name, type, help: description } = metric;
   const base = baseName(name);

@@ -1,6 +1,6 @@
 /** The memory limits of a flight recorder. */
 
-/** Limits of the recorded inputs. When either limit is exceeded, the oldest inputs are dropped. */
+/** Limits on the engine inputs that a flight recorder keeps. Beyond either limit, the oldest inputs are dropped. */
 export interface RecorderBounds {
   /** Maximum number of inputs to keep. An idle node has about 10 per second, whatever the size of the cluster. */
   readonly inputsMax: number;

@@ -6,8 +6,9 @@ const offsetBasis = 0x811c9dc5;
 const prime = 0x01000193;
 
 /**
- * A 32-bit FNV-1a hash of plain data. It skips `undefined` properties and treats all types of byte arrays alike, so a
- * value keeps its digest after encoding and decoding. Known encryption keys are replaced by their substitutes.
+ * Returns a 32-bit FNV-1a hash of plain data. It skips `undefined` properties and treats all types of byte arrays
+ * alike, so a value has the same hash after it is written to a recording and read back. Known encryption keys are
+ * hashed as the dummy values that replace them in recordings.
  */
 export function digestOf(value: unknown, guard: KeyGuard): number {
   const digest = new Digest(guard);

@@ -1,6 +1,7 @@
 /**
- * Keeps encryption keys out of recordings. This is needed because key queries carry keys through the engine. Each key
- * always gets the same substitute of equal length, so that a replay behaves like the original run.
+ * Keeps encryption keys out of recordings. This is needed because Serf's key management queries pass through the
+ * engine. Each key is always replaced by the same dummy value of equal length, so that a replay behaves like the
+ * original run.
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
@@ -10,10 +11,10 @@ import type { Input } from '../../core/input.ts';
 import type { PacketMessage, StreamMessage } from '../../model/message.ts';
 import { isKeyQuery, serfTypes } from '../../wire/message-types.ts';
 
-/** Maximum number of keys remembered. Beyond this, the oldest key is forgotten until it is seen again. */
+/** Maximum number of encryption keys to remember. Beyond this, the oldest is forgotten until it is seen again. */
 export const guardedKeysMax = 256;
 
-/** Minimum length of a key. Shorter values are not replaced, because they would often match by chance. */
+/** Minimum length of an encryption key to hide. Shorter values would often match other data by chance. */
 const keyBytesMin = 8;
 
 interface Secret {
@@ -25,14 +26,17 @@ export class KeyGuard {
   readonly #codec: Codec;
   /** A secret salt that is never recorded, so that nobody can test guessed keys against the substitute values. */
   readonly #salt = randomBytes(32);
-  /** Each key is stored twice: as raw bytes and as base64 text. Each entry is indexed by the base64 of its bytes. */
+  /**
+   * The encryption keys to hide. Each key has two entries: one for its raw bytes, and one for its base64 text. An entry
+   * is indexed by the base64 of its bytes.
+   */
   readonly #secrets = new Map<string, Secret>();
 
   constructor(codec: Codec) {
     this.#codec = codec;
   }
 
-  /** Remembers a key, so that it is replaced from now on, both as raw bytes and as base64 text. */
+  /** Remembers an encryption key, so that it is replaced from now on, both as raw bytes and as base64 text. */
   learn(key: Uint8Array): void {
     if (key.length < keyBytesMin) return;
     const substitute = this.#substitute(key);
@@ -41,7 +45,7 @@ export class KeyGuard {
     this.#remember(Buffer.from(text), Buffer.from(substitute.toString('base64')));
   }
 
-  /** Returns a copy in which known keys are replaced by substitutes, or `bytes` itself if it has no known key. */
+  /** Returns a copy of `bytes` with known encryption keys replaced, or `bytes` itself if it contains no such key. */
   bytes<T extends Uint8Array>(bytes: T): T | Buffer {
     let copy: Buffer | undefined;
     for (const { bytes: secret, substitute } of this.#secrets.values()) {
@@ -63,8 +67,8 @@ export class KeyGuard {
   }
 
   /**
-   * Remembers the keys in an input, and returns the input to record. The keys in it are not replaced yet: {@link
-   * KeyGuard.bytes} does that. If a message may carry keys but cannot be read, its payload is zeroed.
+   * Remembers the encryption keys in an engine input, and returns the input to record. {@link KeyGuard.bytes} replaces
+   * the keys later. If a message may carry keys but cannot be read, its payload is zeroed.
    */
   inspect(input: Input): Input {
     switch (input.kind) {

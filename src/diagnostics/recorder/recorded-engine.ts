@@ -1,4 +1,4 @@
-/** An engine that records its inputs. Its driver uses it like any other engine. */
+/** A protocol engine that records its inputs. Callers use it like any other engine. */
 
 import { Engine } from '../../core/engine.ts';
 import type { Input } from '../../core/input.ts';

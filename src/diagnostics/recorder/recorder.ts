@@ -1,7 +1,7 @@
 /**
  * A flight recorder: keeps the latest inputs of an engine and their results, so that they can be replayed on a new
- * engine. To limit memory, old inputs are dropped. Their changes are applied to a base state, so that the members are
- * still known at every recorded input.
+ * engine. To limit memory, old inputs are dropped. The changes that they caused are applied to a saved member list, so
+ * that the members are still known at every recorded input.
  */
 
 import type { EngineDependencies } from '../../core/engine.ts';
@@ -26,7 +26,7 @@ interface Change {
   /** The number of the step, counted from 1 since the engine was created. */
   readonly number: number;
   readonly facts: readonly Fact[];
-  /** All members after the step. It is set only if `facts` does not describe the change. */
+  /** All members after the step. Set only if the change records in `facts` do not describe what changed. */
   readonly members: readonly Member[] | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** The array is compacted after this many dropped changes. Compacting after each one would cost O(n) each time. */
+/** Dropped changes are removed from the array in batches of this size, because each removal costs O(n). */
 const movedUpAfter = 1_024;
 
 export class Recorder {
@@ -107,8 +107,7 @@ export class Recorder {
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
     const { length, pieces } = this.#tape;
     const parts = { start, dropped: this.#dropped, base: [...this.#base.values()], steps: length };
-    // Replace keys again in the whole recording, because a key may have been recorded before it was recognised as a
-    // key.
+    // Replace encryption keys in the whole recording again, because a key may have been recorded before it was known.
     return new Uint8Array(this.#guard.bytes(this.#encoder.recording(parts, pieces)));
   }
 
@@ -149,8 +148,8 @@ export class Recorder {
 }
 
 /**
- * The digest of the outputs. Facts (change records) are omitted, because they are compared separately. Log entries are
- * omitted, because their wording may change.
+ * Returns a hash of the engine's outputs. Facts (change records) are omitted, because they are compared separately. Log
+ * entries are omitted, because their wording may change.
  */
 export function digestOutputs(outputs: readonly Output[], guard: KeyGuard): number {
   const said = outputs.filter(({ kind }) => kind !== 'fact' && kind !== 'note');

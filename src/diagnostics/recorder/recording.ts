@@ -1,6 +1,6 @@
 /** Defines the contents of recordings, and encodes and decodes them. */
 
-// This entry point of the package loads no native code.
+// Import from `msgpackr/pack`, because that entry point loads no native code.
 import { Packr } from 'msgpackr/pack';
 
 import type { Input } from '../../core/input.ts';
@@ -27,7 +27,7 @@ export interface RecordingStart {
 /** The keyring's answer to one call. */
 export type KeyringReply = string | readonly string[] | undefined;
 
-/** One input, and its results. */
+/** One input to the engine, and the results of that input. */
 export interface RecordedStep {
   /** The time passed to the engine, in milliseconds of its clock (Unix epoch). */
   readonly at: number;
@@ -49,7 +49,7 @@ export interface Recording {
   readonly steps: readonly RecordedStep[];
 }
 
-/** A recording without its steps. msgpackr needs `structures` to decode the steps. */
+/** A recording without its steps. Its field `structures` holds what msgpackr needs to decode the steps. */
 interface Header extends Omit<Recording, 'steps'> {
   readonly steps: number;
   readonly structures: readonly (readonly string[])[];
@@ -67,7 +67,7 @@ export class StepEncoder {
   readonly #structures: string[][] = [];
   readonly #packr = new Packr({ ...packing, structures: this.#structures });
 
-  /** Encodes a step. Copy the result immediately: it is a view of a much larger buffer. */
+  /** Encodes a step. Copy the result immediately, because it is a view of a much larger buffer. */
   encode(step: RecordedStep): Uint8Array {
     return this.#packr.pack(step);
   }

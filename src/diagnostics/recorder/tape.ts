@@ -27,7 +27,9 @@ export class Tape {
     return this.#bytes;
   }
 
-  /** All byte strings with their length prefixes, in large pieces. Copy the pieces, because their memory is reused. */
+  /**
+   * All byte strings with their length prefixes, in large buffers. Copy the buffers, because their memory is reused.
+   */
   get pieces(): readonly Uint8Array[] {
     return this.#blocks.map(({ bytes, begin, end }) => bytes.subarray(begin, end));
   }

@@ -3,9 +3,9 @@
 export interface MdnsLimits {
   /** How long a search waits for answers. Answers that arrive later are used by the next search. */
   readonly mdnsWaitMs: number;
-  /** Maximum number of instances and hosts that one search collects. Any others are left for the next search. */
+  /** Maximum number of mDNS instance and host names that one search collects. The rest wait for the next search. */
   readonly mdnsNamesMax: number;
-  /** Maximum number of answers per second. Further questions are ignored. */
+  /** Maximum number of mDNS answers that this node sends per second. Further questions are ignored. */
   readonly mdnsAnswersMax: number;
 }
 

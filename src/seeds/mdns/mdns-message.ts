@@ -19,10 +19,12 @@ export interface MdnsService {
 /** How long others may cache an answer, in seconds. Serf's agents use the same value. */
 const timeToLive = 120;
 
-/** Maximum number of questions that a response repeats. A legacy (one-shot) mDNS client sends only one. */
+/**
+ * Maximum number of questions that are copied from a query into its response. A one-shot mDNS client sends only one.
+ */
 const questionsRepeatedMax = 4;
 
-/** DNS names are case-insensitive. */
+/** Whether two DNS names are equal, ignoring case. */
 export function sameName(a: string, b: string): boolean {
   return a.toLowerCase() === b.toLowerCase();
 }
@@ -76,7 +78,7 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 
-/** Returns the records in the order that Serf uses. The order matters, because Serf's agents read them in sequence. */
+/** Returns the DNS records of an instance. They are in Serf's order, because Serf's agents read them in sequence. */
 function instanceRecords(service: MdnsService): readonly Answer[] {
   const { cluster, address } = service;
   const name = instanceName(service);

@@ -10,7 +10,7 @@ export const mdnsMessageBytesMax = 9_000;
 /** Maximum number of questions and records in a message. Folkmoot's own responses have four records. */
 export const mdnsRecordsMax = 512;
 
-/** Returns `undefined` for a message that is malformed or too large. */
+/** Decodes an mDNS message. Returns `undefined` if the message is malformed or too large. */
 export function readMessage(bytes: Uint8Array): Packet | undefined {
   return decodeDns(bytes, { bytesMax: mdnsMessageBytesMax, recordsMax: mdnsRecordsMax });
 }

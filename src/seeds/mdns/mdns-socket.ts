@@ -46,7 +46,7 @@ export class MdnsSocket {
     }
   }
 
-  /** Rejects if the address family or the port cannot be used. */
+  /** Opens the sockets. Rejects if the address family or the port cannot be used. */
   async open(): Promise<void> {
     const { family, interface: name } = this.#options;
     const group = groups[family];
@@ -80,14 +80,14 @@ export class MdnsSocket {
 
 /**
  * Returns the address to bind. The multicast address is best, because it blocks unicast packets from other networks.
- * However, Windows cannot bind to it, and IPv6 can only if the interface is named.
+ * However, Windows cannot bind to that address, and an IPv6 socket can do so only if the interface is named.
  */
 function listenAt(family: Family, name: string | undefined): string | undefined {
   if (process.platform === 'win32' || (family === 'IPv6' && name === undefined)) return undefined;
   return scoped(groups[family], name);
 }
 
-/** An IPv6 multicast address needs the interface as its scope. */
+/** Appends the interface name to an IPv6 multicast address, which needs it as its scope. */
 function scoped(group: string, name: string | undefined): string {
   return name === undefined || !group.includes(':') ? group : `${group}%${name}`;
 }

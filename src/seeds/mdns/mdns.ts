@@ -47,7 +47,7 @@ export interface Mdns {
 }
 
 /**
- * Resolves when other nodes can find this node.
+ * Starts mDNS discovery, and resolves when other nodes can find this node.
  *
  * @throws FolkmootError `ERR_OPTION` if the cluster name or the interface is unusable, or `ERR_BIND` if multicast is
  * unavailable.
