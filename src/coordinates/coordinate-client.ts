@@ -1,4 +1,4 @@
-/** Updates the coordinate of one node from the round-trip times that the node measures. */
+/** Updates the network coordinate of one node from the round-trip times that the node measures. */
 
 import type { Random } from '../model/random.ts';
 import type { CoordinateConfig } from './coordinate-config.ts';
@@ -64,19 +64,19 @@ export class CoordinateClient {
     return this.#coordinate;
   }
 
-  /** How often the coordinate became invalid and went back to the origin. */
+  /** Number of times that the coordinate became invalid and was reset to the origin. */
   get resets(): number {
     return this.#resets;
   }
 
-  /** Replaces this node's coordinate. Rejects the same coordinates as {@link update}. */
+  /** Replaces this node's coordinate. The new coordinate is validated in the same way as in {@link update}. */
   set(coordinate: Coordinate): CoordinateVerdict {
     const verdict = this.#judge(coordinate);
     if (verdict === 'taken') this.#coordinate = coordinate;
     return verdict;
   }
 
-  /** Updates the coordinate with a round trip to `node`, whose own coordinate is `other`. */
+  /** Updates this node's coordinate from a round-trip time measured to `node`. `other` is the coordinate of `node`. */
   update(node: string, other: Coordinate, rttSeconds: number): CoordinateVerdict {
     const verdict = this.#judge(other);
     if (verdict !== 'taken') return verdict;
@@ -95,7 +95,7 @@ export class CoordinateClient {
     return distance(this.#coordinate, other);
   }
 
-  /** Forgets the round trips to a node that is gone. */
+  /** Removes the stored round-trip times to a node that is gone. */
   forget(node: string): void {
     this.#latencies.forget(node);
   }
@@ -106,7 +106,7 @@ export class CoordinateClient {
     return isOne ? 'taken' : 'not-a-coordinate';
   }
 
-  /** Applies Vivaldi's spring force. The coordinate moves further if its error is large relative to that of `other`. */
+  /** Applies Vivaldi's spring force. This node moves further if its error is large relative to that of `other`. */
   #approach(other: Coordinate, rttSeconds: number): void {
     const { errorGain, errorMax, forceGain } = this.#config;
     const { error } = this.#coordinate;

@@ -1,19 +1,19 @@
-/** The constants of Vivaldi. All nodes of a cluster must agree on them, so only Serf's values are used. */
+/** The constants of Vivaldi, the network coordinate algorithm. They are Serf's, because all nodes must agree. */
 
 export interface CoordinateConfig {
   /** Number of Euclidean dimensions. The height is not counted. */
   readonly dimensions: number;
-  /** The error of a new node, which is also the maximum error. */
+  /** Maximum error estimate of a coordinate. A new node starts with this value. */
   readonly errorMax: number;
-  /** Maximum weight of one sample in the error (c_e in the Vivaldi paper). */
+  /** Maximum weight of one round-trip sample in the error estimate (c_e in the Vivaldi paper). */
   readonly errorGain: number;
-  /** Maximum fraction of the prediction error by which one sample moves the coordinate (c_c in the Vivaldi paper). */
+  /** Maximum distance that one sample moves the coordinate, as a fraction of the prediction error (Vivaldi's c_c). */
   readonly forceGain: number;
   /** Number of samples that the adjustment term is averaged over. The value 0 turns the adjustment off. */
   readonly adjustmentWindow: number;
   /** Minimum Vivaldi height: the part of the latency that all paths to a node share. */
   readonly heightMinSeconds: number;
-  /** How many recent round trips per node are used for the median. */
+  /** Number of recent round-trip times per node from which the latency filter takes the median. */
   readonly latencyFilterSize: number;
   /**
    * Controls the pull towards the origin, which stops the coordinates from drifting. A larger value weakens the pull.
@@ -21,7 +21,7 @@ export interface CoordinateConfig {
   readonly gravityRho: number;
 }
 
-/** Serf's values. */
+/** The Vivaldi constants that Serf uses. */
 export const defaultCoordinateConfig: CoordinateConfig = Object.freeze({
   dimensions: 8,
   errorMax: 1.5,

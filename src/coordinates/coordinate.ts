@@ -18,7 +18,7 @@ export interface Coordinate {
   readonly height: number;
 }
 
-/** Two points closer to each other than this count as the same. */
+/** Two points count as the same point if their distance is below this value. */
 const zeroThreshold = 1e-6;
 const nanosecondsPerSecond = 1e9;
 /** Maximum duration in Go, in nanoseconds. Go overflows beyond this value, but Folkmoot clamps to it. */
@@ -92,8 +92,8 @@ export function applyForce(
 }
 
 /**
- * The direction from `b` to `a`, and their distance. If the points nearly coincide, the direction is random and the
- * distance is 0.
+ * Returns the unit vector from `b` to `a`, and the distance between the two points. If the points nearly coincide, the
+ * direction is random and the distance is 0.
  */
 export function unitVectorAt(
   a: readonly number[],

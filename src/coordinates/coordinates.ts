@@ -46,7 +46,7 @@ export class Coordinates {
     return this.#client.resets;
   }
 
-  /** Number of round trips and coordinates that were rejected. */
+  /** Number of round-trip times and coordinates that were rejected as invalid. */
   get rejected(): number {
     return this.#rejected;
   }

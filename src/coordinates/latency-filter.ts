@@ -3,7 +3,7 @@
 export class LatencyFilter {
   readonly #size: number;
   readonly #nodesMax: number;
-  /** The latest samples by node name. The least recently updated node comes first. */
+  /** The latest round-trip times, keyed by node name. The least recently updated node comes first. */
   readonly #samples = new Map<string, readonly number[]>();
 
   /** @param nodesMax maximum number of nodes; beyond it, the least recently updated node is removed */

@@ -3,7 +3,7 @@
 import type { Coordinate } from './coordinate.ts';
 import { areCompatible, distance } from './coordinate.ts';
 
-/** Coordinates by member. */
+/** The network coordinates of the members, keyed by member name. */
 export type CoordinateView = ReadonlyMap<string, Coordinate>;
 
 /**
@@ -17,8 +17,9 @@ export function rttMs(view: CoordinateView, a: string, b: string): number | unde
 }
 
 /**
- * Sorts items by how far each item's member is from the member named `from`. That member's own items come first. Items
- * with an unknown coordinate come last. Items at the same distance keep their order.
+ * Sorts items by network distance, nearest first. Each item belongs to a member, and distances are measured from the
+ * member named `from`. The items of `from` come first, and items with an unknown coordinate come last. Items at the
+ * same distance keep their order.
  */
 export function nearestFirst<T>(
   view: CoordinateView,

@@ -9,13 +9,16 @@ import { sendParts } from './gossip.ts';
 import type { ExchangeFailure } from './input.ts';
 import { pingFor } from './prober.ts';
 
-/** `refused` means that no process listens at the address. `silent` means that the node did not answer in time. */
+/**
+ * The result of an address check. `refused` means that no process listens at the address. `silent` means that the node
+ * did not answer in time.
+ */
 export type AddressCheckOutcome = 'answers' | 'refused' | 'silent';
 
-/** Maximum number of concurrent checks. Further checks are refused. */
+/** Maximum number of concurrent address checks. At this limit, no further check is started. */
 export const addressChecksMax = 64;
 
-/** Minimum time to wait for an ack after the connection was refused. */
+/** Minimum time to keep waiting for a UDP ack after the TCP connection was refused. */
 const graceMsMin = 20;
 
 interface AddressCheck {

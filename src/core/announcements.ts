@@ -1,4 +1,4 @@
-/** The commands force-leave and set-tags. Each completes when its broadcast has been sent often enough. */
+/** Runs the commands `force-leave` and `set-tags`. Each completes when its broadcast has been sent often enough. */
 
 import { capabilityKey } from '../catalogue/capability.ts';
 import type { ErrorRecord } from '../model/error.ts';
@@ -11,7 +11,7 @@ import { announceSelf } from './nodes.ts';
 import type { CommandResult, CommandValue } from './output.ts';
 
 export class Announcements {
-  /** Pending commands, with their results. */
+  /** The result that each pending command will return, keyed by command id. */
   readonly #waiting = new Map<number, CommandValue>();
 
   /** Marks a failed member as left. With `prune`, removes the member instead. */
@@ -64,7 +64,7 @@ export class Announcements {
   }
 
   /**
-   * Completes the command at once if there are no peers. Otherwise returns a callback to run when the broadcast ends.
+   * Returns a callback that completes the command after its broadcast. Without peers, completes the command at once.
    */
   #wait(ctx: Context, command: number, value: CommandValue): (() => void) | undefined {
     if (!ctx.hasPeers) {
@@ -100,7 +100,7 @@ export function replaceTags(
   return undefined;
 }
 
-/** The user's tags, plus the tag that announces that this node takes part in the catalogue. */
+/** Returns the user's tags, plus the tag that tells other nodes that this node has a service catalogue. */
 function withCapability(ctx: Context, tags: Tags): Tags {
   if (ctx.capability === undefined) return tags;
   return new Map([...tags, [capabilityKey, ctx.capability]]);

@@ -1,6 +1,6 @@
 /** Lifeguard's local health score. It estimates how likely it is that missing acks are this node's own fault. */
 
-/** A score from 0 (healthy) to `max − 1`. */
+/** The local health score, from 0 (healthy) to `max − 1`. */
 export class Awareness {
   readonly #max: number;
   #score = 0;

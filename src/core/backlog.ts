@@ -11,8 +11,8 @@ import type { Context } from './context.ts';
 import { smallClusterNodes } from './final-sync.ts';
 
 /**
- * Stops retransmitting the alive messages that the push/pull partner already knows. Call this before the merge. Suspect
- * and dead messages stay queued, because a push/pull cannot replace them.
+ * Stops retransmitting the alive messages that the push/pull partner already knows. Call this before merging the
+ * partner's state. Suspect and dead messages stay queued, because a push/pull cannot replace them.
  */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
   if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
@@ -29,7 +29,7 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
-/** The queue key of a join intent. It includes the time, so that a later intent does not replace an earlier intent. */
+/** A join intent's key in the gossip queue. The key includes the time, so that a later intent is queued separately. */
 export function joinKey(name: string, time: Uint64): string {
   return `${time} ${name}`;
 }
@@ -40,8 +40,8 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Distinguishes a starting cluster from a healed partition, after which the other nodes still need the gossip. The
- * cluster grows in both cases, but only after a partition has this node had to refute a report of its own death.
+ * Whether the cluster is starting, as opposed to healing after a partition (when other nodes still need the gossip).
+ * The cluster grows in both cases. But only after a partition has this node had to refute a report of its own death.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);

@@ -1,4 +1,4 @@
-/** Size limits for received data that this node stores. Each limit is larger than a packet of the usual size. */
+/** Size limits for received data that this node stores. Each limit is larger than a typical packet. */
 
 import { userEventBytesHardMax } from '../model/message-bounds.ts';
 import type { Context } from './context.ts';
@@ -7,7 +7,7 @@ import { gossipBytesMax } from './gossip.ts';
 /** Maximum number of characters in a node's name. */
 export const nodeNameLengthMax = 1024;
 
-/** Maximum size of an event or a query. It is the larger of Serf's limit and the room in one gossip packet. */
+/** Maximum size of a user event or a query. It is the larger of Serf's limit and a gossip packet's capacity. */
 export function broadcastBytesMax(ctx: Context): number {
   return Math.max(userEventBytesHardMax, gossipBytesMax(ctx));
 }

@@ -6,14 +6,14 @@
 interface Broadcast {
   readonly key: string | undefined;
   readonly message: Uint8Array;
-  /** A copy of `message.length`. The length is read far more often than the message itself. */
+  /** The length of `message`. It is cached here because it is read far more often than the message itself. */
   readonly bytes: number;
   readonly order: number;
   readonly onFinished: (() => void) | undefined;
   transmits: number;
 }
 
-/** The queued messages that have the same length. They are sorted oldest first, so the newest is at the end. */
+/** A group of queued messages that have the same length, sorted oldest first. */
 interface Shelf {
   readonly bytes: number;
   readonly broadcasts: Broadcast[];
@@ -29,7 +29,7 @@ export interface PacketSpace {
   readonly isForSent?: boolean;
 }
 
-/** The messages with the same number of transmissions, in one `Shelf` per length, longest first. No shelf is empty. */
+/** The messages that have been sent equally often, grouped by length, longest first. No group is empty. */
 type Tier = Shelf[];
 
 export class BroadcastQueue {
@@ -40,7 +40,7 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** No queued message is shorter than this. So a packet with less free space counts as full. */
+  /** A lower bound on the size of the queued messages. A packet with less free space counts as full. */
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */
@@ -53,7 +53,7 @@ export class BroadcastQueue {
     return this.#size;
   }
 
-  /** How many messages were never sent. */
+  /** Number of queued messages that have not been sent yet. */
   get unsent(): number {
     return this.#unsent;
   }
@@ -121,7 +121,7 @@ export class BroadcastQueue {
     let free = space.bytesFree;
     if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
-    // Each shelf is sorted by age, so only the next message of each shelf can be the oldest overall.
+    // Each shelf (messages of one length) is sorted by age, so the oldest message is the next one on some shelf.
     const rows = (this.#tiers[0] ?? []).map(({ bytes, broadcasts }) => ({
       bytes,
       broadcasts,
@@ -147,7 +147,7 @@ export class BroadcastQueue {
   #sent(taken: readonly Broadcast[], transmitsMax: number, copies: number): void {
     for (const broadcast of taken) this.#remove(broadcast);
     const finished: Broadcast[] = [];
-    // The oldest message is inserted first, so that each insertion appends to the end of a shelf.
+    // Inserts the oldest message first. The lists are sorted by age, so each insertion then appends to a list.
     for (let index = taken.length - 1; index >= 0; index -= 1) {
       const broadcast = taken[index] as Broadcast;
       broadcast.transmits += copies;
@@ -203,7 +203,7 @@ interface Row extends Shelf {
   readonly next: number;
 }
 
-/** Returns the row whose next message is the oldest. Skips messages that are larger than `bytesFree`. */
+/** Returns the group of messages whose next message is the oldest. Skips messages larger than `bytesFree`. */
 function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | undefined {
   let oldest: R | undefined;
   for (const row of rows) {
@@ -215,7 +215,7 @@ function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | und
   return oldest;
 }
 
-/** Index of the shelf for messages of `bytes` bytes, or where to insert it. */
+/** Returns the index of the group of messages with the length `bytes`, or the index at which to insert it. */
 function shelfIndex(tier: Tier, bytes: number): number {
   let low = 0;
   let high = tier.length;

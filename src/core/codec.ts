@@ -1,4 +1,4 @@
-/** The engine's interface for encoding and decoding. `wire/` implements it, so the engine never parses bytes. */
+/** The interface for encoding and decoding messages. `wire/` implements it, so the engine never parses bytes. */
 
 import type { Coordinate } from '../coordinates/coordinate.ts';
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
@@ -32,7 +32,7 @@ export type DropReason =
   | 'label'
   /** Compressed data that cannot be decompressed. */
   | 'compression'
-  /** Too many bytes, parts, nodes or items, before or after decompression. Also query filters that cost too much. */
+  /** Too many bytes, parts, nodes or items, before or after decompression. Also query filters that are too slow. */
   | 'too-large'
   /** Compound, compressed or relayed messages that are nested too deeply. */
   | 'too-nested'
@@ -40,15 +40,15 @@ export type DropReason =
   | 'bad-address'
   /** Protocol versions that are incomplete, or incompatible with the cluster. */
   | 'bad-versions'
-  /** A Lamport time that is more than 2³² ahead, or too large to represent. */
+  /** A Lamport time that is more than 2³² ahead of the local clock, or too large to represent. */
   | 'bad-time'
   /** An alive, suspect or dead message whose name is empty or too long. Also a ping for another node. */
   | 'bad-name'
-  /** A message from or about an address outside `allowedCidrs`. Also a report from an unknown node. */
+  /** A message from or about an address outside `allowedCidrs`. Also an unknown node's report of a dead process. */
   | 'not-allowed'
   /** A response to a query that has ended. */
   | 'late'
-  /** A member or a merge that a delegate refused. */
+  /** A member or a remote member list that a delegate (a user's callback) has refused. */
   | 'vetoed'
   /** Too many streams, relayed probes, members or responses. */
   | 'overload';
@@ -62,9 +62,9 @@ export interface Codec {
   encodeSerf(message: SerfMessage): Uint8Array;
   /** Reads a Serf message (the payload of a user message). */
   decodeSerf(bytes: Uint8Array): Decoded<SerfMessage>;
-  /** Computes the size of a delta in a `catalogue-deltas` message, without encoding the delta. */
+  /** Computes the encoded size of a delta (one member's service changes) without encoding the delta. */
   deltaBytes(delta: OwnerDelta): number;
-  /** The encoded size of a head (an owner's latest version) in `catalogue-notice` and `catalogue-pull`. */
+  /** The encoded size of one service owner's version number in a `catalogue-notice` or `catalogue-pull` message. */
   headBytes(head: OwnerHead): number;
   /** The overhead in bytes of a catalogue message with `items` entries, including the type byte. */
   catalogueFrameBytes(
@@ -82,15 +82,15 @@ export interface Codec {
   ipBytes(ip: string): Uint8Array;
   /** Joins 1 to 255 encoded messages into one compound message. Each may have at most 65,535 bytes. */
   compound(parts: readonly Uint8Array[]): Uint8Array;
-  /** Encodes tags as node metadata, starting with the magic byte. */
+  /** Encodes tags as node metadata. The first byte is the magic byte that marks the metadata as tags. */
   encodeTags(tags: Tags): Uint8Array;
-  /** Encodes a coordinate as the payload of an ack, starting with the version byte. */
+  /** Encodes a network coordinate as the payload of an ack. The first byte is the version of the payload format. */
   encodeCoordinate(coordinate: Coordinate): Uint8Array;
   /** Decodes the coordinate in an ack, without validating it. Returns `undefined` for an unknown payload version. */
   decodeCoordinate(payload: Uint8Array): Coordinate | undefined;
   /**
-   * Decodes node metadata as tags. Metadata that is not encoded as tags becomes the value of the tag `role`. Equal
-   * input returns the same objects.
+   * Decodes node metadata as tags. Metadata that is not encoded as tags becomes the value of the tag `role`. Results
+   * are cached, so equal metadata yields the same objects.
    */
   readMeta(meta: Uint8Array | null): { readonly bytes: Uint8Array; readonly tags: Tags };
   /** Encodes a query filter. */
@@ -103,9 +103,9 @@ export interface Codec {
   ): boolean;
 }
 
-/** The remaining work budget for regular expressions, in steps of about 50 ns. Each match uses up some steps. */
+/** The remaining CPU budget for the regular expressions in query filters. It is counted in steps of about 50 ns. */
 export interface FilterBudget {
   steps: number;
-  /** Caches the results, so that a filter that many queries share is evaluated only once. */
+  /** The cached result of each filter, so that a filter that many queries share is evaluated only once. */
   readonly results: Map<string, boolean>;
 }

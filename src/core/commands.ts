@@ -29,7 +29,7 @@ export interface CommandParts {
 
 export class Commands {
   readonly #parts: CommandParts;
-  /** Running queries, by the id of their command. */
+  /** The number that identifies each running query, keyed by the id of the command that started the query. */
   readonly #queryOf = new Map<number, number>();
 
   constructor(parts: CommandParts) {

@@ -2,10 +2,10 @@
 
 import type { Tags } from '../model/member.ts';
 
-/** The pool to which this node belongs. */
+/** Identifies the Consul gossip pool to which this node belongs. */
 export interface ConsulPool {
   readonly datacenter: string;
-  /** An empty string means the default segment. */
+  /** The name of the Consul network segment. An empty string means the default segment. */
   readonly segment: string;
 }
 
@@ -41,7 +41,7 @@ function isConsul(tags: Tags): boolean {
   return role === 'consul' || role === 'node';
 }
 
-/** Detects a server in the WAN pool. There its name ends in its datacenter, and it does not announce a WAN port. */
+/** Whether a member is a server in Consul's WAN pool: its name ends in its datacenter, and it has no WAN port tag. */
 function isWanServer({ name, tags }: Found): boolean {
   const isNamedSo = name.endsWith(`.${tags.get('dc') ?? ''}`);
   return tags.get('role') === 'consul' && isNamedSo && !tags.has('wan_join_port');

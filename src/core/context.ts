@@ -51,7 +51,7 @@ export class Context implements StepScope {
   readonly codec: Codec;
   readonly random: Random;
 
-  /** The time of the current step. */
+  /** The time at which the engine handles the current input. */
   now: number;
   outputs: Output[] = [];
   readonly deadlines = new DeadlineQueue<Timer>();
@@ -66,16 +66,16 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** The replies to outdated suspect and dead messages in the current packet. They are sent together. */
+  /** The replies to outdated suspect and dead messages in the packet being handled. The replies are sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
-  /** The alive messages of the current step that claim a known name for a different address. */
+  /** The alive messages, received in the current engine step, that give a different address for a known node name. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
-  /** The members to remove as soon as SWIM also counts them as gone. */
+  /** The members whose removal was requested. Each is removed as soon as SWIM reports it as failed or left. */
   readonly pendingPrunes = new Set<string>();
-  /** For individual failed or left members, the retention time in ms that overrides the general timeouts. */
+  /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
   readonly keepGoneMs = new Map<string, number>();
   /** The number of nodes that SWIM counts as alive or suspect. `emit` updates this count and the counts below. */
   liveNodes = 0;
@@ -89,7 +89,7 @@ export class Context implements StepScope {
   tags: Tags;
   meta: Uint8Array;
   readonly addressBytes: Uint8Array;
-  /** The value of the tag that announces this node's catalogue. The tag stays when the user replaces the tags. */
+  /** The value of the tag that announces this node's service catalogue. It stays when the user replaces the tags. */
   capability: string | undefined;
   /** Called after each fact (a recorded change) is applied. The catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
@@ -97,7 +97,7 @@ export class Context implements StepScope {
   isNameDisputed = false;
   /** Whether this node has ever merged another node's state in a push/pull. */
   hasMerged = false;
-  /** If this node joined in a burst of joins, more nodes are expected until this time ({@link ./join-batch.ts}). */
+  /** After a burst of joins, the time until which this node expects more new nodes ({@link ./join-batch.ts}). */
   burstEndsAt = -Infinity;
 
   readonly memberClock: LamportClock;
@@ -151,7 +151,7 @@ export class Context implements StepScope {
     this.eventBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
   }
 
-  /** This node's own record; exists after the `start` input. */
+  /** The member record of this node. It exists once the engine has handled the `start` input. */
   get self(): Member {
     return this.members.get(this.options.name) as Member;
   }
@@ -165,9 +165,7 @@ export class Context implements StepScope {
     return this.liveNodes > Number(isLive(this.members.get(this.options.name)));
   }
 
-  /**
-   * The names of the live nodes, in the same order on every node. `undefined` while a large cluster changes quickly.
-   */
+  /** The sorted names of the live nodes, the same on every node. `undefined` while a large cluster changes quickly. */
   get ring(): readonly string[] | undefined {
     return this.#ring.names(this.now, {
       count: this.liveNodes,
@@ -206,7 +204,7 @@ export class Context implements StepScope {
     this.onFact?.(fact);
   }
 
-  /** Adds a member to the counters (`by` = 1), or subtracts it from them (`by` = -1). */
+  /** Updates the member counters. `by` is 1 to add `member` to the counts, or -1 to remove it from them. */
   count(member: Member | undefined, by: 1 | -1): void {
     if (member === undefined) return;
     if (isLive(member)) this.liveNodes += by;
@@ -229,7 +227,7 @@ export class Context implements StepScope {
   }
 
   /**
-   * Like `note`, for messages that may repeat. Logs each combination of `text` and `about` once a minute. The field
+   * Logs a message like `note`, but at most once a minute for each combination of `text` and `about`. The log field
    * `unsaid` counts the suppressed repeats.
    */
   noteThrottled(
@@ -255,5 +253,5 @@ export function causeOf(origin: Origin): Cause {
   return cause;
 }
 
-/** The cause to record for a change that follows from another change in the same step. */
+/** The cause to record for a membership change that results from another change in the same engine step. */
 export const consequence: Cause = { kind: 'consequence' };

@@ -1,8 +1,9 @@
 /**
- * Checks whether a process is dead after its tether (an idle TCP connection) has closed. The host of a dead process
- * refuses connections to its port, and packet loss never looks like a refusal. So this node tries to connect at once,
- * and again shortly afterwards. It asks its other tether partners to do the same. When two nodes have each been refused
- * twice, they declare the member failed. SWIM runs in parallel and decides all other cases.
+ * Checks whether another node's process is dead after the tether (an idle TCP connection) to it has closed. The host of
+ * a dead process refuses connections to its port, and packet loss never looks like a refusal. So this node tries to
+ * connect at once, and again shortly afterwards. It asks the other nodes to which it has tethers to do the same. When
+ * two nodes have each been refused twice, they declare the member failed. SWIM runs in parallel and decides all other
+ * cases.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -16,22 +17,22 @@ import { applyDead, applySuspect } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import type { Tethers } from './tethers.ts';
 
-/** Maximum number of concurrent checks. SWIM detects any further deaths. */
+/** Maximum number of processes that are checked for death at the same time. SWIM detects any further deaths. */
 export const deathChecksMax = 64;
 
-/** Rate limit for the checks that other nodes request. It is needed because a request costs its sender nothing. */
+/** Rate limit for the death checks that other nodes request, because a request costs its sender nothing. */
 export const reportedChecks = { perSecond: 16, burst: 32 } as const;
 
-/** Number of refused connections after which a node counts as a witness of the death. */
+/** Number of connections to a process that must be refused before a node reports that process as dead. */
 const refusalsWanted = 2;
 
-/** Delay between two attempts. It is long enough for a restarted process or worker thread to listen again. */
+/** Delay between two connection attempts. It lets a restarted process or worker thread start listening again. */
 const secondAttemptMs = 150;
 
-/** Delay before the next attempt if the first connection was accepted and then dropped. */
+/** Delay before the next connection attempt if the first connection was accepted and then dropped. */
 const attemptAfterDropMs = 20;
 
-/** Maximum number of reports to send while no other node confirms the death, and the interval between reports. */
+/** Maximum number of times to report an unconfirmed death to other nodes, and the interval between the reports. */
 const reportsMax = 3;
 const reportEveryMs = 100;
 
@@ -43,7 +44,7 @@ interface Check {
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
-  /** The last attempt: its ping's sequence number, its time, and the checked node's incarnation at that time. */
+  /** The last connection attempt: its ping's sequence number, its time, and the checked node's incarnation then. */
   sequence: number;
   attemptedAt: number;
   incarnation: number;
@@ -74,7 +75,7 @@ export class DeathChecks {
     if (check !== undefined) check.hadTether = true;
   }
 
-  /** Handles another node's report that its connection was refused. The report asks this node to check too. */
+  /** Handles another node's report that a process refuses connections. This node is asked to check that process too. */
   reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
     // Only a node that has a tether (an idle TCP connection) to this node may request a check.
     if (!this.#tethers.names.has(from)) return ctx.drop('not-allowed');
@@ -113,7 +114,7 @@ export class DeathChecks {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
     if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
-      // The kernel closes the sockets of a dead process in any order, so the listening socket may still have been open.
+      // A dead process's sockets are closed in any order. So its listening socket may have accepted this connection.
       check.wasDropped = true;
       ctx.arm(attemptAfterDropMs, { kind: 'death-check', name, token });
       return;
@@ -130,7 +131,7 @@ export class DeathChecks {
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /** Called by the timer. Starts the second attempt, and further attempts until another node confirms the death. */
+  /** Called by the timer. Tries to connect again, and keeps trying until another node confirms the death. */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
@@ -139,7 +140,7 @@ export class DeathChecks {
     else this.#suspect(ctx, check);
   }
 
-  /** Restarts all checks after this process was suspended, because their results are outdated. */
+  /** Restarts all death checks after this process was suspended, because their results are outdated. */
   paused(ctx: Context): void {
     // Iterates over a copy, because restarting a check changes the map.
     for (const check of Array.from(this.#running.values())) this.#again(ctx, check);
@@ -194,7 +195,7 @@ export class DeathChecks {
     });
   }
 
-  /** Reports how often this node was refused. The report goes to its tether partners and the check's requesters. */
+  /** Tells other nodes how many connections the checked node has refused. `#others` chooses the recipients. */
   #report(ctx: Context, check: Check): void {
     const { refusals, name: node } = check;
     if (refusals >= refusalsWanted) check.reportsSent += 1;
@@ -206,7 +207,10 @@ export class DeathChecks {
     }
   }
 
-  /** The nodes that get the report. Nodes that are themselves refusing connections are excluded. */
+  /**
+   * The nodes to tell about refused connections: those that requested the check and, if `hadTether` is set, those that
+   * have an idle TCP connection to this node. Nodes that are themselves refusing connections are excluded.
+   */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);
     for (const { name, refusals } of this.#running.values()) {

@@ -6,10 +6,10 @@
 import type { DelegateRequest, Verdict } from './delegate-request.ts';
 import type { StepScope } from './step-scope.ts';
 
-/** Maximum number of pending delegate calls. A further call gets the default verdict at once. */
+/** Maximum number of pending calls to delegates (user callbacks). A further call gets the default decision at once. */
 export const delegateCallsMax = 1024;
 
-/** Maximum size of the data held for pending delegate calls. A further call gets the default verdict at once. */
+/** Maximum size of the data held for pending delegate calls. A further call gets the default decision at once. */
 export const delegateCallBytesMax = 64 * 1024 * 1024;
 
 type Settle = (verdict: Verdict) => void;
@@ -29,8 +29,8 @@ export class DelegateCalls {
   }
 
   /**
-   * Asks a delegate, and calls `settle` once with the verdict. If too many calls are pending, `settle` gets the default
-   * verdict at once. `bytes` is the approximate size of the data that is held during the call.
+   * Asks a delegate (a user's callback), and calls `settle` once with its decision. If too many calls are pending,
+   * `settle` gets the default decision at once. `bytes` is the approximate size of the data held during the call.
    */
   ask(ctx: StepScope, request: DelegateRequest, bytes: number, settle: Settle): void {
     const { timeoutMs } = ctx.options.consults;
@@ -43,7 +43,7 @@ export class DelegateCalls {
     ctx.arm(timeoutMs, { kind: 'delegate-deadline', call: this.#last });
   }
 
-  /** Handles a delegate's verdict. A late verdict is ignored. */
+  /** Handles the decision of a delegate (a user's callback). A decision that arrives too late is ignored. */
   settle(id: number, verdict: Verdict): void {
     const call = this.#open.get(id);
     if (call === undefined) return;
@@ -52,7 +52,7 @@ export class DelegateCalls {
     call.settle(verdict);
   }
 
-  /** Applies the default verdict, because the delegate did not answer in time. */
+  /** Applies the default decision, because the delegate (a user's callback) did not answer in time. */
   deadline(ctx: StepScope, id: number): void {
     if (!this.#open.has(id)) return;
     ctx.noteThrottled('warn', 'a delegate gave no verdict in time, the default applies', {

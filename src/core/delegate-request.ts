@@ -1,4 +1,4 @@
-/** The requests to the user's delegates, and their verdicts. */
+/** The types for requests to delegates (user callbacks that accept or refuse nodes), and for their decisions. */
 
 import type { Address } from '../model/address.ts';
 import type { Tags, Versions } from '../model/member.ts';
@@ -11,7 +11,7 @@ export interface Candidate extends Address {
   readonly incarnation: number;
 }
 
-/** A request to a delegate. */
+/** A question for a delegate (a user's callback that accepts or refuses nodes). */
 export type DelegateRequest =
   /** Asks whether to merge the member list of the node at `via`. Either side may have started the join. */
   | { readonly kind: 'merge'; readonly candidates: readonly Candidate[]; readonly via: string }
@@ -22,11 +22,14 @@ export type DelegateRequest =
 export type Verdict =
   { readonly accept: true } | { readonly accept: false; readonly reason: string };
 
-/** Which delegates exist, and the default verdict if a delegate does not answer in time. */
+/** Says which delegates (user callbacks) are set, and what to decide if a delegate does not answer in time. */
 export interface DelegateSettings {
   readonly merge: boolean;
   readonly alive: boolean;
   readonly timeoutMs: number;
-  /** Whether to accept after a timeout. Refusing is safer: a refused node asks again, but an accepted node stays. */
+  /**
+   * Whether to accept after a delegate's timeout. Refusing is safer: a refused node asks again, but an accepted node
+   * stays.
+   */
   readonly acceptOnTimeout: boolean;
 }

@@ -16,7 +16,7 @@ import { applySuspect } from './nodes.ts';
 import { accuse, newProbe, pingFor, probeIndirectly, reportOf, takeNack } from './prober.ts';
 import type { Probe } from './prober.ts';
 
-/** Rate limit for probes on demand. Above the limit, the member is not probed and is reported as not silent. */
+/** Rate limit for on-demand probes. Above the limit, the member is not probed, and the result is "not silent". */
 export const demandProbes = { perSecond: 100, burst: 100 } as const;
 
 /** A member counts as silent if it does not answer within this fraction of the probe timeout. */
@@ -33,12 +33,12 @@ interface DemandProbe extends Probe {
 }
 
 export class DemandProbes {
-  /** At most one probe per member. An acked probe is kept until its next timer, so later commands reuse its result. */
+  /** The probes by member name. An answered probe stays until its next timer, so later commands reuse its result. */
   readonly #byName = new Map<string, DemandProbe>();
   readonly #bySequence = new Map<number, DemandProbe>();
   #budget: TokenBucket | undefined;
 
-  /** Answers the command as soon as it is known whether the member is silent. */
+  /** Probes the member `name`. Completes the command as soon as it is known whether the member answers. */
   ask(ctx: Context, command: number, name: string): void {
     const probe = this.#byName.get(name) ?? this.#start(ctx, name);
     if (probe === undefined || probe.isAcked) answer(ctx, [command], false);
@@ -90,7 +90,7 @@ export class DemandProbes {
     const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
     this.#byName.set(name, probe);
     this.#bySequence.set(probe.sequence, probe);
-    // Tells the member that it is suspected. If it is back, it refutes at once, and other clients use it again too.
+    // Tells the member that it is suspected. A recovered member refutes this at once, so all clients use it again.
     if (target.nodeState === 'suspect') accuse(ctx, target);
     ping(ctx, probe);
     return probe;
@@ -116,7 +116,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
 
 function suspect(ctx: Context, probe: DemandProbe): void {
   const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
-  // If the relays are silent too, this node is probably the one that is cut off.
+  // If the nodes that relay the indirect pings do not answer either, this node itself is probably cut off.
   if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
   const { name: node, incarnation } = probe.target;
   applySuspect(

@@ -13,10 +13,10 @@ import type { StepScope } from './step-scope.ts';
 /** Minimum growth of the cluster since the last push/pull, as a fraction, that triggers an extra push/pull. */
 const growthMin = 0.02;
 
-/** Delay of the first extra push/pull. The delay doubles each time, and is reset after a quiet period. */
+/** Delay before the first extra push/pull. The delay doubles each time, and is reset after a quiet period. */
 const delayMsMin = 250;
 
-/** Delay per known node. A larger cluster waits longer, so that one push/pull finds most of the new nodes. */
+/** Delay of an extra push/pull, per known node. A larger cluster waits longer, to find most new nodes at once. */
 const delayMsPerNode = 2;
 
 export class EarlySync {
@@ -24,7 +24,7 @@ export class EarlySync {
   #delayMs = delayMsMin;
   #isArmed = false;
   #lastAt = 0;
-  /** Whether gossip has missed some nodes. If so, even the last push/pull may not have revealed all nodes. */
+  /** Whether gossip has failed to tell this node about some nodes. If so, more nodes may still be unknown. */
   #isIncomplete = false;
 
   /** Called after every push/pull, with the number of new nodes that the push/pull has revealed. */

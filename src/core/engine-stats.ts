@@ -20,7 +20,7 @@ export interface EngineStats extends QueueSizes {
   readonly members: number;
   readonly failed: number;
   readonly left: number;
-  /** Lifeguard's local health: 0 is healthy. */
+  /** Lifeguard's local health score. 0 is healthy, and a higher score is worse. */
   readonly healthScore: number;
   readonly incarnation: number;
   readonly memberTime: number;
@@ -39,7 +39,7 @@ export interface EngineStats extends QueueSizes {
   readonly coordinateResets: number;
   /** Number of rejected coordinates and round-trip times. */
   readonly coordinatesRejected: number;
-  /** Present once the catalogue is open. */
+  /** The statistics of the service catalogue. Present once the catalogue is open. */
   readonly catalogue?: CatalogueStats;
   readonly measures: EngineMeasures;
   readonly drops: Readonly<Partial<Record<DropReason, number>>>;

@@ -143,7 +143,7 @@ export class Engine {
     return this.#ctx.deadlines.next;
   }
 
-  /** Every known node, including the local one. A node whose `memberState` is `none` is not a member at present. */
+  /** All known nodes, including this node. A node whose `memberState` is `none` is not in Serf's member list. */
   get members(): ReadonlyMap<string, Member> {
     return this.#ctx.members;
   }
@@ -177,12 +177,12 @@ export class Engine {
     };
   }
 
-  /** The state from which another engine can resume. */
+  /** Returns a snapshot of the members and clocks, from which another engine can resume. */
   checkpoint(): Checkpoint {
     return { members: [...this.#ctx.members.values()], ...this.clocks };
   }
 
-  /** How many broadcasts wait, by kind. */
+  /** Number of broadcasts that wait in each gossip queue. */
   get queueSizes(): QueueSizes {
     return queueSizes(this.#ctx);
   }
@@ -240,7 +240,7 @@ export class Engine {
 
   #timers(): void {
     const ctx = this.#ctx;
-    // The loop is bounded by the initial number of timers, so a timer that keeps re-arming itself cannot block it.
+    // The number of iterations is fixed in advance, so that a timer that keeps re-arming itself cannot loop forever.
     for (let left = ctx.deadlines.size; left > 0; left -= 1) {
       const timer = ctx.deadlines.takeDue(ctx.now);
       if (timer === undefined) return;
@@ -334,7 +334,7 @@ export class Engine {
       }
       case 'push-pull': {
         if (this.#joinBatch.add(ctx, { stream, message, from })) return;
-        // As in memberlist, the reply is sent before the remote state is merged. So a refused merge can only be logged.
+        // As in memberlist, the reply is sent before the merge. So if the merge is refused, the sender cannot be told.
         reply(localState(ctx, message.join));
         return mergeQuietly(ctx, message, from);
       }

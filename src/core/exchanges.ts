@@ -12,7 +12,7 @@ export type PushPullPurpose =
 /** Why a TCP stream was opened. The purpose decides how the result is handled. */
 export type ExchangePurpose =
   | PushPullPurpose
-  /** A ping that checks which node is at the address `to`. If the expected member answers, the push/pull follows. */
+  /** A ping that checks which node is at the address `to`. If the expected member answers, a push/pull follows. */
   | { readonly kind: 'identify'; readonly to: Address; readonly next: PushPullPurpose }
   | { readonly kind: 'catalogue-pull'; readonly name: string }
   | { readonly kind: 'fetch-outputs'; readonly command: number; readonly owner: string }
@@ -30,14 +30,14 @@ export class Exchanges {
     return this.#open.size;
   }
 
-  /** Registers an exchange and returns its number. */
+  /** Registers a pending TCP request, and returns the number that identifies it. */
   open(purpose: ExchangePurpose): number {
     this.#last += 1;
     this.#open.set(this.#last, purpose);
     return this.#last;
   }
 
-  /** Closes an exchange and returns its purpose, or `undefined` if it is not open (any more). */
+  /** Removes a pending TCP request and returns its purpose. Returns `undefined` if the request is not pending. */
   close(exchange: number): ExchangePurpose | undefined {
     const purpose = this.#open.get(exchange);
     this.#open.delete(exchange);

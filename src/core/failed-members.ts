@@ -9,10 +9,10 @@ import { gossipTo, sendParts } from './gossip.ts';
 import { addressOf, pingFor } from './prober.ts';
 import { startPushPullByName } from './push-pull.ts';
 
-/** Maximum number of unanswered pings to remember. The oldest is forgotten first. */
+/** Maximum number of unanswered pings to failed members that are remembered. The oldest ping is forgotten first. */
 const greetingsMax = 64;
 
-/** Minimum size of the group of most recently failed members, which get an extra reconnect attempt. */
+/** The most recently failed members get an extra reconnect attempt. This is the minimum size of that group. */
 const recentMin = 3;
 
 export class FailedMembers {
@@ -38,8 +38,9 @@ export class FailedMembers {
   }
 
   /**
-   * Tries a push/pull with failed members. The most recently failed members are the most likely to be alive. So they
-   * get an extra attempt, which the many old names from earlier deployments cannot take away from them.
+   * Tries to reconnect to failed members by a push/pull. The most recently failed members get a separate attempt,
+   * because they are the most likely to be alive. Otherwise the many old members from earlier deployments would crowd
+   * them out.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });

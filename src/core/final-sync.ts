@@ -5,13 +5,13 @@
 
 import type { StepScope } from './step-scope.ts';
 
-/** Maximum size of a small cluster. Its regular push/pulls are at most twice `pushPullIntervalMs` apart. */
+/** Maximum number of nodes in a small cluster. Its regular push/pulls are at most 2 × `pushPullIntervalMs` apart. */
 export const smallClusterNodes = 64;
 
 /** Minimum fraction of the nodes that must come up or go down to trigger an extra push/pull. */
 const massShare = 0.05;
 
-/** The maximum delay per known node. The delay spreads the push/pulls of all nodes over time. */
+/** Maximum delay of the extra push/pull, per known node. The delay spreads the push/pulls of all nodes over time. */
 const delayMsPerNode = 4;
 const shortestDelayMs = 2_000;
 
@@ -53,7 +53,7 @@ export class FinalSync {
     const isQuiet = this.#changesAtArming === ctx.liveChanges;
     this.#changesAtArming = undefined;
     if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
-    // A push/pull that fails is not repeated.
+    // Cleared before the push/pull starts, so a failed push/pull is not repeated.
     this.#hasEntered = false;
     if (isQuiet) {
       this.#changesAtSync = ctx.liveChanges;

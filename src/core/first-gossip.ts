@@ -16,8 +16,8 @@ import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gos
 const burstRoundsMax = 4;
 
 /**
- * Maximum number of rounds per gossip interval in a small cluster, once the burst is used up. Broadcasts that follow
- * each other closely then share a round.
+ * Maximum number of gossip rounds per gossip interval in a small cluster, after the initial burst of rounds. Broadcasts
+ * that follow each other closely then share a round.
  */
 const roundsPerInterval = 4;
 
@@ -28,13 +28,13 @@ const roundsPerInterval = 4;
 const largeClusterNodes = 320;
 
 export class FirstGossip {
-  /** The time at which a full burst of gossip rounds is allowed again. Each round postpones this time. */
+  /** The time from which a full burst of gossip rounds is allowed again. Each round moves this time later. */
   #restedAt = 0;
   #isArmed = false;
-  /** The end of the pause that follows a round in which no broadcast fitted into a packet. */
+  /** No gossip round is sent before this time. It is set after a round in which no broadcast fitted into a packet. */
   #quietUntil = -Infinity;
 
-  /** Called after each step: sends new broadcasts, or arms a timer for them. */
+  /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */
   consider(ctx: Context): void {
     if (this.#isArmed || !hasFirstRounds(ctx) || !hasUnsentBroadcasts(ctx)) return;
     if (!ctx.hasPeers || ctx.now < this.#quietUntil) return;
@@ -62,7 +62,7 @@ function roundEveryMs(ctx: Context): number {
   return ctx.options.gossipIntervalMs * Math.min(1, share);
 }
 
-/** The nodes that this node forwards to on the ring of live nodes. Without a position on a ring, random nodes. */
+/** The members to send new broadcasts to. They are chosen from the sorted ring of live nodes, or else at random. */
 function targets(ctx: Context): readonly Member[] {
   const { ring, options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;

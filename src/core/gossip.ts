@@ -16,7 +16,7 @@ const userMessageType = 8;
 const compoundHeaderBytes = 2;
 export const compoundPartBytes = 2;
 
-/** Maximum number of packets per round and target. The remaining broadcasts wait for the next round. */
+/** Maximum number of packets that one member gets in one gossip round. Further broadcasts wait for the next round. */
 const packetsPerRoundMax = 4;
 
 /** Wraps a Serf message for a memberlist packet. It adds one type byte in front, and no length field. */
@@ -27,7 +27,7 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** Runs one gossip round with a few random members. A recently failed member is passed to `greet` instead. */
+/** Sends one round of gossip to a few random members. For a recently failed member, calls `greet` instead. */
 export function gossip(ctx: Context, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
@@ -157,14 +157,14 @@ function isTarget(ctx: Context): (name: string) => boolean {
   };
 }
 
-/** How a packet is filled with broadcasts. */
+/** The options for filling a packet with broadcasts. */
 interface Filling {
   readonly bytesFree: number;
-  /** Whether the packet counts as a transmission of its broadcasts. */
+  /** Whether sending this packet counts towards the retransmission limit of the broadcasts in it. */
   readonly counts: boolean;
   /**
-   * The number of receivers of a packet that holds only broadcasts that were never sent. If unset, the packet may hold
-   * any broadcasts, and goes to one receiver.
+   * If set, the packet takes only broadcasts that were never sent, and goes to this many receivers. If unset, the
+   * packet takes any broadcasts, and goes to one receiver.
    */
   readonly copies?: number;
 }

@@ -14,13 +14,13 @@ export interface Origin {
   cause?: Cause;
 }
 
-/** An alive message that waits for a delegate's decision. A newer message about the same node replaces it. */
+/** An alive message that waits for a user's callback to accept it. A newer message about the node replaces it. */
 export interface HeldAlive {
   readonly alive: Alive;
   readonly origin: Origin;
 }
 
-/** An alive message that claims a known name for a different address. */
+/** An alive message that gives a different address for a node name that is already known. */
 export interface ContestedAlive extends HeldAlive {
   readonly address: Address;
 }

@@ -1,4 +1,4 @@
-/** The inputs of an engine. The driver creates them from socket events, timers and the user's calls. */
+/** The inputs of an engine. The driver (the I/O layer) creates them from socket events, timers and the user's calls. */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { Address } from '../model/address.ts';
@@ -16,8 +16,8 @@ export interface JoinTarget extends Address {
 /** A command from the node's user. Each command gets exactly one `answered` output. */
 export type Command =
   /**
-   * Make a push/pull with each target. The command completes when all targets have been tried. With `isByName`, a
-   * target must first answer a ping that carries the target's name.
+   * Join a cluster by a push/pull with each target. The command completes when all targets have been tried. With
+   * `isByName`, a target must first answer a ping that carries the target's name.
    */
   | {
       readonly kind: 'join';
@@ -64,9 +64,9 @@ export type Command =
       readonly bytes: number | undefined;
       readonly timeoutMs: number;
     }
-  /** Probe a member now, because requests to it go unanswered. */
+  /** Probe a member at once, because a client's requests to that member get no answer. */
   | { readonly kind: 'probe'; readonly name: string }
-  /** Change or list the keys of all members; `key` is empty for `list`. */
+  /** Change or list the encryption keys of all members. `key` is empty for the operation `list`. */
   | {
       readonly kind: 'keys';
       readonly operation: KeyOperation;
@@ -88,12 +88,12 @@ export type Command =
     }
   /** Wait until the services of each live member have arrived, or fetching them has failed. */
   | { readonly kind: 'sync-catalogue' }
-  /** Fetch the latest check outputs of a service instance from its owner. */
+  /** Fetch the latest health check outputs of a service instance from the member that offers it. */
   | { readonly kind: 'fetch-outputs'; readonly owner: string; readonly id: string }
-  /** Replace all tags. */
+  /** Replace all tags of this node. */
   | { readonly kind: 'set-tags'; readonly tags: Tags };
 
-/** Why a stream exchange failed. */
+/** Why a request over TCP failed. */
 export interface ExchangeFailure {
   readonly reason:
     | 'refused'
@@ -140,13 +140,13 @@ export type Input =
       readonly from: Address;
       readonly message: StreamMessage;
     }
-  /** The reply to an `exchange` output. */
+  /** The reply to the TCP request that an `exchange` output asked for. */
   | {
       readonly kind: 'exchange-replied';
       readonly exchange: number;
       readonly message: StreamMessage;
     }
-  /** An `exchange` output failed. */
+  /** The TCP request that an `exchange` output asked for has failed. */
   | {
       readonly kind: 'exchange-failed';
       readonly exchange: number;
@@ -157,9 +157,9 @@ export type Input =
    * the other node's process may be dead.
    */
   | { readonly kind: 'tether-closed'; readonly tether: number; readonly hasParted: boolean }
-  /** The delegate's verdict on a `consult` output. */
+  /** The decision of a delegate (a user's callback) on the question in a `consult` output. */
   | { readonly kind: 'verdict'; readonly consult: number; readonly verdict: Verdict }
-  /** The answer to an `outputs-wanted` output. `body` is `null` if there is no such service. */
+  /** The health check outputs requested by `outputs-wanted`. `body` is `null` if there is no such service. */
   | { readonly kind: 'check-outputs'; readonly stream: number; readonly body: Uint8Array | null }
   /** This process was suspended for `forMs`. So answers missed in that time do not count against other nodes. */
   | { readonly kind: 'paused'; readonly forMs: number }

@@ -16,19 +16,19 @@ import { localState, mergeQuietly } from './push-pull.ts';
 /** Maximum time between two joins of the same burst. */
 const gapMs = 50;
 
-/** How long a small cluster waits for the next join. The wait is short, because a second batch costs little there. */
+/** How long a small cluster waits for another join before it replies. It is short, because a second batch is cheap. */
 const smallGapMs = 20;
 
 /** Number of joins at the start of a burst that are answered at once, so that a small cluster never waits. */
 const promptJoins = 4;
 
-/** Maximum time that a join waits for its batch. It is a quarter of the shortest TCP timeout in Serf's profiles. */
+/** Maximum time that a join request waits for a batched reply. It is a quarter of Serf's shortest TCP timeout. */
 const waitMsMax = 250;
 
 /** Maximum number of joins in a batch. It is half the number of concurrent streams that a node accepts. */
 const batchJoinsMax = 128;
 
-/** Maximum size of the Serf state in a batched join. A join with a larger state is answered at once. */
+/** Maximum size of the Serf state in a join request that may wait for a batch. Larger requests are answered at once. */
 const stateBytesMax = 4_096;
 
 /** A node that has joined during a burst of joins delays its join intent for this long. */
@@ -42,7 +42,7 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
-  /** The new nodes of this burst whose joins were answered at once. The next batch announces them to the others. */
+  /** The names of the nodes in this burst whose joins were answered at once. They are announced with the next batch. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
@@ -90,7 +90,7 @@ export class JoinBatch {
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    // In a large cluster, telling every member directly takes too many packets. Extra push/pulls do the job there.
+    // In a large cluster, announcing the new nodes to each member takes too many packets. Extra push/pulls spread them.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
     introduce(ctx, [...prompt, ...batch], new Set(batch));
   }
@@ -129,8 +129,8 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 }
 
 /**
- * Whether this node has just joined a small cluster and was answered in a batch. Only a batch reply lists the joining
- * node itself, because other replies are built before the request is merged.
+ * Whether a join reply comes from a small cluster that answered several joins in one batch. Only such a reply lists the
+ * joining node itself, because other replies are built before the request is merged.
  *
  * The result is also `true` if this process has restarted at its old address and the cluster did not notice. That is
  * harmless, because the cluster already knows all nodes in the reply.

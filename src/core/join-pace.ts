@@ -1,4 +1,4 @@
-/** How many addresses a node dials at once when it joins, and how soon it adds more. */
+/** Limits for how many addresses a joining node dials at once, and for how soon it dials more addresses. */
 
 import type { ProtocolTiming } from './options.ts';
 

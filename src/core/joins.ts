@@ -33,8 +33,8 @@ const againMsMin = 100;
 const againMsMax = 1_000;
 
 /**
- * Retry delay per node in the cluster. A large cluster takes longer to declare a silent machine failed. Also, each
- * attempt makes the target send its whole member list.
+ * Delay before a join is retried, per node in the cluster. A large cluster takes longer to declare a silent machine
+ * failed. Also, each attempt makes the target send its whole member list.
  */
 const againMsPerNode = 3;
 
@@ -63,7 +63,7 @@ export class Joins {
     if (join.waiting.length > 0) ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
   }
 
-  /** Dials more targets at once, so that a live target is reached soon even if many silent ones come before it. */
+  /** Dials more join targets in parallel, so that many unreachable targets do not delay the contact with a live one. */
   widen(ctx: Context, command: number): void {
     const join = this.#running.get(command);
     if (join === undefined || join.joined.length > 0 || join.waiting.length === 0) return;
@@ -116,7 +116,7 @@ export class Joins {
     else broadcastJoinIntent(ctx);
   }
 
-  /** Contacts a target again. */
+  /** Retries the join with one target. */
   again(ctx: Context, join: { readonly command: number; readonly target: JoinTarget }): void {
     const { command, target } = join;
     if (this.#running.has(command)) startPushPull(ctx, target, { kind: 'join', command, target });
@@ -187,9 +187,9 @@ export class Joins {
 }
 
 /**
- * Returns the reason why a remote state lists no other live node, or `undefined` if it lists such a node. The answering
- * node always lists itself. So if the state lists only this node, then this node has dialled itself. That can happen
- * through a load balancer or a translated address.
+ * Returns a join failure if the remote state lists no live node other than this one. Otherwise returns `undefined`. The
+ * answering node always lists itself. So if the state lists only this node, then this node has dialled itself. That can
+ * happen through a load balancer or a translated address.
  */
 function emptyStateFailure(
   ctx: Context,

@@ -1,17 +1,17 @@
 /** Access to this node's keyring, and the result of key operations on all members. */
 
 /**
- * The engine's access to this node's keyring. The driver implements this interface, and also writes the keyring file.
- * Each change is on disk when the call returns.
+ * The engine's access to this node's keyring. The driver (the I/O layer) implements this interface, and also writes the
+ * keyring file. Each change is on disk when the call returns.
  */
 export interface KeyringAccess {
   /** Adds a key. Like `use` and `remove`, it returns an error message, or `undefined` on success. */
   install(key: Uint8Array): string | undefined;
   /** Makes an installed key the primary key. The primary key encrypts everything that this node sends. */
   use(key: Uint8Array): string | undefined;
-  /** Removes a key other than the primary. */
+  /** Removes a key. The primary key cannot be removed. */
   remove(key: Uint8Array): string | undefined;
-  /** The keys in base64, the primary first. */
+  /** Returns the installed keys in base64, with the primary key first. */
   list(): readonly string[];
 }
 
@@ -28,8 +28,8 @@ export interface KeyReport {
   /** The text in each member's response, if any. It says why the operation failed, or that the list is truncated. */
   readonly messages: ReadonlyMap<string, string>;
   /**
-   * For the operation `list`. `keys` counts the members that have each key installed. `primaryKeys` counts the members
-   * that use each key as their primary key.
+   * The result of the operation `list`. `keys` maps each key to the number of members that have it installed.
+   * `primaryKeys` maps each key to the number of members that use it as their primary key.
    */
   readonly keys: ReadonlyMap<string, number>;
   readonly primaryKeys: ReadonlyMap<string, number>;

@@ -9,7 +9,7 @@ interface Slot<T> {
 }
 
 export interface LamportWindowOptions<T> {
-  /** Number of Lamport times that are remembered. */
+  /** Number of recent Lamport times whose items are remembered. */
   readonly size: number;
   readonly isSame: (a: T, b: T) => boolean;
   /** Returns the size of an item in bytes. */
@@ -20,8 +20,8 @@ export interface LamportWindowOptions<T> {
 const itemsMax = 1024;
 
 /**
- * Maximum size of the items of one Lamport time. This also limits the CPU time, because each new item is compared with
- * all items that have the same Lamport time.
+ * Maximum total size of the items that share one Lamport time. This also limits the CPU time, because each new item is
+ * compared with all those items.
  */
 const slotBytesMax = 1024 * 1024;
 
@@ -57,7 +57,7 @@ export class LamportWindow<T> {
 
   /**
    * Adds an item.
-   * @param clock the clock after it has witnessed `time`
+   * @param clock the value of the Lamport clock after it was updated with `time`
    * @returns whether the item is new
    */
   add(time: LamportTime, item: T, clock: LamportTime): boolean {

@@ -13,13 +13,13 @@ import { broadcastMessage } from './nodes.ts';
 /** Maximum cluster size at which a leaving node notifies every live node directly, in addition to gossip. */
 const farewellsMax = 64;
 
-/** Time that the leave intent needs to reach every node, either directly or by the first round of gossip. */
+/** Time that a leave announcement needs to reach every node, either directly or by the first round of gossip. */
 const farewellMs = 40;
 
-/** How many times a quick leave repeats its direct messages, in case a packet was lost. */
+/** Number of times that a node repeats its direct leave messages when it leaves quickly, in case a packet was lost. */
 const farewellRepeats = 2;
 
-/** The stages of a leave. If a quick leave has notified every node, `farewell` replaces `dead` and `propagate`. */
+/** The stages of leaving. After a quick leave has notified every node, `farewell` replaces `dead` and `propagate`. */
 type Stage = 'intent' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
 const cause: Cause = { kind: 'command', command: 'leave' };
@@ -33,7 +33,7 @@ export class Leaving {
   #farewell: readonly Uint8Array[] = [];
   #repeatsLeft = farewellRepeats;
 
-  /** Starts the leave. A second call during the leave waits for the same result. */
+  /** Starts to leave the cluster. A second call while the node is leaving waits for the same result. */
   start(ctx: Context, command: number, isQuick: boolean): void {
     this.#commands.push(command);
     if (ctx.localState === 'left') return this.#finish(ctx);
@@ -53,12 +53,12 @@ export class Leaving {
     ctx.intentBroadcasts.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
   }
 
-  /** Ends a stage of the leave that has timed out. */
+  /** Called when a stage of leaving the cluster has timed out. Ends that stage. */
   deadline(ctx: Context, stage: string): void {
     this.#proceed(ctx, stage, stage !== 'intent' && stage !== 'dead');
   }
 
-  /** Called after each step: stops waiting for broadcasts if there are no peers left. */
+  /** Called after each engine step. Stops waiting for the leave broadcasts if there are no peers left. */
   consider(ctx: Context): void {
     if (this.#stage === 'propagate' || this.#stage === undefined || ctx.hasPeers) return;
     this.#proceed(ctx, this.#stage, true);

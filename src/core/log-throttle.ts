@@ -3,7 +3,7 @@
  * in `stats()` still count every occurrence.
  */
 
-/** Minimum interval between two messages with the same key. */
+/** Minimum interval between two log messages with the same key. */
 const everyMs = 60_000;
 
 /** Maximum number of different keys that are logged per `everyMs`. Messages with further keys are suppressed. */
@@ -11,7 +11,7 @@ const keysMax = 1024;
 
 interface Logged {
   readonly at: number;
-  /** Number of messages that were suppressed since the time `at`. */
+  /** Number of log messages with this key that were suppressed since the time `at`. */
   suppressed: number;
 }
 

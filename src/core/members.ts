@@ -34,7 +34,7 @@ export function nodeUpdated(ctx: Context, name: string, previousTags: Tags): voi
   step(ctx, name, { type: 'node-updated' }, { cause: consequence, previousTags });
 }
 
-/** Called when SWIM reports that a node is gone. It counts as left after a leave intent, and otherwise as failed. */
+/** Called when SWIM reports a node as gone. The member becomes `left` if it announced its leave, else `failed`. */
 export function nodeGone(ctx: Context, name: string): void {
   step(ctx, name, { type: 'node-gone' }, { cause: consequence });
   if (ctx.pendingPrunes.delete(name)) {

@@ -15,21 +15,21 @@ import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
 /**
- * Maximum number of names that are checked concurrently. Beyond this, a claim to the name of an alive member counts as
- * a name conflict without a check.
+ * Maximum number of disputed node names whose old address is checked at the same time. Beyond this, a new address for
+ * an alive member is reported as a name conflict without a check.
  */
 export const contestsMax = 64;
 
 /**
- * How long to wait for a dead message about the earlier process. That message often arrives soon after the new alive
- * message, and makes the check unnecessary.
+ * How long to wait for a dead message before checking the old address of a node that has a new address. The dead
+ * message often arrives soon after the new alive message, and makes the check unnecessary.
  */
 const deadMessageDelayMs = 100;
 
-/** Minimum time before a member that has answered a check is checked again. */
+/** Minimum time before a member's address is checked again, after the member has answered there. */
 const answeredMs = 5_000;
 
-/** Maximum time that an alive message waits for the earlier process to be declared dead. */
+/** Maximum time that a node's new address waits for the process at the old address to be declared dead. */
 const contestMsMax = 60_000;
 
 /**
@@ -41,12 +41,12 @@ const massMoveNames = 16;
 interface Contest {
   latest: ContestedAlive;
   readonly since: number;
-  /** The incarnation of the known member when its name was first claimed for another address. */
+  /** The incarnation that the existing member had when another address first claimed its name. */
   readonly incarnation: number;
   readonly token: number;
-  /** Whether the earlier process is dead, according to a check or to a recent dead message. */
+  /** Whether the process at the old address is dead, according to an address check or to a recent dead message. */
   isOver: boolean;
-  /** Whether the known address has failed its check. */
+  /** Whether the member's old address was checked and did not answer. */
   isUnanswered: boolean;
 }
 
@@ -64,7 +64,7 @@ export class NameContests {
     this.#deathChecks = deathChecks;
   }
 
-  /** Called after each engine step. Handles new claims to known names, and re-evaluates the pending claims. */
+  /** Called after each engine step. Handles alive messages that give a new address for a known name, new or pending. */
   consider(ctx: Context): void {
     if (ctx.contested.length > 0) {
       for (const contested of ctx.contested.splice(0)) this.#contest(ctx, contested);
@@ -121,7 +121,7 @@ export class NameContests {
     ctx.arm(delayMs, { kind: 'name-contest', name, token });
   }
 
-  /** Accepts the new address once the earlier process is dead. */
+  /** Accepts the member's new address once the process at the old address is dead. */
   #judge(ctx: Context, name: string, contest: Contest): void {
     const { latest, incarnation, since } = contest;
     const member = ctx.members.get(name);
@@ -182,7 +182,7 @@ export class NameContests {
     shortenIfMoved(ctx, member, contest);
   }
 
-  /** Suspects or rechecks a member that did not answer but still counts as live. The member can still refute this. */
+  /** Suspects or rechecks a live member that did not answer at its old address. The member can still refute this. */
   #accuse(
     ctx: Context,
     { name, incarnation }: Member,

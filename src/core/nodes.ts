@@ -34,7 +34,7 @@ export const incarnationMax = 0xffff_ffff;
 /** Number of gossip intervals after which all nodes are assumed to know of a death. */
 const spreadIntervals = 10;
 
-/** Length of a version vector. */
+/** Length in bytes of the list of protocol versions in an alive message. */
 const versionBytes = 6;
 
 /** Handles an alive message. */
@@ -65,7 +65,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
 }
 
-/** Whether an alive message about another node has the known address and no newer incarnation. */
+/** Whether an alive message about another node is old news: it has the known address and no newer incarnation. */
 export function isStaleAlive(
   ctx: Context,
   name: string,
@@ -81,7 +81,7 @@ export function isStaleAlive(
   );
 }
 
-/** Port 0 means the same port as this node's. */
+/** Returns the port in an alive message. Port 0 stands for this node's own port. */
 function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
@@ -98,7 +98,7 @@ function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address)
   else stepAlive(ctx, contested, { addressChanged, mayMove });
 }
 
-/** Reports a name conflict: the known member keeps its name and address. */
+/** Reports a name conflict. The existing member keeps its name and address. */
 export function disputeName(ctx: Context, contested: ContestedAlive): void {
   stepAlive(ctx, contested, { addressChanged: true, mayMove: false });
 }
@@ -220,7 +220,7 @@ export function ownDescription(ctx: Context, incarnation: number): NodeDescripti
   return { incarnation, address: advertise, meta: ctx.meta, tags: ctx.tags, versions: ownVersions };
 }
 
-/** The latest alive message of a member. */
+/** Builds an alive message from the current record of a member. */
 export function aliveOf(ctx: Context, member: Member): Alive {
   return {
     kind: 'alive',
@@ -267,9 +267,9 @@ function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser
 }
 
 /**
- * Whether a version vector is complete and compatible, as a push/pull requires. memberlist also accepts an alive
- * message without a vector. But then one stray packet can create a record that makes every node refuse push/pulls. All
- * real agents send the complete six bytes.
+ * Whether a node's list of protocol versions is complete and compatible, as a push/pull requires. memberlist also
+ * accepts an alive message without the list. But then one stray packet can create a record that makes every node refuse
+ * push/pulls. All real agents send all six bytes.
  */
 function hasSaneVersions(bytes: Uint8Array | null): boolean {
   if (bytes?.length !== versionBytes) return false;
@@ -321,8 +321,8 @@ interface Details {
 const nothing: readonly NodeFactKind[] = [];
 
 /**
- * Sends an event to the node machine. Emits the resulting facts (recorded changes), and passes them on to Serf's rules.
- * Returns the kinds of those facts.
+ * Applies an event to SWIM's state machine for one node. Emits the resulting facts (recorded changes), and passes them
+ * on to Serf's membership rules. Returns the kinds of those facts.
  */
 function stepNode(
   ctx: Context,

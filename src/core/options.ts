@@ -109,21 +109,18 @@ export interface Clocks {
 /** The state from which a restarted engine resumes. */
 export interface Checkpoint extends Clocks {
   readonly members: readonly Member[];
-  /** Set by the simulator if all members already have this state. The engine then announces and fetches nothing. */
+  /** Whether all members already have this state, so the engine announces and fetches nothing. Set by the simulator. */
   readonly isCurrent?: boolean;
 }
 
 export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
   readonly name: string;
-  /** Where others reach this node. */
+  /** The address at which other nodes reach this node. */
   readonly advertise: Address;
   readonly tags: Tags;
   /** The Consul pool that this node belongs to. The node joins only members of this pool. */
   readonly consulPool?: ConsulPool;
-  /**
-   * The last known state, after a crash of the driver. The engine then starts with a higher
-   * incarnation.
-   */
+  /** The last known state of an engine that has crashed. The new engine then starts with a higher incarnation. */
   readonly resume?: Checkpoint;
   /** Opens the catalogue of services at the start. `tags` must already contain the registry's tag. */
   readonly catalogue?: CatalogueStart;

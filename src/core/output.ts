@@ -1,4 +1,4 @@
-/** The outputs of an engine. They are actions that the driver carries out, in order. */
+/** The outputs of an engine. They are actions that the driver (the I/O layer) carries out, in order. */
 
 import type { Address } from '../model/address.ts';
 import type { OwnerHead } from '../model/catalogue-message.ts';
@@ -23,28 +23,31 @@ export type CommandValue =
       readonly joined: readonly JoinTarget[];
       readonly failures: readonly JoinFailure[];
     }
-  /** `complete` is false if the broadcast timeout expired before all planned transmissions were sent. */
+  /** The result of `leave`. `complete` is false if the broadcast timed out before it was sent often enough. */
   | { readonly kind: 'leave'; readonly complete: boolean }
-  /** `known` says whether a member with that name existed. */
+  /** The result of `force-leave`. `known` says whether a member with that name existed. */
   | { readonly kind: 'force-leave'; readonly known: boolean }
   | { readonly kind: 'set-tags' }
   | { readonly kind: 'open-catalogue'; readonly epoch: number }
-  /** `complete` is false if `awaitSpread` was set and the wait timed out before all planned transmissions were sent. */
+  /** The result of `put-services`. `complete` is false if `awaitSpread` timed out before the change was fully sent. */
   | { readonly kind: 'put-services'; readonly version: number; readonly complete: boolean }
-  /** `body` holds the encoded check outputs. It is `null` if the owner has no such service. */
+  /** The result of `fetch-outputs`: the encoded health check outputs, or `null` if there is no such service. */
   | { readonly kind: 'fetch-outputs'; readonly body: Uint8Array | null }
-  /** `heads` has the latest known version of each owner. The main thread may not have received all of them yet. */
+  /**
+   * The result of `sync-catalogue`. `heads` has the latest known version of each member's services. The main thread may
+   * not have received all of these versions yet.
+   */
   | { readonly kind: 'sync-catalogue'; readonly heads: readonly OwnerHead[] }
   | { readonly kind: 'user-event'; readonly time: LamportTime }
   | { readonly kind: 'query'; readonly summary: QueryOutcome }
   | { readonly kind: 'end-query' }
-  /** Has either the round-trip time (`rttMs`) or the reason why no ack arrived (`fault`). */
+  /** The result of `ping`. It has either the round-trip time (`rttMs`) or the reason why no ack arrived (`fault`). */
   | {
       readonly kind: 'ping';
       readonly rttMs: number | undefined;
       readonly fault: ExchangeFailure | undefined;
     }
-  /** `isSilent` is false if the member answered, and also if it was not probed. */
+  /** The result of `probe`. `isSilent` is true only if the member was probed and did not answer. */
   | { readonly kind: 'probe'; readonly isSilent: boolean }
   | { readonly kind: 'keep-gone' }
   | { readonly kind: 'respond' }
@@ -60,9 +63,9 @@ export interface ReceivedEvent {
   readonly at: number;
 }
 
-/** A query to be answered before `deadlineAt`. */
+/** A received query. The user can respond to it until `deadlineAt`. */
 export interface ReceivedQuery {
-  /** The id for the `respond` command. */
+  /** Identifies this query in a `respond` command. */
   readonly id: number;
   readonly time: LamportTime;
   readonly name: string;
@@ -77,7 +80,7 @@ export type CommandResult =
   | { readonly ok: true; readonly value: CommandValue }
   | { readonly ok: false; readonly error: ErrorRecord };
 
-/** A log message, which the driver writes. */
+/** A log message that the engine wants to have written. */
 export interface Note {
   readonly level: 'debug' | 'info' | 'warn' | 'error';
   readonly text: string;
@@ -109,7 +112,7 @@ export type Output =
       readonly timeoutMs: number;
       readonly tether?: number;
     }
-  /** Reply to a `stream-request`, unless `message` is `null`. Then close the stream, unless `tether` is set. */
+  /** Answer a `stream-request` with `message` (if not `null`). Afterwards close the stream, unless `tether` is set. */
   | {
       readonly kind: 'stream-reply';
       readonly stream: number;
@@ -137,12 +140,14 @@ export type Output =
       readonly matching: number;
       readonly responses: number;
     }
-  /** Ask the user's delegate. Pass its answer back as a `verdict` input with the same id. */
+  /** Ask a delegate (a user's callback). Pass its answer back as a `verdict` input with the same id. */
   | { readonly kind: 'consult'; readonly id: number; readonly consultation: DelegateRequest }
-  /** This process was suspended for `forMs`. This output follows the outputs for data that arrived during the pause. */
+  /** This process was suspended for `forMs`. Data that arrived during the pause is handled before this output. */
   | { readonly kind: 'paused'; readonly forMs: number; readonly at: number }
-  /** The services of `owner` have changed. The driver reads them from the engine later, when it reports the change. */
+  /** The services of `owner` have changed. The driver reads the new data from the engine later. */
   | { readonly kind: 'catalogue-changed'; readonly owner: string }
-  /** Collect the check outputs of the local service `id`. Pass them back as a `check-outputs` input for `stream`. */
+  /**
+   * Collect the health check outputs of the local service `id`. Return them in a `check-outputs` input for `stream`.
+   */
   | { readonly kind: 'outputs-wanted'; readonly stream: number; readonly id: string }
   | { readonly kind: 'note'; readonly note: Note };

@@ -10,8 +10,8 @@ import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
 
 /**
- * Maximum number of queued events, from any node, that have never been sent. At this limit, callers must wait. A member
- * that lags behind by this many events still accepts them, because it accepts much older Lamport times.
+ * Maximum number of queued user events, from any node, that have never been sent. At this limit, callers must wait. A
+ * delay of this many events is harmless, because members accept events with much older Lamport times.
  */
 const eventsUnsentMax = 128;
 
@@ -36,8 +36,8 @@ export class OwnEvents {
   }
 
   /**
-   * Called after each step. Sends waiting events if there is room. If this node is leaving, answers their callers with
-   * `refusal`.
+   * Sends the waiting user events if the gossip queue has room. Called after each engine step. If this node is leaving,
+   * the waiting callers get the error from `refusal` instead.
    * @returns whether any waiting events were sent
    */
   consider(ctx: Context, refusal: () => ErrorRecord): boolean {

@@ -43,7 +43,7 @@ export interface PreparedQuery {
   readonly timeoutMs: number;
 }
 
-/** Builds the query message, at the current time of the query clock. */
+/** Builds a query message, stamped with the current Lamport time of the query clock. */
 export function prepareQuery(ctx: Context, request: QueryRequest): PreparedQuery {
   const { gossipIntervalMs, queryTimeoutMult, advertise, name: sourceNode } = ctx.options;
   const timeoutMs =
@@ -79,7 +79,7 @@ export class OwnQueries {
     this.#running.set(time, {
       id: query.id,
       requestAck: (query.flags & queryFlags.ack) !== 0,
-      // A ping query only gets acks.
+      // Members acknowledge a ping query, but send no response to it.
       wantsResponse: query.name !== internalQueries.ping,
       expected: expectedAnswers(ctx, query),
       acks: new Set(),

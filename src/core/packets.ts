@@ -32,7 +32,7 @@ import type { Relays } from './relays.ts';
 import { receiveUserEvent } from './user-events.ts';
 import type { UserPings } from './user-pings.ts';
 
-/** Maximum number of entries in `ctx.staleAnsweredAt`, which rate-limits the replies to outdated accusations. */
+/** Maximum size of `ctx.staleAnsweredAt`, which rate-limits the replies to outdated suspect and dead messages. */
 const staleNamesMax = 1024;
 
 /** The engine's components that receive messages. */
@@ -55,7 +55,7 @@ export function receivePacket(
   from: Address,
 ): void {
   const origin: Origin = { kind: 'gossip', from };
-  // Dead messages are handled last, because a leave intent in the same packet shows that the node has not failed.
+  // Dead messages are handled last, because the same packet may say that the node has left and not failed.
   for (const message of messages) {
     if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
   }
@@ -215,8 +215,9 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * If this node lists the sender of a ping as failed or left, sends it a dead message that it can refute at once. The
- * sender may be a new process with the old name, which joined through a node that had not heard of the death.
+ * Sends a dead message to the sender of a ping if the sender is listed as failed or left, so that it can refute at
+ * once. The sender may be a new process with the old name. It may have joined through a node that had not heard of the
+ * death.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);

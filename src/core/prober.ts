@@ -33,10 +33,7 @@ export interface Probe {
   readonly startedAt: number;
   readonly deadlineAt: number;
   readonly relays: Relay[];
-  /**
-   * Whether the direct ack is overdue. A later ack may have come through a relay, so it is not used to measure the
-   * round-trip time.
-   */
+  /** Whether the direct ack is overdue. An ack after that may have been relayed, so it gives no round-trip time. */
   isLate: boolean;
   exchange: number | undefined;
 }
@@ -95,7 +92,7 @@ export class Prober {
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
     const received = probe.relays.filter(({ nacked }) => nacked).length;
     const report = reportOf(ctx, probe);
-    // Missing nacks suggest that this node has a problem. If only the target is silent, this node is probably healthy.
+    // Each missing nack worsens this node's health score. If only the target is silent, this node is probably healthy.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
     ctx.probesFailed += 1;
     ctx.tally.probed(ctx.now - probe.startedAt);
@@ -158,7 +155,7 @@ export function newProbe(ctx: Context, target: Member): Probe {
   };
 }
 
-/** Pings the target through other members and over TCP. */
+/** Pings the target of a probe through other members and over TCP. */
 export function probeIndirectly(ctx: Context, probe: Probe): void {
   const { sequence } = probe;
   askRelays(ctx, probe);
@@ -175,7 +172,7 @@ export function probeIndirectly(ctx: Context, probe: Probe): void {
   });
 }
 
-/** Records a nack: the relay at `from` got no ack from the target either. */
+/** Records a nack. It says that the node at `from`, which relayed a ping, got no ack from the target either. */
 export function takeNack(probe: Probe, from: Address): void {
   const relay = probe.relays.find(
     ({ address, nacked }) =>

@@ -20,7 +20,7 @@ import type { MergeOptions } from './serf-state.ts';
 import { versionConflict } from './version-check.ts';
 import { foreignTo, vetMerge } from './vetting.ts';
 
-/** Schedules the first push/pull at a random time, or at once if the engine has missed changes. */
+/** Schedules the first push/pull at a random time, or at once if the engine has missed membership changes. */
 export function armFirstPushPull(ctx: Context, hasMissedChanges: boolean): void {
   const intervalMs = pushPullIntervalMs(ctx.options.pushPullIntervalMs, ctx.roster.size);
   if (intervalMs === 0) return;
@@ -90,7 +90,8 @@ export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
-    // A provisional suspicion (without a timeout) is sent as `alive`. Otherwise the receiver would start a timeout.
+    // A suspicion from an on-demand probe has no timeout. It is sent as `alive`, so that the receiver starts none
+    // either.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
@@ -151,7 +152,7 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
   return !ctx.hasMerged || (!join && ctx.earlySync.isGrowing(ctx));
 }
 
-/** Merges a remote state. If the state is refused, this is only logged. */
+/** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
   // A restarted seed node does not start a join itself. It enters the cluster when another node contacts it.
   const isEntering =

@@ -18,7 +18,7 @@ import { LamportWindow } from './lamport-window.ts';
 /** Maximum number of this node's queries that run at once. */
 export const runningQueriesMax = 1024;
 
-/** Maximum filter work per packet, in steps of about 50 ns. Once the steps are used up, no further filter matches. */
+/** Maximum CPU budget for the query filters in one packet, in steps of about 50 ns. Beyond it, no filter matches. */
 export const packetFilterStepsMax = 1_000_000;
 
 const queryIdBytes = 4;
@@ -27,7 +27,7 @@ export class Queries {
   readonly #seen: LamportWindow<number>;
   readonly #own = new OwnQueries();
   readonly #received = new ReceivedQueries();
-  /** The work budget for filters. All messages of a packet have the same `ctx.now`, so they share one budget. */
+  /** The CPU budget for query filters. All messages of a packet have the same `ctx.now`, so they share one budget. */
   #filterBudget = { at: Number.NaN, steps: 0, results: new Map<string, boolean>() };
 
   constructor(slots: number) {
@@ -40,7 +40,7 @@ export class Queries {
 
   /**
    * Sends a query to the cluster, and to this node itself if the filters select it.
-   * @returns the number for {@link end}, or why the query was not sent
+   * @returns a query number to pass to {@link end}, or why the query was not sent
    */
   ask(ctx: Context, request: QueryRequest, handlers: QueryHandlers): number | ErrorRecord {
     if (this.#own.size >= runningQueriesMax) return tooMany();

@@ -4,7 +4,7 @@ export interface QueryOutcome {
   readonly expected: readonly string[];
   readonly acks: readonly string[];
   readonly responses: readonly string[];
-  /** Number of duplicate answers, which arrive through relays. */
+  /** Number of duplicate answers. They occur when other members relay copies of an answer. */
   readonly duplicates: number;
   /**
    * Why the query ended. `answered` means that all expected members answered. `ended` means that the user stopped it.

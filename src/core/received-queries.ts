@@ -60,7 +60,7 @@ export class ReceivedQueries {
     return error;
   }
 
-  /** Drops expired queries. If there are still too many, drops the oldest, which come first in the map. */
+  /** Drops expired queries. If there are still too many, drops the oldest queries, which come first in the map. */
   #purge(ctx: Context): void {
     for (const [id, { deadlineAt }] of this.#open) {
       if (deadlineAt >= ctx.now && this.#open.size < openQueriesMax) return;
@@ -113,7 +113,7 @@ export function sendResponse(
   return undefined;
 }
 
-/** Sends further copies through other members, in case the direct path loses packets. */
+/** Sends copies of a query response through other members, in case the direct path loses packets. */
 function relay(ctx: Context, query: Query, message: Uint8Array): void {
   if (query.relayFactor === 0 || ctx.knownMembers < query.relayFactor + 1) return;
   const wrapped = ctx.codec.encodeSerf({
@@ -124,7 +124,7 @@ function relay(ctx: Context, query: Query, message: Uint8Array): void {
     destinationName: query.sourceNode,
     message,
   });
-  // The direct copy has been sent, so a relayed copy that is too large is simply skipped.
+  // The response was already sent directly, so relaying is skipped if the wrapped response is too large.
   if (wrapped.length > ctx.options.queryResponseBytesMax) return ctx.drop('too-large');
   const through = sample(ctx.roster.names, query.relayFactor, ctx.random, (name) => {
     const member = ctx.members.get(name);

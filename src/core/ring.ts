@@ -4,12 +4,13 @@
  */
 
 /**
- * Maximum cluster size at which the ring is rebuilt after every change. A node applies a join or failure before it
- * forwards the message. So all forwarding nodes use the same ring, and the broadcast reaches every node.
+ * Maximum cluster size at which the ring (the sorted list of live nodes) is rebuilt after every change. A node applies
+ * a join or failure before it forwards the message. So all forwarding nodes use the same ring, and the broadcast
+ * reaches every node.
  */
 export const rebuiltAtOnceMax = 64;
 
-/** A large cluster rebuilds the ring when more than this fraction of its nodes has come up or gone down. */
+/** A large cluster rebuilds its sorted list of live nodes when more than this fraction has come up or gone down. */
 const changedShareMax = 0.05;
 
 /** A cluster counts as settled after this long without a node coming up or going down. */
@@ -27,8 +28,8 @@ export class Ring {
   }
 
   /**
-   * The names on the ring, or `undefined` while a large cluster changes quickly. In a large
-   * cluster, the ring may still have a few nodes that are gone, and lack a few new ones.
+   * Returns the sorted names of the live nodes, or `undefined` while a large cluster changes quickly. In a large
+   * cluster, the list may still have a few nodes that are gone, and lack a few new ones.
    */
   names(
     now: number,
@@ -45,16 +46,13 @@ export class Ring {
   }
 }
 
-/** The index of `name` on a ring, or −1. */
+/** Returns the index of `name` in a sorted list of names, or −1 if it is missing. */
 export function indexOnRing(ring: readonly string[], name: string): number {
   const index = indexAfter(ring, name) - 1;
   return ring[index] === name ? index : -1;
 }
 
-/**
- * The index of the first name on a ring that sorts after `name`, whether or not `name` itself is on
- * the ring.
- */
+/** Returns the index of the first name in `ring` that sorts after `name`. `name` itself need not be in `ring`. */
 export function indexAfter(ring: readonly string[], name: string): number {
   let low = 0;
   let high = ring.length;
@@ -82,8 +80,8 @@ export function relayIndexes(index: number, size: number, degree: number): numbe
 }
 
 /**
- * The ring index to which the node at `index` sends its transmission number `step` (counted from 1). Steps beyond
- * `degree` go to further nodes. If all nodes take the same number of steps, all receive the same number of messages.
+ * Returns the ring index of the node that gets transmission number `step` (counted from 1) from the node at `index`.
+ * Steps beyond `degree` go to additional nodes. If all nodes take equally many steps, all get equally many messages.
  */
 export function relayIndex(
   index: number,

@@ -30,7 +30,7 @@ export class Roster {
     }
   }
 
-  /** The next name in the round, or `undefined` at the end of it. */
+  /** Returns the name of the next node to probe, or `undefined` at the end of the round. */
   next(): string | undefined {
     const name = this.#names[this.#index];
     this.#index += 1;

@@ -12,8 +12,8 @@ export function suspicionTimeoutMs(mult: number, nodes: number, intervalMs: numb
 }
 
 /**
- * The suspicion timeout after `confirmations` of the `wanted` confirmations have arrived (Lifeguard). The timeout falls
- * logarithmically from `maxMs` to `minMs`, so the first confirmations shorten it most.
+ * Returns the timeout of a suspicion, given that `confirmations` nodes out of `wanted` have confirmed it (Lifeguard).
+ * The timeout falls logarithmically from `maxMs` to `minMs`, so the first confirmations shorten it most.
  */
 export function suspicionLengthMs(
   confirmations: number,

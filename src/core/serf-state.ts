@@ -16,7 +16,7 @@ import { handleUserEvent, receiveUserEvent } from './user-events.ts';
 
 export interface MergeOptions {
   readonly ignoreOldEvents: boolean;
-  /** Whether this node is entering a cluster. If so, remote clocks are accepted however far ahead they are. */
+  /** Whether this node is just joining. If so, remote Lamport clocks are accepted however far ahead they are. */
   readonly isEntering: boolean;
 }
 
@@ -90,11 +90,12 @@ function mergeIntents(
   retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
-    // Skips a member that has returned. Each push/pull raises a leave's time, so the old leave could beat the new join.
+    // Skips a member that has rejoined. Each push/pull raises the Lamport time of its old leave, which could override
+    // the rejoin.
     if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');
-    // Adds 1 to the remote time, so that the leave is accepted even if this node has stored the same time.
+    // Adds 1 to the remote Lamport time, so that the leave is accepted even if this node has stored the same time.
     else
       handleLeaveIntent(ctx, { kind: 'leave-intent', time: time + 1, node, prune: false }, origin);
   }
@@ -103,7 +104,7 @@ function mergeIntents(
   }
 }
 
-/** Advances a local clock. It subtracts 1, because a remote clock is one ahead of the latest time it has seen. */
+/** Updates a local Lamport clock from a remote clock. The latest time that the remote clock has seen is `time` − 1. */
 function witnessClock(
   ctx: Context,
   clock: LamportClock,

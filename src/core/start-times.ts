@@ -1,6 +1,6 @@
 /**
- * The times that an engine takes over from earlier processes of its node. They give the start values of the Lamport
- * clocks, and decide which events and queries are too old.
+ * The Lamport times that an engine takes over from earlier processes of its node. They give the start values of the
+ * Lamport clocks, and decide which events and queries are too old.
  */
 
 import type { Clocks, EngineOptions } from './options.ts';
@@ -9,7 +9,7 @@ type Past = Pick<EngineOptions, 'resume' | 'startClocks'>;
 
 const noPast: Clocks = { memberTime: 0, eventTime: 0, queryTime: 0 };
 
-/** The start value of each clock. It is never lower than the earlier value, so no Lamport time is used twice. */
+/** The start value of each Lamport clock. It is at least the value before the restart, so no time is used twice. */
 export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
   const resumed: Clocks = resume ?? noPast;
   return {
@@ -20,8 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Events and queries before these times are ignored, because the user has already seen them or they came too late. The
- * times in `resume` cover only what the user has seen. The crashed engine may have received more.
+ * Returns the Lamport times before which events and queries are ignored, because they were already seen or came too
+ * late. The times in `resume` cover only what the user has seen. The crashed engine may have received more.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

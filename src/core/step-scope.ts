@@ -1,6 +1,4 @@
-/**
- * The subset of `Context` for the objects that `Context` itself contains. Importing `Context` there would be a cycle.
- */
+/** The subset of `Context` that the objects inside `Context` use. It avoids an import cycle. */
 
 import type { Random } from '../model/random.ts';
 import type { DeadlineQueue } from './deadline-queue.ts';

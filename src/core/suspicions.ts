@@ -70,7 +70,7 @@ export class Suspicions {
     return suspicion;
   }
 
-  /** Whether a suspect message would start a suspicion or confirm the running suspicion. */
+  /** Whether a suspect message would start a new suspicion, or add a confirmation to the running suspicion. */
   isNewAccuser({ node, from, isProvisional }: Accusation): boolean {
     const suspicion = this.#running.get(node);
     if (suspicion === undefined) return true;
@@ -79,12 +79,12 @@ export class Suspicions {
     return suspicion.accusers.length - 1 < suspicion.wanted && !suspicion.accusers.includes(from);
   }
 
-  /** Adds a confirmation, which shortens the timeout. For a provisional suspicion, this starts the timeout. */
+  /** Adds a confirmation, which shortens the suspicion's timeout. If the suspicion has no timeout yet, starts one. */
   confirm(ctx: StepScope, accusation: Accusation): void {
     const suspicion = this.#running.get(accusation.node);
     if (suspicion === undefined) return;
     const { incarnation, isProvisional } = suspicion;
-    // Keeps the original incarnation. The timeout must match the member's record, which a confirmation does not update.
+    // Keeps the original incarnation. It must match the member's record, which a confirmation does not update.
     if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
     suspicion.accusers = suspicion.accusers.concat(accusation.from);
     this.#arm(ctx, suspicion);
@@ -103,7 +103,7 @@ export class Suspicions {
     this.#running.delete(name);
   }
 
-  /** Returns the suspicion for a timer. Returns `undefined` if the suspicion has ended or has a newer timer. */
+  /** Returns the suspicion that a timer belongs to, or `undefined` if the suspicion has ended or has a newer timer. */
   due(name: string, token: number): Suspicion | undefined {
     const suspicion = this.#running.get(name);
     return suspicion?.token === token ? suspicion : undefined;

@@ -10,7 +10,7 @@ import type { Samples } from '../model/samples.ts';
 
 /** The metrics of Serf and memberlist that are not among the other fields of `stats()`. */
 export interface EngineMeasures {
-  /** Numbers of accepted alive, suspect and dead messages, including this node's own messages. */
+  /** Numbers of alive, suspect and dead messages that were accepted, including those that this node created. */
   readonly claimsAlive: number;
   readonly claimsSuspect: number;
   readonly claimsDead: number;
@@ -27,13 +27,13 @@ export interface EngineMeasures {
   readonly suspicionsUnconfirmed: number;
   /** The durations of all probes in ms, whether they were answered or not. */
   readonly probeMs: Samples;
-  /** The durations of `probeMs`, counted in buckets. */
+  /** A histogram of the probe durations in `probeMs`. */
   readonly probeTimes: HistogramCounts;
   /** Number of suspicions of other members that a newer alive message has refuted. */
   readonly suspicionsRefuted: number;
-  /** Bytes of each Serf message in packets and streams. */
+  /** The sizes in bytes of the Serf messages that were received in packets and streams. */
   readonly messageBytesReceived: Samples;
-  /** Bytes of each gossiped Serf message, counted at each transmission. */
+  /** The sizes in bytes of the Serf messages that were gossiped. Each transmission is one sample. */
   readonly messageBytesSent: Samples;
   /** How far each measured round trip moved this node's coordinate, in ms. */
   readonly coordinateMovedMs: Samples;
@@ -59,7 +59,7 @@ export class Tally {
   readonly messageBytesSent = new Sampler();
   readonly coordinateMovedMs = new Sampler();
 
-  /** If an accepted alive, suspect or dead message has caused this change, counts that message. */
+  /** Counts the alive, suspect or dead message that caused a membership change. Ignores changes with other causes. */
   fact({ kind }: Fact): void {
     const type = messageTypeOf.get(kind);
     if (type !== undefined) this.#messages[type] += 1;
@@ -96,7 +96,7 @@ export class Tally {
 
 type MessageType = 'alive' | 'suspect' | 'dead';
 
-/** Maps each kind of change to the message that causes it. As in memberlist, confirmations are not counted. */
+/** The message type that causes each kind of change. As in memberlist, confirmed suspicions are not counted again. */
 const messageTypeOf: ReadonlyMap<Fact['kind'], MessageType> = new Map([
   ['node-joined', 'alive'],
   ['node-refreshed', 'alive'],

@@ -19,37 +19,41 @@ import { sendMessages } from './gossip.ts';
 import { aliveOf } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 
-/** The version of the tether protocol. */
+/** The version of the protocol for tethers (idle TCP connections that reveal the death of a process). */
 const tethersVersion = 1;
 
 /** Number of tethers (idle TCP connections) that each node opens to other nodes. */
 export const tethersDialled = 2;
 
-/** Maximum number of incoming tethers. A node usually has about {@link tethersDialled}, but more during churn. */
+/**
+ * Maximum number of incoming tethers (idle TCP connections). A node usually has about {@link tethersDialled}, but more
+ * during churn.
+ */
 export const tethersAcceptedMax = 16;
 
 /**
- * Delay before the first dials of a node that joined in a burst of joins, so that the dials do not slow the other
- * joins. Other nodes dial as soon as they have joined, because processes often die while they start.
+ * Delay before a node opens its first tethers (idle TCP connections), if it joined in a burst of joins. The delay keeps
+ * the connections from slowing the other joins. Any other node connects at once, because processes often die while they
+ * start.
  */
 const burstDelayMs = 25;
 
-/** Delay from a membership change to the next dial, if the node has fewer than {@link tethersDialled} tethers. */
+/** Delay after a membership change before a node opens tethers (idle TCP connections), if it has too few. */
 const firstDelayMs = 200;
 
 /**
- * Delay from a membership change to the next dial, if the node has enough tethers. This delay is longer, so that a
- * growing cluster does not dial continuously.
+ * Delay after a membership change before a node opens new tethers (idle TCP connections), if it already has enough.
+ * This delay is long, so that nodes in a growing cluster do not reconnect all the time.
  */
 const reviewDelayMs = 1_000;
 
-/** Minimum time without a membership change before surplus tethers are closed. */
+/** Minimum time without a membership change before surplus tethers (idle TCP connections) are closed. */
 const settledMs = 500;
 
 /** Delay from the end of one connection attempt, successful or not, to the next attempt. */
 const nextDelayMs = 50;
 
-/** The back-off before this node dials a peer again that was unreachable or had too many tethers. */
+/** The back-off before this node reconnects to a peer that was unreachable or already had too many connections. */
 const retry = { firstMs: 10_000, maxMs: 60 * 60 * 1_000 } as const;
 
 interface Tether {
@@ -57,7 +61,7 @@ interface Tether {
   readonly isDialled: boolean;
 }
 
-/** A node to skip when dialling, until the time `until`. `until` is `Infinity` if the node does not support tethers. */
+/** A node that is not dialled before the time `until`. `until` is `Infinity` if the node does not support tethers. */
 interface PassedOver {
   readonly incarnation: number;
   readonly failures: number;
@@ -67,13 +71,13 @@ interface PassedOver {
 export class Tethers {
   readonly #held = new Map<number, Tether>();
   readonly #dialling = new Set<string>();
-  /** At most one entry per member. */
+  /** The nodes that are currently not dialled, keyed by name. The map has at most one entry per member. */
   readonly #passedOver = new Map<string, PassedOver>();
   #last = 0;
   #changesSeen = 0;
   #changedAt = -Infinity;
   #reviewAt = Infinity;
-  /** True from the reply to this node's first join until its first dials. */
+  /** Whether this node has just joined a cluster, and has not yet opened any tethers (idle TCP connections). */
   #isNewcomer = false;
 
   get size(): number {
@@ -107,7 +111,8 @@ export class Tethers {
     }
     const { ring } = ctx;
     const hasSettled = ring !== undefined && ctx.now - this.#changedAt >= settledMs;
-    // The ring neighbours are final only when the membership is stable. Until then, any node is good enough.
+    // This node's neighbours in the sorted node list are final only when the membership is stable. Until then, any node
+    // will do.
     const wanted = this.#next(ctx, ring ?? ctx.roster.names);
     const missing = wanted.filter(({ name }) => !this.#holds(name));
     const dialled = hasSettled ? missing : missing.slice(0, this.#lacking);
@@ -121,7 +126,7 @@ export class Tethers {
     }
   }
 
-  /** Handles a node's reply to the request for a tether. */
+  /** Handles a node's reply to this node's request for a tether (an idle TCP connection). */
   replied(
     ctx: Context,
     asked: { readonly name: string; readonly tether: number },
@@ -157,14 +162,14 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // Closes any earlier tether from the same node. That node has lost its end, or it would not dial again.
+    // Closes any earlier connection from the same node. That node has lost the connection, or it would not dial again.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
     return { ack: { ...ack, tethers: tethersVersion }, tether: this.#last };
   }
 
-  /** Called when a tether has closed. Returns the peer's name, or `undefined` if this node closed the tether itself. */
+  /** Handles a closed tether (idle TCP connection). Returns the peer's name, or `undefined` if this node closed it. */
   closed(ctx: Context, tether: number): string | undefined {
     const closed = this.#held.get(tether);
     if (closed === undefined) return undefined;
@@ -178,7 +183,7 @@ export class Tethers {
     return new Set(Array.from(this.#held.values(), ({ name }) => name));
   }
 
-  /** How many more tethers this node needs, so that its death would be noticed. Incoming tethers count too. */
+  /** How many more idle TCP connections, in either direction, this node needs so that its death would be noticed. */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
   }
@@ -188,7 +193,7 @@ export class Tethers {
     return false;
   }
 
-  /** The nodes that this node should have tethers to: its successors on the ring, except those in `#passedOver`. */
+  /** The nodes to keep a connection to: the next nodes in the sorted list `ring`, except those in `#passedOver`. */
   #next(ctx: Context, ring: readonly string[]): readonly Member[] {
     const next: Member[] = [];
     const first = indexAfter(ring, ctx.options.name);
@@ -233,7 +238,7 @@ export class Tethers {
     this.#passOver(ctx, name, (this.#passedOver.get(name)?.failures ?? 0) + 1);
   }
 
-  /** `failures` is `Infinity` for a node that does not support tethers. */
+  /** Stops dialling a node for a back-off period. `failures` is `Infinity` if the node does not support tethers. */
   #passOver(ctx: Context, name: string, failures: number): void {
     const member = ctx.members.get(name);
     if (member === undefined) return;

@@ -3,7 +3,7 @@
 import type { Context } from './context.ts';
 import type { Timer } from './timer.ts';
 
-/** Ticks once per gossip interval. */
+/** A timer that fires once per gossip interval. */
 export class Ticker {
   readonly #timer: Timer;
   /** The time of the next tick. It has a random offset, so that nodes that started together do not send together. */

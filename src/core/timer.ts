@@ -5,7 +5,10 @@
 
 import type { JoinTarget } from './input.ts';
 
-/** The catalogue's timed tasks. `put-deadline` times out a `put-services` command. `collect` removes old tombstones. */
+/**
+ * The timed tasks of the service catalogue. `put-deadline` times out a `put-services` command. `collect` removes old
+ * records of deleted services.
+ */
 export type CatalogueTask =
   | 'push'
   | 'first-push'
@@ -24,21 +27,21 @@ export type Timer =
   | { readonly kind: 'probe-timeout'; readonly sequence: number }
   /** A probe has reached its deadline. */
   | { readonly kind: 'probe-deadline'; readonly sequence: number }
-  /** Time for the next step of a probe on demand. */
+  /** Time for the next step of an on-demand probe. */
   | { readonly kind: 'demand-probe'; readonly sequence: number }
-  /** A probe for another node was not answered, so a nack is due. */
+  /** A ping that this node relayed for another node got no ack, so a nack must be sent. */
   | { readonly kind: 'relay-timeout'; readonly sequence: number }
   /** A ping that the user requested was not answered. */
   | { readonly kind: 'ping-timeout'; readonly sequence: number }
   /** A suspicion has timed out. The timer is stale if the suspicion's `token` has changed. */
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
-  /** Time to notify a suspected member directly, if the same suspicion is still running. */
+  /** Time to tell a member directly that it is suspected. Ignored if that suspicion has ended. */
   | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
   | { readonly kind: 'gossip' }
-  /** The rate limit allows the next round of new broadcasts. */
+  /** The rate limit has passed, so new broadcasts may be sent again. */
   | { readonly kind: 'first-gossip' }
   | { readonly kind: 'push-pull' }
-  /** An extra push/pull, because the cluster grows fast. */
+  /** Time for an extra push/pull, because the cluster grows fast. */
   | { readonly kind: 'early-sync' }
   | { readonly kind: 'final-sync' }
   | { readonly kind: 'reap' }
@@ -47,7 +50,7 @@ export type Timer =
   | { readonly kind: 'command-deadline'; readonly command: number; readonly stage: string }
   /** A delegate has not answered in time. */
   | { readonly kind: 'delegate-deadline'; readonly call: number }
-  /** A task of the catalogue. `put` is the id of the `put-services` command that is waiting, if any. */
+  /** Time for a task of the service catalogue. `put` is the id of the waiting `put-services` command, if any. */
   | { readonly kind: 'catalogue'; readonly task: CatalogueTask; readonly put?: number }
   /** Time to open missing tethers (idle TCP connections) and close surplus ones. */
   | { readonly kind: 'tethers' }
@@ -58,13 +61,13 @@ export type Timer =
   | { readonly kind: 'death-check'; readonly name: string; readonly token: number }
   /** An address check has timed out. The timer is stale if the check has already ended. */
   | { readonly kind: 'address-check'; readonly sequence: number }
-  /** Time to check the old address of a name that another address claims. Stale if `token` has changed. */
+  /** Time to check a member's old address, because another address claims its name. Stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
   /** Time to retry a join target, because the target still listed an earlier process of this node. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** No join target has answered for a while, so more targets are dialled concurrently. */
   | { readonly kind: 'join-more'; readonly command: number }
-  /** Time to check whether the waiting joins should be answered. */
+  /** Time to decide whether to answer the join requests that wait in a batch. */
   | { readonly kind: 'join-batch' }
   /** Time to send the delayed join intent, because the burst of joins is probably over. */
   | { readonly kind: 'join-intent' }

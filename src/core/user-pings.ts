@@ -14,7 +14,7 @@ import { addressOf, pingFor } from './prober.ts';
 /** Maximum number of concurrent pings that the user has requested. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** The overhead of the padding field. It covers the field's name and a length prefix for up to 64 KiB. */
+/** The encoding overhead of a ping's padding field: the field's name, and a length prefix for up to 64 KiB. */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;

@@ -12,7 +12,7 @@ import type { NodeEntry } from '../model/message.ts';
 import { ownVersions, versionsFromBytes } from '../model/versions.ts';
 import type { Context } from './context.ts';
 
-/** Minimum length of a version vector that has version ranges (memberlist's rule). */
+/** Minimum length of a node's list of protocol versions for it to include version ranges (memberlist's rule). */
 const rangeBytesMin = 5;
 
 interface Speaker {
@@ -27,8 +27,7 @@ interface Speaker {
  * @returns why the states are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
-  // Nearly all nodes have the same versions as this node, which is always in the list. So only nodes with other
-  // versions are added.
+  // The lists start with this node's versions. Nodes with the same versions (nearly all nodes) are not added again.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];
   for (const { name, state, versions: bytes } of remote) {

@@ -14,8 +14,8 @@ import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 
 /**
- * Passes an alive message to `take`. If the node is new, has returned, has moved or has changed its tags, the message
- * first waits for the delegate's verdict.
+ * Passes an alive message to `take`. If the node is new, has returned, has moved or has changed its tags, the delegate
+ * (a user's callback) must accept the node first.
  */
 export function vetAlive(
   ctx: Context,

@@ -11,7 +11,7 @@ import type { Context } from '../context.ts';
 
 const { nameBytesMax, outputsBytesMax } = catalogueBounds;
 
-/** Returns the configured limits, each capped at the maximum of the wire format. */
+/** Returns the configured catalogue limits, each capped at the maximum that the wire format allows. */
 export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
   return {
     ...limits,
@@ -21,7 +21,10 @@ export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
   };
 }
 
-/** The member's epoch. `undefined` if the member has no catalogue, or if its name is too long for the messages. */
+/**
+ * Returns the epoch (run number) of a member's catalogue. Returns `undefined` if the member has no catalogue, or if its
+ * name is too long for catalogue messages.
+ */
 export function epochOfMember(ctx: Context, member: Member): number | undefined {
   const epoch = capableEpoch(member.tags);
   return epoch !== undefined && isCarried(ctx, member.name) ? epoch : undefined;
@@ -43,7 +46,7 @@ export function idRefusal(ctx: Context, id: string): ErrorRecord | undefined {
   return isCarried(ctx, id) ? undefined : wrong('id', id, `1 to ${nameBytesMax} bytes`);
 }
 
-/** The check outputs, or `null` if they are too large for a reply. */
+/** Returns the encoded health check outputs unchanged, or `null` if they are too large for a reply. */
 export function carriedOutputs(body: Uint8Array | null): Uint8Array | null {
   return (body?.length ?? 0) <= outputsBytesMax ? body : null;
 }

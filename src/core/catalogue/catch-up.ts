@@ -9,12 +9,12 @@ import { sample } from '../../model/random.ts';
 import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Maximum number of failed pulls from a peer. After that, this node stops waiting for the peer's services. */
+/** Maximum number of failed requests for a peer's services. After that, this node stops waiting for those services. */
 const failuresMax = 3;
 
 /**
- * Number of answers from releases before 0.3.0 that together count as complete. One answer is not enough, because those
- * releases do not list the owners whose services they may lack.
+ * Number of answers needed from peers that run a release before 0.3.0, until the catalogue counts as complete. One
+ * answer is not enough, because those releases do not say which members' services they may lack.
  */
 const olderAnswersWanted = 2;
 
@@ -31,13 +31,13 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** Describes which owners the answer to a complete pull covers. */
+/** Describes whose services are included in the answer to a request for the whole catalogue. */
 export interface Coverage {
-  /** The owners that the pull listed. */
+  /** The service owners that the request listed, each with the latest version that this node knew. */
   readonly asked: readonly OwnerHead[];
   /** The owners whose services may be missing from the answer. Releases before 0.3.0 do not send this list. */
   readonly unsure: readonly string[] | undefined;
-  /** The owners for which only the services within the limits of releases before 0.3.0 have arrived. */
+  /** The owners whose services have arrived only in part, because releases before 0.3.0 have lower size limits. */
   readonly narrowed: readonly string[];
 }
 
@@ -54,12 +54,12 @@ export class CatalogueCatchUp {
     this.#pulls = pulls;
   }
 
-  /** Called when a member has become a peer, or has begun another epoch. */
+  /** Called when a member has become a catalogue peer, or has restarted its catalogue with a new epoch. */
   met(peer: string): void {
     this.#unknown.set(peer, { since: this.#state.ctx.now, failures: 0, olderAnswers: 0 });
   }
 
-  /** Called when the services of a peer have arrived, or it is no longer a peer. */
+  /** Stops waiting for a peer, because its services have arrived or it is no longer a peer. */
   settled(peer: string): void {
     this.#unknown.delete(peer);
   }
@@ -96,13 +96,13 @@ export class CatalogueCatchUp {
     if (unknown !== undefined) unknown.failures += 1;
   }
 
-  /** Called by the timer. Asks another peer, so that one hanging peer does not delay the commands. */
+  /** Called by the timer. Requests the services from another peer, so that a hanging peer does not delay commands. */
   due(): void {
     this.#isArmed = false;
     this.proceed();
   }
 
-  /** Completes the commands whose services have arrived. Starts a pull for the remaining commands. */
+  /** Completes the commands whose awaited services have arrived. Requests the services that are still missing. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

@@ -1,7 +1,7 @@
 /**
- * Compares the catalogue with random peers, to find changes that no push has delivered. The peers first exchange
- * hashes, then the latest versions of the owners that differ, and then the missing data. The cost of a digest does not
- * depend on the number of changes.
+ * Compares the service catalogue with random peers, to find changes that this node has missed. The peers first exchange
+ * digests (hashes of their catalogues), then the version numbers that differ, and then the missing data. The cost of a
+ * digest does not depend on the number of changes.
  */
 
 import type { Address } from '../../model/address.ts';
@@ -12,17 +12,17 @@ import type { CataloguePulls } from './pulls.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Number of gossip intervals between two digests. With the LAN profile, that is one digest per second. */
+/** Number of gossip intervals between two digests (catalogue hashes). The LAN profile sends one digest per second. */
 const digestEveryGossips = 5;
 
 /** Maximum number of packets in the answer to one message. A larger answer is sent over TCP. */
 const answerPacketsMax = 4;
 
-/** Roughly how many nodes compare their catalogue with a member that has returned. */
+/** Approximate number of nodes that compare catalogues with a member after that member has rejoined. */
 const comparersWanted = 3;
-/** Maximum random delay before the comparison with a member that has returned. */
+/** Maximum random delay before this node compares catalogues with a member that has rejoined. */
 const comparisonDelayMsMax = 300;
-/** Maximum number of returned members that wait for a comparison. The regular digests cover any others. */
+/** Maximum number of rejoined members that wait for a catalogue comparison. Periodic comparisons cover the rest. */
 const returnedMax = 64;
 
 export class CatalogueDigests {
@@ -52,8 +52,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Schedules a catalogue comparison with a member that has returned. Both nodes then get the changes that they have
-   * missed, without waiting for the next regular digest.
+   * Schedules a catalogue comparison with a member that has rejoined. Both nodes then get the changes that they have
+   * missed, without waiting for the next periodic comparison.
    */
   memberReturned(name: string): void {
     if (this.#returned.size >= returnedMax) return;
@@ -69,12 +69,15 @@ export class CatalogueDigests {
     const back = [...this.#returned].filter((name) => peers.has(name));
     this.#returned.clear();
     const peer = back[randomInteger(ctx.random, Math.max(1, back.length))];
-    // The more members have returned, the more likely this node is to compare with one of them.
+    // The chance that this node starts a comparison grows with the number of members that have rejoined.
     if (peer === undefined || ctx.random() * peers.size > comparersWanted * back.length) return;
     this.#compareWith(peer);
   }
 
-  /** Handles another node's digest. Replies with the latest known version of each owner in the buckets that differ. */
+  /**
+   * Handles another node's digest (one hash per bucket of service owners). For each bucket whose hash differs, replies
+   * with the latest known versions of the owners in that bucket.
+   */
   received(hashes: Uint8Array, from: Address): void {
     const { peers, ctx } = this.#state;
     const heads = this.#state.catalogue.headsThatDiffer(hashes);
@@ -88,7 +91,7 @@ export class CatalogueDigests {
     return this.#send(from, [packets[randomInteger(ctx.random, packets.length)] as Uint8Array]);
   }
 
-  /** Compares the owners' versions with another node's. Pulls what is newer there, and sends what is newer here. */
+  /** Compares another node's version numbers with the local ones. Fetches missing changes, and sends newer changes. */
   noticed({ heads, isReply }: CatalogueNotice, from: Address): void {
     const { catalogue, peers } = this.#state;
     const peer = peers.at(from);
@@ -118,8 +121,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Sends as many of the missing deltas as fit into the packets. For the remaining owners it sends only the version
-   * numbers, so that the other node pulls the data.
+   * Sends the changes that the other node lacks, as many as fit into the packets. For the remaining service owners it
+   * sends only the version numbers, so that the other node fetches the changes itself.
    */
   #answer(
     to: Address,
@@ -152,7 +155,7 @@ export class CatalogueDigests {
     this.#send(to, this.#noticePackets(announced, true).slice(0, room));
   }
 
-  /** Splits a list of heads (latest owner versions) into messages that each fit into one packet. */
+  /** Splits a list of version numbers (one per service owner) into messages that each fit into one packet. */
   #noticePackets(heads: readonly OwnerHead[], isReply: boolean): Uint8Array[] {
     const state = this.#state;
     const { codec } = state.ctx;

@@ -1,4 +1,4 @@
-/** The running catalogue. It dispatches messages, timers and membership changes to its components. */
+/** The running service catalogue. It dispatches messages, timers and membership changes to its components. */
 
 import { capableEpoch } from '../../catalogue/capability.ts';
 import { resumeVersionSkip } from '../../catalogue/order.ts';
@@ -23,10 +23,10 @@ import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import type { Timer } from '../timer.ts';
 
-/** How often old tombstones are removed. */
+/** Interval at which old tombstones (records of deleted services) are removed. */
 const collectEveryMs = 60_000;
 
-/** Minimum interval between two messages that tell a returning owner that its epoch is outdated. */
+/** Minimum interval between two messages that tell a restarted member that its epoch (run number) is outdated. */
 const notifyEveryMsMin = 100;
 
 export class OpenCatalogue implements CatalogueView {
@@ -137,7 +137,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Answers a pull. If the requesting node knows newer versions, this node then pulls those versions. */
+  /** Answers a request for catalogue data. If the requesting node knows newer versions, this node then fetches them. */
   answer(stream: number, pull: Extract<CatalogueMessage, { kind: 'catalogue-pull' }>): void {
     const state = this.#state;
     const payload = state.encode(answerToPull(state, pull, (name) => this.catchUp.isKnown(name)));
@@ -228,8 +228,8 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Warns that some services are omitted, because this node has a lower limit than their owner. Without the warning,
-   * the cause would be hard to find.
+   * Warns that this node has not stored some services, because its size limits are lower than those of their owner.
+   * Without the warning, the cause would be hard to find.
    */
   #warnOfLeftOut(owner: string): void {
     const { ctx, catalogue } = this.#state;
@@ -244,8 +244,8 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Warns that a peer lacks this node's wide entries (those beyond the limits of releases before 0.3.0). The peer runs
-   * such an old release, so it cannot log the warning itself.
+   * Warns that a peer lacks some of this node's services, because they exceed the size limits of releases before 0.3.0.
+   * The peer runs such an old release, so it cannot log the warning itself.
    */
   #warnOfOlderPeer(name: string | undefined): void {
     const text =
@@ -260,7 +260,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Tells an owner to start a newer epoch, if the owner has returned with an older epoch than it had before. */
+  /** Tells a member to raise its epoch (run number), if it has restarted with a lower epoch than it had before. */
   #notifyOwner(head: OwnerHead): void {
     const state = this.#state;
     const { now } = state.ctx;
@@ -333,14 +333,14 @@ export class OpenCatalogue implements CatalogueView {
     return this.#pulls.consider();
   }
 
-  /** Called when the known services of an owner were discarded. */
+  /** Called when this node has discarded the services that it had stored for `owner`. */
   #lost(owner: string, wasKnown: boolean): void {
     if (!wasKnown) return;
     this.#state.pendingPushes.drop(owner);
     this.#state.changed(owner);
   }
 
-  /** Restores the main thread's copy of the catalogue after an engine crash. Skips owners that have a newer epoch. */
+  /** Refills the catalogue from the main thread's copy after an engine crash. Skips data from outdated epochs. */
   #restore(known: readonly OwnerDelta[]): void {
     const { ctx, catalogue } = this.#state;
     const { owner, epoch } = this.self;
@@ -358,7 +358,7 @@ export class OpenCatalogue implements CatalogueView {
   }
 }
 
-/** The epoch to start with. It is at least the epoch that this node last announced or the main thread has saved. */
+/** The epoch (run number) with which the catalogue starts. It is never lower than the last announced or saved epoch. */
 function epochOf(ctx: Context, { epoch, resume }: CatalogueStart): number {
   if (resume === undefined) return epoch;
   const own = resume.find(({ owner }) => ctx.isSelf(owner));

@@ -10,12 +10,12 @@ import { isLive } from '../context.ts';
 import type { ExchangeFailure } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
-/** Maximum number of pending requests for check outputs. Further requests get no answer. */
+/** Maximum number of pending requests for health check outputs. Further requests get no answer. */
 const requestsMax = 256;
 
 export class CatalogueOutputs {
   readonly #ctx: Context;
-  /** The ids of the streams that wait for an answer. Local commands are stored too, with their id negated. */
+  /** The pending requests. A remote request is stored as its stream id, and a local one as its negated command id. */
   readonly #requests = new Set<number>();
 
   constructor(ctx: Context) {
@@ -48,14 +48,14 @@ export class CatalogueOutputs {
     });
   }
 
-  /** Handles another node's request for check outputs. */
+  /** Handles another node's request for the health check outputs of a local service. */
   asked(stream: number, id: string): void {
     if (this.#want(stream, id)) return;
     this.#ctx.drop('overload');
     this.#ctx.outputs.push({ kind: 'stream-reply', stream, message: null });
   }
 
-  /** Answers a pending request with the check outputs of a local service. */
+  /** Answers a pending request with the health check outputs of a local service. */
   answered(stream: number, body: Uint8Array | null): void {
     if (!this.#requests.delete(stream)) return;
     if (stream < 0) return this.#finish(-stream, body);

@@ -20,10 +20,10 @@ import type { CatalogueState } from './state.ts';
 import type { Command } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
-/** Maximum number of commands that wait for their change to spread. */
+/** Maximum number of commands that can wait until their service change has been sent to the cluster. */
 const putsWaitingMax = 1024;
 
-/** Minimum interval between two increases of the epoch, because each increase is announced to all members. */
+/** Minimum interval between two increases of this node's epoch (run number), because all members are told of each. */
 const raiseEveryMsMin = 1_000;
 
 /**
@@ -36,9 +36,9 @@ export class CatalogueOwner {
   readonly #state: CatalogueState;
   readonly #push: CataloguePush;
   readonly #changeSets: TokenBucket;
-  /** Maps each waiting command to the version that must spread before the command completes. */
+  /** The catalogue version that must be sent out before each waiting command completes, keyed by command id. */
   readonly #puts = new Map<number, number>();
-  /** Changes after this version are not published yet. */
+  /** The version of this node's services after which the unpublished changes begin. */
   #unpublishedSince: number | undefined;
   #isPublishArmed = false;
   #raisedAt = -Infinity;
@@ -70,7 +70,7 @@ export class CatalogueOwner {
     this.#publishOrWait();
   }
 
-  /** Completes the commands whose changes have spread. Without any peers, completes all commands. */
+  /** Completes the commands whose changes have been sent often enough. Without any peers, completes all commands. */
   consider(): void {
     if (this.#puts.size === 0) return;
     const { peers } = this.#state;
@@ -86,8 +86,8 @@ export class CatalogueOwner {
   }
 
   /**
-   * Handles a version of this node's services that another node reports. A version later than the current one must come
-   * from an earlier process of this node. In that case, this node raises its epoch above the reported epoch.
+   * Handles another node's report of the latest version of this node's services. A version above the current version
+   * must come from an earlier process of this node. In that case, this node raises its epoch above the reported epoch.
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;
@@ -132,7 +132,7 @@ export class CatalogueOwner {
     return passed === undefined ? undefined : limitError(passed);
   }
 
-  /** Applies changes and returns the resulting version. */
+  /** Applies changes to this node's own services, and returns their new version number. */
   #change(changes: readonly OwnChange[]): number {
     const { ctx, catalogue } = this.#state;
     const from = catalogue.own.head.version;
@@ -160,7 +160,7 @@ export class CatalogueOwner {
     return this.#push.spread(ctx.options.name, from);
   }
 
-  /** Whether changes up to a version are still unpublished or being sent. */
+  /** Whether any change up to `version` is still unpublished or is still being sent. */
   #isSpreading(version: number): boolean {
     const { ctx, pendingPushes } = this.#state;
     const isUnpublished = this.#unpublishedSince !== undefined && this.#unpublishedSince < version;
@@ -177,7 +177,7 @@ export class CatalogueOwner {
   }
 }
 
-/** Writes this node's epoch into its tags, unless the tags already have that epoch. */
+/** Writes the epoch (run number) of this node's catalogue into the node's tags, unless the tags already have it. */
 export function announceEpoch(state: CatalogueState): ErrorRecord | undefined {
   const { ctx, catalogue } = state;
   const capability = capabilityOf(catalogue.own.head.epoch);

@@ -1,4 +1,4 @@
-/** The peers: the live members that take part in the catalogue. Pushes, digests and pulls go to them. */
+/** Tracks the peers: the live members that have a service catalogue. This node replicates its catalogue with them. */
 
 import { sameAddress, unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
@@ -15,10 +15,10 @@ interface Peer {
 
 export class CataloguePeers {
   readonly #self: string;
-  /** The peers and this node, sorted by name. Pushes are routed along this ring. */
+  /** The names of the peers and of this node, sorted into a ring. Catalogue changes are forwarded along this ring. */
   readonly #ring = new Ring();
   readonly #names: string[] = [];
-  /** At most one entry per member. */
+  /** The peers, keyed by name. The map has at most one entry per member. */
   readonly #peers = new Map<string, Peer>();
   /** The peers' names by port and then by IP address. Two levels avoid building an address string for each lookup. */
   readonly #byAddress = new Map<number, Map<string, string>>();
@@ -35,7 +35,7 @@ export class CataloguePeers {
     return this.#peers.has(name);
   }
 
-  /** The peer at an address. */
+  /** Returns the name of the peer that has this address. */
   at({ ip, port }: Address): string | undefined {
     return this.#byAddress.get(port)?.get(unmapIp(ip));
   }
@@ -69,9 +69,9 @@ export class CataloguePeers {
   }
 
   /**
-   * Returns the peer on the ring that gets transmission number `step` (counted from 1) of a change. If all nodes follow
-   * this rule, the change reaches every node. Returns `undefined` if the ring is unstable or that peer is gone. The
-   * caller may then choose any peer.
+   * Returns the peer to which a change is sent on its transmission number `step` (counted from 1). If all nodes choose
+   * their peers this way, the change reaches every node. Returns `undefined` if the membership is unstable or that peer
+   * is gone. The caller may then choose any peer.
    */
   next({
     step,

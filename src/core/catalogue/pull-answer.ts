@@ -12,12 +12,15 @@ import { randomInteger } from '../../model/random.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum size of an answer. An owner's data is included completely or not at all. The next digest reveals the owners
- * that did not fit.
+ * Maximum size of the answer to a request for catalogue data. Each member's data is included completely or not at all.
+ * Data that did not fit is detected by the next catalogue comparison.
  */
 const answerBytesMax = 16 * 1024 * 1024;
 
-/** `isKnown` says whether this node has received a member's services, or knows that the member has none. */
+/**
+ * Builds the answer to a request for catalogue data. `isKnown` says whether this node has received a member's services,
+ * or knows that the member has none.
+ */
 export function answerToPull(
   state: CatalogueState,
   pull: CataloguePull,
@@ -35,12 +38,12 @@ export function answerToPull(
   return { kind: 'catalogue-deltas', deltas, unsure };
 }
 
-/** The deltas that the requesting node lacks, as many as fit into an answer. An owner's delta is never split. */
+/** Returns the changes that the requesting node lacks, as many as fit. An owner's changes are never split. */
 function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull): OwnerDelta[] {
   const { catalogue, ctx } = state;
   const asked = new Map(heads.map((head) => [head.owner, head]));
   const owners = isComplete ? [...catalogue.logs.keys()] : [...asked.keys()];
-  // Starts at a random owner, so that different owners are omitted each time.
+  // Starts at a random service owner, so that a full answer omits different owners each time.
   const start = randomInteger(ctx.random, Math.max(1, owners.length));
   const deltas: OwnerDelta[] = [];
   let bytesFree = answerBytesMax;
@@ -50,7 +53,7 @@ function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull)
     const delta = owedDelta(state, owner, asked.get(owner));
     if (delta === undefined) continue;
     const bytes = ctx.codec.deltaBytes(delta);
-    // Reserves one entry for the marker that announces wide entries (see narrow-part.ts).
+    // Reserves one entry for the marker that says that some entries are too large for old releases (narrow-part.ts).
     const entries = delta.entries.length + 1;
     if (bytes > bytesFree || entries > entriesFree) continue;
     bytesFree -= bytes;

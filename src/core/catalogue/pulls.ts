@@ -9,26 +9,27 @@ import type { StreamMessage } from '../../model/message.ts';
 import { isAhead } from '../../catalogue/order.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Maximum number of concurrent pulls. Each pull goes to a different peer. */
+/** Maximum number of concurrent pulls (requests for catalogue data). Each pull goes to a different peer. */
 const pullsMax = 4;
 
-/** Range of the random delay before missing data is pulled. */
+/** Minimum and maximum of the random delay before missing catalogue data is requested. */
 const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * The pause before an owner is pulled again, after an answer that was larger than a packet. A larger answer causes a
- * longer pause. Without the pause, all nodes would pull nonstop while an owner keeps registering services.
+ * The pause before a member's services are requested again, after an answer larger than a packet. A larger answer
+ * causes a longer pause. Without the pause, all nodes would send requests nonstop while a member keeps registering
+ * services.
  */
 const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
-/** How many pulls of the whole catalogue must succeed at startup, and the maximum number of peers to try. */
+/** Number of requests for the whole catalogue that must succeed at startup, and the maximum number of peers to try. */
 const completePulls = 2;
 const completeAttemptsMax = 6;
 
 interface Wanted {
   readonly head: OwnerHead;
-  /** The peer that has this version, if known. */
+  /** A peer that is known to have the wanted version, if there is one. */
   readonly peer: string | undefined;
 }
 
@@ -47,19 +48,19 @@ interface Started extends Running {
 
 /** The answer to a pull. */
 export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
-  /** The owner versions that the request listed. Set only for a pull of the whole catalogue. */
+  /** The version of each owner's services that the request listed. Set only when requesting the whole catalogue. */
   readonly asked: readonly OwnerHead[] | undefined;
-  /** Whether to forward the deltas. False after a complete pull or a comparison, because most nodes have that data. */
+  /** Whether to forward the received changes. False after a full pull or a comparison, because most nodes have them. */
   readonly shouldForward: boolean;
 }
 
 export class CataloguePulls {
   readonly #state: CatalogueState;
-  /** The versions that still have to be pulled, by owner. There is at most one entry per member. */
+  /** The versions that still have to be fetched, keyed by service owner. There is at most one entry per member. */
   readonly #wanted = new Map<string, Wanted>();
   readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
-  /** The owners that must not be pulled for now, each with the end of its pause. */
+  /** The time before which a member's services must not be requested again, keyed by member name. */
   readonly #resting = new Map<string, number>();
   #completeLeft = completePulls;
   #isArmed = false;
@@ -68,7 +69,7 @@ export class CataloguePulls {
     this.#state = state;
   }
 
-  /** The start time of the latest running pull of the whole catalogue. `-Infinity` if no such pull is running. */
+  /** The time at which the latest running request for the whole catalogue started. `-Infinity` if none is running. */
   get askingForAllSince(): number {
     const all = [...this.#running.values()].filter(({ purpose }) => purpose === 'all');
     return Math.max(...all.map(({ at }) => at));
@@ -103,19 +104,19 @@ export class CataloguePulls {
     }
   }
 
-  /** Called by the timer. Starts the scheduled pulls. */
+  /** Called by the timer. Starts the scheduled requests for catalogue data. */
   due(): void {
     this.#isArmed = false;
     this.#pullAll();
     this.#pullWanted();
   }
 
-  /** Compares owner versions with a peer over TCP, because there are too many versions for UDP packets. */
+  /** Compares catalogue versions with a peer over TCP. Used when the list of versions is too long for UDP packets. */
   compare(peer: string, heads: readonly OwnerHead[]): void {
     this.#start(peer, heads, { purpose: 'difference', wanted: [] });
   }
 
-  /** Pulls all services of an owner again. Some were omitted because of a local limit, and may fit now. */
+  /** Fetches all services of a member again, because services that were omitted due to a local limit may fit now. */
   refill({ owner, epoch }: OwnerHead): void {
     const known = [{ owner, epoch, version: 0 }];
     this.#start(owner, known, { purpose: 'difference', wanted: [] });
@@ -127,7 +128,7 @@ export class CataloguePulls {
     const answer = this.#read(message);
     const owners = new Set(answer?.deltas.map(({ owner }) => owner));
     for (const { head } of running?.wanted ?? []) {
-      // A peer sends nothing about an owner if it has omitted some of that owner's services. So the owner is asked.
+      // A peer that has stored only some of an owner's services sends none of them. So this node asks the owner itself.
       const { owner } = head;
       if (!owners.has(owner) && owner !== peer && this.#state.peers.has(owner)) {
         this.want(head, owner);
@@ -163,7 +164,7 @@ export class CataloguePulls {
     this.#state.arm(delayMs, 'pull');
   }
 
-  /** At the start, pulls everything from two peers, one after the other. */
+  /** At startup, fetches the whole catalogue from two peers, one after the other. */
   #pullAll(): void {
     const { peers, ctx } = this.#state;
     if (this.#completeLeft <= 0 || this.askingForAllSince > -Infinity) return;
@@ -173,7 +174,7 @@ export class CataloguePulls {
     }
     const isNew = (name: string): boolean => !this.#askedForAll.has(name);
     const [peer] = peers.sample(1, ctx.random, isNew);
-    // All current peers have been asked. The periodic digests cover peers that join later.
+    // All current peers have been asked. Periodic comparisons cover the peers that join later.
     if (peer === undefined && this.#askedForAll.size > 0) this.#completeLeft = 0;
     if (peer !== undefined) this.askForAll(peer);
   }
@@ -203,14 +204,14 @@ export class CataloguePulls {
     }
   }
 
-  /** Chooses whom to ask. The peer that announced the version is preferred, then the owner, then a random peer. */
+  /** Chooses the peer to fetch from. Prefers the peer that announced the version, then the owner, then any peer. */
   #holder(owner: string, peer: string | undefined): string | undefined {
     const { peers, ctx } = this.#state;
     if (peer !== undefined && peers.has(peer)) return peer;
     return peers.has(owner) ? owner : peers.sample(1, ctx.random)[0];
   }
 
-  /** Starts a pull, unless too many are running. In that case, the request waits until another pull ends. */
+  /** Starts a pull (a request for catalogue data). If too many pulls are running, it waits until one of them ends. */
   #start(peer: string, known: readonly OwnerHead[], running: Running): boolean {
     const state = this.#state;
     const { ctx } = state;
@@ -236,7 +237,7 @@ export class CataloguePulls {
     return true;
   }
 
-  /** Ends a pull and forgets the versions that it asked for. A later digest reveals any data that is still missing. */
+  /** Ends the request to `peer`, and forgets the requested versions. Later comparisons find any missing data. */
   #end(peer: string): Started | undefined {
     const running = this.#running.get(peer);
     this.#running.delete(peer);

@@ -12,17 +12,19 @@ import { Ticker } from '../ticker.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Maximum random delay before the first push. The delay lets changes that are made together be sent together. */
+/** Maximum random delay before a change is first sent. The delay lets changes made together share a packet. */
 const firstPushMsMax = 15;
 
-/** Maximum number of other owners' initial states in the push queue. The most-sent and oldest are dropped first. */
+/**
+ * Maximum number of other members' full service lists in the send queue. The most-sent and oldest are dropped first.
+ */
 const bulkMax = 64;
 
 export class CataloguePush {
   readonly #state: CatalogueState;
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
-  /** Whether other owners' changes go first in a packet. Alternates while this node's changes fill most of a packet. */
+  /** Whether other members' changes go first in a packet. Alternates while local changes fill most of a packet. */
   #areOthersFirst = false;
 
   constructor(state: CatalogueState) {
@@ -43,7 +45,7 @@ export class CataloguePush {
     state.arm(state.ctx.random() * firstPushMsMax, 'first-push');
   }
 
-  /** Called at each gossip interval while changes wait. */
+  /** Sends one round of the queued catalogue changes. Called at each gossip interval while the queue is not empty. */
   tick(): void {
     const state = this.#state;
     this.#rounds.fired();
@@ -55,7 +57,7 @@ export class CataloguePush {
     if (state.pendingPushes.size > 0) this.#rounds.arm(state.ctx);
   }
 
-  /** Called soon after a change. Sends one round that has only the changes that were never sent. */
+  /** Sends the catalogue changes that have not been sent yet. Called shortly after a change. */
   firstPush(): void {
     this.#isFirstPushArmed = false;
     const unsent = new Set(this.#state.pendingPushes.inOrder(({ transmits }) => transmits === 0));
@@ -66,7 +68,7 @@ export class CataloguePush {
     const state = this.#state;
     const { ctx, pendingPushes, peers } = state;
     if (pendingPushes.size === 0) return;
-    // Without peers, the pending pushes are dropped. A peer that joins later pulls everything anyway.
+    // Without peers, the queued changes are dropped. A peer that joins later fetches the whole catalogue anyway.
     if (peers.size === 0) return pendingPushes.clear();
     const { gossipNodes: degree } = ctx.options;
     for (const anybody of peers.sample(degree, ctx.random)) {
@@ -134,7 +136,7 @@ export class CataloguePush {
     const before = push.encoded;
     if (before?.from === from && before.epoch === epoch && before.to === to) return before;
     if (from === to) return undefined;
-    // `delta` is `undefined` if this node has omitted some of the services. Then only the version number is sent.
+    // `delta` is `undefined` if this node has stored only some of the owner's services. Then only the version is sent.
     const delta = catalogue.sendableSince(push.owner, { epoch, version: from });
     const frame = ctx.codec.catalogueFrameBytes('catalogue-deltas', 1);
     const isFitting =

@@ -47,12 +47,12 @@ export class CatalogueState {
     return packetBudget(this.ctx);
   }
 
-  /** Whether pushes may be sent now. */
+  /** Whether the bandwidth budget allows catalogue changes to be sent now. */
   get hasBudget(): boolean {
     return this.budget.available(this.ctx.now) > 0;
   }
 
-  /** Whether other owners' initial states may be pushed now. Half of the burst budget is reserved for later changes. */
+  /** Whether other members' full service lists may be sent now. Half the burst budget is kept for later changes. */
   get hasBudgetForBulk(): boolean {
     return this.budget.available(this.ctx.now) > this.catalogue.limits.burstBytesMax / 2;
   }
@@ -64,7 +64,7 @@ export class CatalogueState {
     );
   }
 
-  /** Notifies the driver that the services of an owner changed. */
+  /** Notifies the driver (the engine's I/O layer) that the services of `owner` have changed. */
   changed(owner: string): void {
     this.ctx.outputs.push({ kind: 'catalogue-changed', owner });
   }

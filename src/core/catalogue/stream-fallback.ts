@@ -1,6 +1,6 @@
 /**
- * Compares the catalogue over TCP with peers from which no packets arrive. If a network blocks UDP, members stay alive
- * through their TCP probes, but pushes and digests are lost.
+ * Compares the catalogue over TCP with peers from which no UDP packets arrive. If a network blocks UDP, members stay
+ * alive through their TCP probes, but the catalogue's UDP messages are lost.
  */
 
 import { pushPullIntervalMs } from '../scaling.ts';
@@ -8,15 +8,15 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Number of digest intervals without a packet after which UDP counts as blocked. On average, one digest arrives per
- * interval. So the chance of a false alarm is 1 in 22,000.
+ * Number of digest intervals without a UDP packet after which UDP counts as blocked. On average, one digest (a peer's
+ * catalogue hashes) arrives per interval. So the chance of a false alarm is 1 in 22,000.
  */
 const silentTicksMax = 10;
 
 export class StreamFallback {
   readonly #state: CatalogueState;
   readonly #pulls: CataloguePulls;
-  /** The peers that sent a packet since the last periodic comparison. */
+  /** The peers that have sent a UDP packet since the last periodic catalogue comparison over TCP. */
   readonly #heard = new Set<string>();
   #comparedAt: number;
   #silentTicks = 0;
@@ -33,8 +33,9 @@ export class StreamFallback {
   }
 
   /**
-   * Called at each digest interval. A node that receives no packets at all compares over TCP at every call. Other nodes
-   * compare over TCP once per push/pull interval, because UDP may be blocked between two parts of a cluster.
+   * Compares the catalogue with a peer over TCP when needed. Called once per digest interval. A node that receives no
+   * UDP packets compares at every call. Other nodes compare once per push/pull interval, because UDP may be blocked
+   * between two parts of a cluster.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;

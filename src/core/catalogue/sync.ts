@@ -16,7 +16,7 @@ import type { Command, ExchangeFailure } from '../input.ts';
 import { OpenCatalogue } from './open.ts';
 import type { Timer } from '../timer.ts';
 
-/** The commands for the catalogue. */
+/** The engine commands that the service catalogue handles. */
 export type CatalogueCommand = Extract<
   Command,
   { kind: 'open-catalogue' | 'put-services' | 'fetch-outputs' | 'sync-catalogue' }
@@ -44,7 +44,7 @@ export class CatalogueSync {
     this.#outputs = new CatalogueOutputs(ctx);
   }
 
-  /** The catalogue for reading; `undefined` until it is open. */
+  /** A read-only view of the service catalogue. `undefined` until the catalogue is open. */
   get view(): CatalogueView | undefined {
     return this.#open;
   }
@@ -83,7 +83,7 @@ export class CatalogueSync {
     else this.#outputs.asked(stream, message.id);
   }
 
-  /** Answers a pending request with the check outputs of a local service. */
+  /** Answers a pending request with the health check outputs of a local service. */
   checkOutputs(stream: number, body: Uint8Array | null): void {
     this.#outputs.answered(stream, body);
   }
@@ -102,7 +102,7 @@ export class CatalogueSync {
     this.#open?.fire(timer);
   }
 
-  /** Called after each step. */
+  /** Called after each engine step. */
   consider(): void {
     this.#open?.owner.consider();
   }
