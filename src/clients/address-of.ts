@@ -1,10 +1,10 @@
-/** Formats the address of an instance. Clients keep their state per address, and not per registered instance. */
+/** Formats the address of a service instance. Clients keep their state per address, not per instance. */
 
 import type { ServiceInstance } from '../registry/api.ts';
 
 type Located = Pick<ServiceInstance, 'address' | 'port'>;
 
-/** Caches each address, because a map must hash every newly built string. Instances are immutable, so this is safe. */
+/** Caches the address string of each (immutable) instance, because a map must hash every newly built string. */
 const addresses = new WeakMap<Located, string>();
 
 /** Returns `host:port`, with an IPv6 address in brackets. */

@@ -8,7 +8,7 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
     this.#sizeMax = sizeMax;
   }
 
-  /** If the map is full, the entry that was set longest ago is removed. */
+  /** Sets an entry. If the map is full, the entry that was set longest ago is removed. */
   override set(key: Key, value: Value): this {
     this.delete(key);
     if (this.size >= this.#sizeMax) this.delete(this.keys().next().value as Key);

@@ -1,4 +1,4 @@
-/** Chooses the instances for the requests to one host name: the first attempt, retries, and hedged copies. */
+/** Chooses the service instance for each attempt of a request: the first attempt, retries and hedged requests. */
 
 import { errorCode, errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -30,7 +30,7 @@ export interface FailedAttempt {
   readonly error: unknown;
 }
 
-/** The state that all choosers of one client share. */
+/** The state that all `Chooser` objects of one client share. */
 export interface SharedState extends StandingContext {
   readonly options: ResolvedClientOptions;
   readonly ejections: Ejections;
@@ -41,12 +41,12 @@ export interface SharedState extends StandingContext {
 export class Chooser {
   readonly target: ServiceHost;
   readonly standing: Standing;
-  /** `undefined` if the option `retryBudget` is off. */
+  /** Limits the retries to this host name. `undefined` if the option `retryBudget` is off. */
   readonly budget: RetryBudget | undefined;
   readonly #shared: SharedState;
   /**
-   * The host name can be split into a tag and a service in several ways. This holds one prepared query for each split.
-   * It is empty if the registry has no `prepare` method.
+   * One prepared registry query for each way to split the host name into a tag and a service name. The list is empty if
+   * the registry has no `prepare` method.
    */
   readonly #queries: readonly PreparedQuery[];
 
@@ -56,7 +56,7 @@ export class Chooser {
     this.#shared = shared;
     this.standing = new Standing(target, shared);
     this.budget = options.retryBudget && new RetryBudget(options.retryBudget, now);
-    // An invalid name gets no query. `resolve` then throws during a request, so the caller sees the error.
+    // An invalid service name gets no prepared query. Each request then calls `resolve`, which throws the error.
     const readings = isServiceName(target.service) ? readingsOf(target) : [];
     this.#queries = readings.flatMap(
       (name) => registry.prepare?.(name.service, this.#resolveOptions(name)) ?? [],
@@ -70,7 +70,7 @@ export class Chooser {
     this.standing.observe(query.instances);
     const picked = query.pick();
     if (picked === undefined) return undefined;
-    // The strategy's first choice is usually acceptable, which saves sorting the other instances.
+    // The instance that the balancing strategy picks is usually acceptable. Then the others need not be sorted.
     const rank = this.#rank(picked);
     if (rank === ranks.fine) return picked;
     const others = this.#resolve(key).filter((instance) => instance !== picked);
@@ -103,7 +103,7 @@ export class Chooser {
     return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate)));
   }
 
-  /** Chooses an instance to replace one that does not answer pings. `undefined` means: do not move the attempt. */
+  /** Chooses a replacement for an instance that does not answer pings. Returns `undefined` to keep that instance. */
   instead(
     silent: ServiceInstance,
     failures: readonly FailedAttempt[],
@@ -177,7 +177,7 @@ export class Chooser {
     }
   }
 
-  /** The query for the longest service name that is registered, as in {@link meaningOf}. */
+  /** Returns the prepared query for the longest registered service name in the host name. See {@link meaningOf}. */
   #query(): PreparedQuery | undefined {
     const queries = this.#queries;
     if (queries.length < 2) return queries[0];

@@ -1,4 +1,4 @@
-/** The options that all clients of the registry have, and their defaults. */
+/** The options that the service clients have in common, and their defaults. */
 
 import { optionError } from '../model/option-error.ts';
 import { parseInteger } from '../model/parse-option.ts';
@@ -17,11 +17,11 @@ import type { ResolvedZonePreference, ZonePreferenceOptions } from './zone-prefe
 /** The parts of a registry that a client uses. */
 export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
   Partial<Pick<Registry, 'isReady' | 'ready' | 'reachability'>> & {
-    /** @internal Without this method, a client calls `resolve` for each request. */
+    /** @internal Prepares a reusable query. Without this method, a client calls `resolve` for each request. */
     prepare?(service: string, options: ResolveOptions): PreparedQuery;
   };
 
-/** Which instances are used, in which order, and what happens when one cannot be reached. */
+/** Options that control which service instances a client uses, in which order, and how it handles failures. */
 export interface ClientOptions extends Pick<
   ResolveOptions,
   'healthy' | 'minHealthy' | 'near' | 'strategy' | 'zone'
@@ -43,8 +43,8 @@ export interface ClientOptions extends Pick<
   /** The timeout for connecting to an instance, in milliseconds. Default 3,000. */
   readonly connectTimeoutMs?: number;
   /**
-   * Once an instance's node has failed, a request to it is aborted after this many milliseconds without any data.
-   * Default 1,000.
+   * How long a request may go without any data after the instance's node has failed, in milliseconds. Then the request
+   * is aborted. Default 1,000.
    */
   readonly silenceMs?: number;
   /**
@@ -66,7 +66,7 @@ export interface ClientOptions extends Pick<
   readonly retryBudget?: boolean | RetryBudgetOptions;
 }
 
-/** The options that HTTP and gRPC clients share. A feature that is off is `undefined`. */
+/** The options for ranking instances, shared by HTTP and gRPC clients. A feature that is off is `undefined`. */
 export interface StandingOptions {
   readonly suffix: string;
   readonly silenceMs: number;
@@ -83,7 +83,7 @@ export interface ResolvedClientOptions extends StandingOptions {
   readonly retryBudget: ResolvedRetryBudget | undefined;
   /** The options that select which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
-  /** The order of the instances, for requests without a rendezvous key. */
+  /** The options that order the instances, for requests that have no key for rendezvous hashing. */
   readonly order: Pick<ResolveOptions, 'near' | 'strategy'>;
 }
 

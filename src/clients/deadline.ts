@@ -17,7 +17,7 @@ export type ServedRequest =
   | { readonly headers: Headers | Readonly<Record<string, string | readonly string[] | undefined>> }
   | { getDeadline(): Date | number };
 
-/** This storage has no runtime cost until the first deadline is set. */
+/** Holds the current deadline. `AsyncLocalStorage` has no runtime cost until the first deadline is set. */
 const storage = new AsyncLocalStorage<Deadline | undefined>();
 
 export class Deadline {

@@ -11,7 +11,10 @@ interface Followed<Connection> {
   readonly subscription: Subscription;
 }
 
-/** Watches a service for as long as there is a connection, or a pool of connections, to one of its instances. */
+/**
+ * Reports connections whose service instance has disappeared. A service is watched only while there is a connection (or
+ * a connection pool) to one of its instances.
+ */
 export class Departures<Connection extends { readonly instance: ServiceInstance }> {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #onDeparture: (connection: Connection) => void;
@@ -26,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Tracks a connection. Its instance is first checked at the next change of the service, because the option
-   * `minHealthy` may have selected an unhealthy instance on purpose.
+   * Starts to track a connection. The health of its instance is not examined until the service next changes, because
+   * the option `minHealthy` may have selected an unhealthy instance on purpose.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

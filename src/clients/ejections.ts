@@ -26,7 +26,7 @@ export class Ejections {
     if (this.#ejectMs > 0) this.#until.set(addressOf(instance), this.#now() + this.#ejectMs);
   }
 
-  /** Forgets an earlier failure. Called when the instance answers. */
+  /** Forgets that a connection to this instance has failed. Called when the instance answers. */
   delete(instance: ServiceInstance): void {
     if (this.#until.size > 0) this.#until.delete(addressOf(instance));
   }

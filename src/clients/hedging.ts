@@ -5,7 +5,7 @@ import { optionError } from '../model/option-error.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { timerMsMax } from '../model/timer.ts';
 
-/** Maximum number of copies of one request, as in gRPC. */
+/** Maximum number of times that hedging may send one request. gRPC has the same limit. */
 const copiesMax = 5;
 
 export interface HedgingOptions {
@@ -14,7 +14,7 @@ export interface HedgingOptions {
    * the 95th percentile of the latency, one request in twenty is sent twice.
    */
   readonly hedgingDelayMs: number;
-  /** Maximum number of copies of a request, including the first. Default 2, at most 5. */
+  /** Maximum number of times that one request is sent, including the first time. Default 2, at most 5. */
   readonly maxAttempts?: number;
 }
 

@@ -1,4 +1,4 @@
-/** The base class for a request in flight. Each client has a subclass, which `SilenceWatch` and `PingWatch` observe. */
+/** The base class for a request in flight. `SilenceWatch` and `PingWatch` use it to detect missing responses. */
 
 import type { FolkmootError } from '../model/error.ts';
 import type { ServiceInstance } from '../registry/api.ts';
@@ -11,17 +11,17 @@ export abstract class InFlight implements Listed {
   lastReceived = 0;
   /** The number of whole `PingWatch` timer ticks since data was last received. */
   quietTicks = -1;
-  /** This request may cause another ping when {@link quietTicks} reaches this value. */
+  /** The value that {@link quietTicks} must reach before the instance's node is pinged again for this request. */
   pingAfterTicks = 0;
   /**
-   * Set while the instance's node counts as failed. `progress` is `received` plus `sent`. `since` is the time at which
-   * `progress` last changed.
+   * The request's last progress, tracked only while the instance's node counts as failed. `progress` is `received` plus
+   * `sent`. `since` is the time at which `progress` last changed.
    */
   silence: { readonly progress: number; readonly since: number } | undefined;
 
-  /** Starts at 0, and grows whenever data arrives from the instance. */
+  /** A counter that starts at 0 and grows whenever response data arrives from the instance. */
   abstract readonly received: number;
-  /** Grows whenever the connection accepts request data. It is read only after the instance's node has failed. */
+  /** A counter that grows whenever request data is sent. It is read only after the instance's node has failed. */
   abstract readonly sent: number;
 
   constructor(instance: ServiceInstance) {

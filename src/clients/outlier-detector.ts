@@ -12,8 +12,8 @@ import { Roster } from './roster.ts';
 import type { Listed } from './roster.ts';
 
 /**
- * The result of a request. `unknown` means that the caller cancelled it: the elapsed time counts as a latency, but the
- * request counts as neither a success nor a failure.
+ * The result of a request. `unknown` means that the caller cancelled the request. Such a request counts as neither a
+ * success nor a failure, but its elapsed time is recorded as a latency.
  */
 export type TrialResult = 'success' | 'failure' | 'unknown';
 
@@ -56,7 +56,7 @@ export class OutlierDetector {
   #compareAt: number;
   /** False if no instance is ejected, which lets `isEjected` skip its map lookup. */
   #hasEjections = false;
-  /** The number of instances, ejected ones included. */
+  /** The number of service instances, including those that are ejected (avoided as outliers). */
   #instances = 0;
 
   constructor(options: ResolvedOutlierDetection, now: () => number) {
@@ -65,7 +65,7 @@ export class OutlierDetector {
     this.#compareAt = now() + options.intervalMs;
   }
 
-  /** Called with all candidates before an instance is chosen. Compares them if an interval has ended. */
+  /** Updates the list of instances before one is chosen. If an interval has ended, also looks for outliers. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances.length;
     const late = this.#now() - this.#compareAt;
@@ -99,7 +99,7 @@ export class OutlierDetector {
     return host !== undefined && this.#isOut(host);
   }
 
-  /** Called when a request is sent to an instance. */
+  /** Starts to measure a request that is sent to the instance at `address`. */
   begin(address: string): Trial {
     const known = this.#hosts.get(address);
     const host = known ?? new Host();
@@ -126,7 +126,7 @@ export class OutlierDetector {
   }
 
   #note(host: Host, verdict: TrialResult): void {
-    // Ignore results that arrive during an ejection, so that they do not count against the instance afterwards.
+    // Ignore results that arrive while the instance is ejected, so that they do not count against it later.
     if (verdict === 'unknown' || this.#isOut(host)) return;
     if (verdict === 'success') {
       host.successes += 1;
@@ -150,8 +150,8 @@ export class OutlierDetector {
   }
 
   /**
-   * Records the latency of requests that have been running for half an interval or more. Otherwise an instance that
-   * never answers would have no latency at all.
+   * Records the elapsed time of long-running requests (half an interval or more) as their latency. Otherwise an
+   * instance that never answers would have no latency samples.
    */
   #countRunning(): void {
     const before = this.#now() - this.#options.intervalMs / 2;

@@ -16,9 +16,9 @@ export interface FailurePercentageEjection {
 
 /** Ejects an instance whose median time to the first byte is too high. Neither Envoy nor gRPC has this rule. */
 export interface LatencyEjection {
-  /** An outlier's latency is at least this many times the latency of the median instance. Default 3. */
+  /** An instance is ejected only if its latency is at least this many times that of the median instance. Default 3. */
   readonly factor?: number;
-  /** An outlier's latency is also at least this many milliseconds above that of the median instance. Default 100. */
+  /** An instance is ejected only if it is at least this many milliseconds slower than the median one. Default 100. */
   readonly minimumMs?: number;
   /** The rule applies only if at least this many instances have reached `requestVolume`. Default 5. */
   readonly minimumHosts?: number;
@@ -29,7 +29,7 @@ export interface LatencyEjection {
 export interface OutlierDetectionOptions {
   /** Time between two comparisons of the instances, in milliseconds. Default 10,000. */
   readonly intervalMs?: number;
-  /** The length of the first ejection. The second lasts twice as long, and so on. Default 30,000 ms. */
+  /** How long an instance's first ejection lasts. The second lasts twice as long, and so on. Default 30,000 ms. */
   readonly baseEjectionTimeMs?: number;
   /** The maximum length of an ejection. Default 300,000 ms, or `baseEjectionTimeMs` if that is more. */
   readonly maxEjectionTimeMs?: number;
@@ -109,7 +109,7 @@ function parseRule<Numbers extends Readonly<Record<string, number>>>(
   return settings !== undefined && withDefaults(option, settings, defaults);
 }
 
-/** Validates the given numbers, and takes the missing ones from `defaults`. */
+/** Validates a group of numeric options, and takes the missing values from `defaults`. */
 function withDefaults<Numbers extends Readonly<Record<string, number>>>(
   group: string,
   given: NoInfer<Partial<Numbers>>,

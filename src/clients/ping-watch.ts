@@ -10,19 +10,19 @@ import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 
-/** The number of timer ticks per `quietMs`, which is the shortest silence that causes a ping. */
+/** The number of timer ticks in `quietMs`. A request must go without data for `quietMs` before its node is pinged. */
 const ticksPerQuiet = 2;
 
-/** Maximum number of ticks that a silent request waits before the first ping, even if the node is usually slow. */
+/** Maximum number of timer ticks that a request waits for data before its node is pinged, even if the node is slow. */
 const usualTicksMax = 32;
 
 /** Maximum number of nodes whose usual latency is stored. When the map is full, the oldest node is forgotten. */
 const peersMax = 4_096;
 
 interface Peer {
-  /** The tick at which the node last sent response data or an ack. */
+  /** The timer tick at which response data or a ping ack last arrived from the node. */
   heardAt: number;
-  /** How many ticks without data count as normal. It is twice the time that the node's last response data took. */
+  /** How many timer ticks without data are normal for this node: twice the wait for its most recent response data. */
   usualTicks: number;
   /** The tick at which the current series of pings began, or `undefined` if the node is not being pinged. */
   pingedAt: number | undefined;
@@ -33,7 +33,7 @@ export class PingWatch {
   readonly #requests: Iterable<InFlight>;
   /** The state of each node, by name. A node is added when a request to it receives no data during a tick. */
   readonly #peers = new BoundedMap<string, Peer>(peersMax);
-  /** The names of the nodes whose ack is overdue. */
+  /** The names of the nodes that are late in answering a ping. New requests avoid these nodes. */
   readonly avoided = new Set<string>();
   #tick = 0;
 
@@ -79,7 +79,7 @@ export class PingWatch {
     if (!this.#peers.has(node)) this.#peers.set(node, peer);
     request.quietTicks += 1;
     if (this.#tick - peer.heardAt < ticksPerQuiet) return;
-    // If the ack is a whole tick late, send new requests to other nodes. This is harmless if the node is alive.
+    // If the ping's ack is a whole timer tick late, avoid the node for new requests. That is harmless if it is alive.
     const { pingedAt = this.#tick } = peer;
     if (pingedAt < this.#tick && peer.heardAt < pingedAt) this.avoided.add(node);
     if (request.quietTicks < Math.max(ticksPerQuiet, peer.usualTicks, request.pingAfterTicks))

@@ -21,7 +21,7 @@ export function requestInfo(method: string, { host, service }: ServiceHost): Ope
 export interface RequestResult {
   readonly error: Error | undefined;
   readonly status: number | undefined;
-  /** The instance of the last attempt. */
+  /** The address of the service instance to which the request was last sent. */
   readonly peer: { readonly address: string; readonly port: number } | undefined;
 }
 

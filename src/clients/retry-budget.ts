@@ -12,7 +12,7 @@ const windowSeconds = 10;
 export interface RetryBudgetOptions {
   /** Maximum number of retries, as a percentage of the requests of the last ten seconds. Default 20. */
   readonly budgetPercent?: number;
-  /** This many retries in ten seconds are always allowed. Default 3. */
+  /** Minimum number of retries that are allowed in ten seconds, regardless of `budgetPercent`. Default 3. */
   readonly minRetries?: number;
 }
 
@@ -59,7 +59,7 @@ class Recent {
   }
 }
 
-/** The retry budget that one client has for one host name. */
+/** Limits the retries to a percentage of the requests. Each client has one `RetryBudget` per host name. */
 export class RetryBudget {
   readonly #options: ResolvedRetryBudget;
   readonly #now: () => number;

@@ -5,7 +5,7 @@
  */
 
 export interface Listed {
-  /** The index of this entry in the `Roster`, or -1 if it is not in one. Only the `Roster` changes this field. */
+  /** The index of this entry in the `Roster` set, or -1 if it is in no set. Only `Roster` changes this field. */
   position: number;
 }
 

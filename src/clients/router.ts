@@ -13,7 +13,7 @@ import { Ejections } from './ejections.ts';
 import { parseServiceHost } from './service-host.ts';
 import { SilenceWatch } from './silence-watch.ts';
 
-/** Maximum number of cached choosers, one per host name. When the cache is full, the oldest is dropped. */
+/** Maximum number of host names whose `Chooser` is cached. When the cache is full, the oldest entry is dropped. */
 const choosersMax = 1_024;
 
 export class Router {
@@ -40,13 +40,13 @@ export class Router {
     this.#shared = { registry, options, now, random, silences, ejections, waiting: 0 };
   }
 
-  /** Returns `undefined` if the host name does not stand for a service. */
+  /** Returns the object that picks instances for a host name, or `undefined` if the name is not a service. */
   chooserOf(host: string): Chooser | undefined {
     const known = this.#choosers.get(host);
     if (known !== undefined) return known;
     const target = parseServiceHost(host, this.#shared.options.suffix);
     if (target === undefined) return undefined;
-    // A chooser may already exist under the normalised name, which is in lower case and has no final dot.
+    // A `Chooser` may already exist for the normalised host name (lower case, without a final dot).
     const chooser = this.#choosers.get(target.host) ?? new Chooser(target, this.#shared);
     this.#choosers.set(target.host, chooser);
     return chooser;

@@ -3,7 +3,7 @@
 import { isServiceName } from '../model/service.ts';
 import type { Registry } from '../registry/api.ts';
 
-/** The service and the optional tag in a name. */
+/** The parts of a service's host name: the service name and an optional tag. */
 export interface ServiceName {
   readonly service: string;
   /**
@@ -13,7 +13,9 @@ export interface ServiceName {
   readonly tag: string | undefined;
 }
 
-/** A parsed host name. `service` is just the last label before the suffix. For dotted names see {@link meaningOf}. */
+/**
+ * A parsed host name. `service` is the last DNS label before the suffix. For names with dots, see {@link meaningOf}.
+ */
 export interface ServiceHost extends ServiceName {
   /** The host name in lower case, without a port. */
   readonly host: string;
@@ -32,7 +34,7 @@ export function parseServiceHost(host: string, suffix: string): ServiceHost | un
   return { host: name, service, tag: dot === -1 ? undefined : labels.slice(0, dot) };
 }
 
-/** Lists all ways to split a name into a tag and a service, since both may contain dots. Longest service first. */
+/** Lists all splits of a name into a tag and a service (both may contain dots), longest service name first. */
 export function readingsOf(name: ServiceName): readonly ServiceName[] {
   const labels = name.tag?.split('.') ?? [];
   const dotted = labels.map((_, at) => ({
@@ -42,7 +44,10 @@ export function readingsOf(name: ServiceName): readonly ServiceName[] {
   return [...dotted.filter(({ service }) => isServiceName(service)), name];
 }
 
-/** Splits a name into a tag and the longest registered service. If none is registered, uses the last label. */
+/**
+ * Splits a name into a tag and a service name, choosing the longest service name that is registered. If none is
+ * registered, the last DNS label is the service name.
+ */
 export function meaningOf(name: ServiceName, registry: Pick<Registry, 'resolve'>): ServiceName {
   if (name.tag === undefined) return name;
   const isMeant = (reading: ServiceName): boolean =>

@@ -8,7 +8,7 @@ import type { InFlight } from './in-flight.ts';
 import { PingWatch } from './ping-watch.ts';
 import { Roster } from './roster.ts';
 
-/** Maximum interval between two checks that look for requests to failed nodes. */
+/** Maximum interval between two scans for requests whose instance is on a failed node. */
 const checkMsMax = 1_000;
 
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
@@ -23,7 +23,7 @@ export class SilenceWatch {
   readonly #silenceMs: number;
   readonly #now: () => number;
   readonly #requests = new Roster<InFlight>();
-  /** `undefined` if the registry runs on a backend without gossip, which cannot ping nodes. */
+  /** Pings the nodes of unanswered requests. `undefined` if the registry has no gossip, and so cannot ping. */
   readonly #pings: PingWatch | undefined;
   #timers: NodeJS.Timeout[] = [];
 
@@ -39,7 +39,7 @@ export class SilenceWatch {
     return this.#pings?.avoided.has(node) === true;
   }
 
-  /** Starts to watch a request. With `node:http`, the same connection object is added for each request. */
+  /** Starts to watch a request. With `node:http`, all requests on one connection use the same object. */
   add(request: InFlight): void {
     request.quietTicks = -1;
     this.#requests.add(request);
@@ -47,8 +47,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Stops watching a request. The timers are not stopped here, because every short request would then restart them. The
-   * next check that finds no request stops them.
+   * Stops watching a request. The timers keep running, because otherwise every short request would restart them. They
+   * stop at the next periodic scan that finds no request.
    */
   delete(request: InFlight): void {
     if (this.#requests.delete(request)) this.#pings?.listen(request);
@@ -73,7 +73,7 @@ export class SilenceWatch {
       const { instance } = request;
       const present = known.get(instance.service) ?? this.#present(instance.service);
       known.set(instance.service, present);
-      // If the registry no longer lists the instance, keep the result of the previous check.
+      // If the registry no longer lists the instance, assume that its node's state is the same as at the last scan.
       const isGone =
         hasFailed(instance, present.get(instance.node) ?? []) ?? request.silence !== undefined;
       if (isGone) this.#endIfSilent(request);
@@ -97,8 +97,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Returns the instances of a service in any state. It uses `watch`, because `resolve` would advance the `round-robin`
-   * counters.
+   * Returns all instances of a service, healthy or not. It uses `watch`, because `resolve` would advance the
+   * `round-robin` counters.
    */
   #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
@@ -124,7 +124,7 @@ function hasFailed(
 ): boolean | undefined {
   const same = sameNode.find((one) => addressOf(one) === addressOf(instance));
   if (same !== undefined) return same.nodeStatus === 'failed' && !same.isStale;
-  // A higher epoch means that the node has restarted, so the process that served this instance is gone.
+  // A higher epoch (the id of one run of a node) means that the node has restarted, so the instance's process is gone.
   return sameNode.some(({ epoch }) => epoch > instance.epoch) || undefined;
 }
 

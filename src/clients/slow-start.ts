@@ -13,8 +13,8 @@ export interface SlowStartOptions {
   /** How long an instance counts as new, in milliseconds. Default 30,000. */
   readonly slowStartWindowMs?: number;
   /**
-   * The shape of the increase. With a value above 1, the instance's share of requests rises early in the window. With a
-   * value below 1, it rises late. Default 1, which is linear.
+   * The shape of the curve along which a new instance's share of requests grows. Above 1, the share rises early in
+   * `slowStartWindowMs`. Below 1, it rises late. Default 1, which is linear.
    */
   readonly aggression?: number;
   /** The minimum percentage of its normal load that a new instance gets. Default 10. */
@@ -48,7 +48,7 @@ export function resolveSlowStart(
   };
 }
 
-/** Records when one client first saw each instance of one host name. */
+/** Records when the client first saw each service instance. Each client has one `SlowStart` per host name. */
 export class SlowStart {
   readonly #options: ResolvedSlowStart;
   readonly #now: () => number;
@@ -61,9 +61,9 @@ export class SlowStart {
     this.#random = random;
   }
 
-  /** Called with all candidates before an instance is chosen. */
+  /** Updates the list of known service instances. Called before an instance is chosen for a request. */
   observe(instances: readonly ServiceInstance[]): void {
-    // If one instance replaces another, the count stays the same. `isHeldBack` notices the new instance in that case.
+    // Comparing the counts misses an instance that replaces another. `isHeldBack` notices such an instance instead.
     if (instances.length !== this.#since.size) this.#note(instances);
   }
 
@@ -88,7 +88,7 @@ export class SlowStart {
   }
 }
 
-/** The key includes the epoch, so that a restarted process at the same address counts as a new instance. */
+/** An instance's map key. It includes the epoch (run id), so that a restarted process counts as a new instance. */
 function keyOf({ node, id, epoch }: ServiceInstance): string {
   return `${node} ${id} ${epoch}`;
 }

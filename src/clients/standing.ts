@@ -26,7 +26,7 @@ export const ranks = {
   warmingUp: 1,
   otherZone: 2,
   outlier: 3,
-  /** Only gRPC uses this rank. For the HTTP clients, `resolve` already puts suspected instances last. */
+  /** The node may have failed. Only gRPC needs this rank: for HTTP, `resolve` already sorts such instances last. */
   suspected: 4,
   /** A connection failed recently. Only HTTP clients use this rank, as gRPC picks only connected instances. */
   refusing: 5,
@@ -52,7 +52,7 @@ export class Standing {
     this.#slowStart = slowStart && new SlowStart(slowStart, now, random);
   }
 
-  /** Called once with all candidates before an instance is chosen. */
+  /** Updates the ranking with all usable instances. Called once each time an instance is about to be chosen. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances;
     this.#detector?.observe(instances);
@@ -68,7 +68,7 @@ export class Standing {
     return isHeldBack ? ranks.warmingUp : ranks.fine;
   }
 
-  /** Called when a request is sent to an instance. Returns `undefined` if outlier detection is off. */
+  /** Starts to measure a request for outlier detection. Returns `undefined` if outlier detection is off. */
   begin(instance: ServiceInstance): Trial | undefined {
     return this.#detector?.begin(addressOf(instance));
   }

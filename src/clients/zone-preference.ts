@@ -1,6 +1,6 @@
 /**
- * Keeps requests in one zone while enough of its instances are healthy, and otherwise sends a growing share to other
- * zones. Envoy's overprovisioning factor works the same way.
+ * Keeps requests in a preferred zone while enough of its instances are healthy. As fewer are healthy, more requests go
+ * to other zones. Envoy's overprovisioning factor works the same way.
  */
 
 import { refuseUnknown } from '../model/known-options.ts';
@@ -44,7 +44,7 @@ export function resolveZonePreference(
   return { zone, overprovisioningFactor: parseInteger(name, overprovisioningFactor, { min: 100 }) };
 }
 
-/** Counts the instances of a service in a zone, in any state. */
+/** Counts the instances of a service in a zone, healthy or not. */
 export function countInZone(
   registry: Pick<Registry, 'resolve'>,
   { service, tag }: ServiceName,
@@ -58,7 +58,7 @@ export function countInZone(
 interface Census {
   /** The instances that may be used, in all zones. */
   usable(): readonly ServiceInstance[];
-  /** The number of instances in a zone, in any state. */
+  /** The number of instances in a zone, healthy or not. */
   countAll(zone: string): number;
 }
 
@@ -91,7 +91,7 @@ export class ZonePreference {
     this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
   }
 
-  /** Whether the instance matches the decision of `observe`: to stay in the zone, or to leave it. */
+  /** Whether the instance is where `observe` decided to send this request: inside or outside the preferred zone. */
   isPreferred({ zone }: ServiceInstance): boolean {
     return (zone === this.#options.zone) !== this.#isLeaving;
   }

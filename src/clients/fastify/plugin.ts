@@ -15,7 +15,7 @@ import { trafficOf } from '../../serving/traffic.ts';
 import { healthRoute, judgeOptions, serviceInput } from './service-options.ts';
 import type { FolkmootFastifyOptions } from './service-options.ts';
 
-/** The registration of a server. */
+/** The state of one service that the plugin registers for a Fastify server. */
 export type FastifyService = Pick<Served, 'registered' | 'registration' | 'signal'>;
 
 declare module 'fastify' {
@@ -38,8 +38,8 @@ export async function folkmoot(
 ): Promise<void> {
   demandRegistry(options.registry, 'register');
   judgeOptions(server, options);
-  // The plugin may be registered in a nested server, for example under a prefix. The services are always stored on the
-  // outermost server.
+  // The plugin may be registered in a nested Fastify instance, for example under a prefix. The services are always
+  // stored on the root instance.
   const root = outermost(server);
   const service = servedService(server, root, options);
   const services = new Map(root.hasDecorator('folkmoot') ? root.folkmoot : []);
@@ -58,7 +58,7 @@ export async function folkmoot(
   });
   server.addHook('onListen', () => service.register());
   drainBeforeClose(root, service);
-  // The program may have saved the original `close` method, which does not drain. This hook covers that case.
+  // Drain here too, because the program may have kept a reference to Fastify's original `close`, which does not drain.
   server.addHook('preClose', () => service.drain({ isPatient: true }));
   server.addHook('onClose', () => service.deregister());
 }

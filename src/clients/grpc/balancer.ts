@@ -1,7 +1,7 @@
 /**
- * A load balancer for grpc-js that avoids silent, suspected and unhealthy instances, and watches each call. When a
- * machine vanishes, nothing closes its connections, so a call without a deadline would otherwise wait for ever.
- * An inner balancer, such as `round_robin`, proposes the instances.
+ * A load balancer for grpc-js that wraps another balancer, such as `round_robin`. It avoids instances that are
+ * unresponsive, suspected of failure or unhealthy. It also ends calls to a machine that has vanished, because nothing
+ * closes such a connection and a call without a deadline would wait for ever.
  */
 
 import { experimental, Metadata } from '@grpc/grpc-js';
@@ -94,7 +94,7 @@ class LossBalancer implements experimental.LoadBalancer {
     if (!(config instanceof LossBalancerConfig)) return false;
     const inner = experimental.selectLbConfigFromList(config.inner, true);
     if (inner === null) return false;
-    // An update that reports an error has no attributes, so the previous value is kept.
+    // A resolver update that reports an error has no attributes, so keep the previous `ChannelInstances`.
     this.#channel = (options[instancesKey] as ChannelInstances | undefined) ?? this.#channel;
     if (this.#channel !== undefined) this.#channel.hasAlternative = () => this.#hasAlternative();
     return this.#inner.updateAddressList(endpoints, inner, options, note);
@@ -135,7 +135,7 @@ class LossBalancer implements experimental.LoadBalancer {
     return picked.subchannel !== null && rankOf(picked, this.#channel) < ranks.suspected;
   }
 
-  /** Wraps a subchannel so that its calls are watched. The original is unchanged, as other channels may share it. */
+  /** Wraps a subchannel to monitor its calls. The subchannel itself is unchanged, as other channels may share it. */
   #watch(subchannel: Subchannel, channel: ChannelInstances): Subchannel {
     const real = subchannel.getRealSubchannel();
     const createCall: RealSubchannel['createCall'] = (metadata, host, method, listener, id) => {
@@ -168,7 +168,7 @@ function bestPick(
   for (let tries = 1; bestRank > ranks.fine && tries < instances.length; tries += 1) {
     const { subchannel } = picked;
     picked = picker.pick(args);
-    // `pick_first` always proposes the same subchannel.
+    // Stop if the inner balancer proposes the same subchannel again, as `pick_first` always does.
     if (picked.subchannel === subchannel) break;
     const rank = rankOf(picked, channel);
     if (rank < bestRank) [best, bestRank] = [picked, rank];

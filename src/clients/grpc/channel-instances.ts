@@ -1,4 +1,4 @@
-/** The state that a channel's resolver shares with its load balancer: the current instances and their ranks. */
+/** The state that a gRPC channel's resolver shares with its load balancer: the service instances and their ranking. */
 
 import type { Metadata } from '@grpc/grpc-js';
 
@@ -9,7 +9,7 @@ import { ranks, Standing } from '../standing.ts';
 import type { StandingContext } from '../standing.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
-/** Whether grpc-js would send this call again after the status `UNAVAILABLE`. */
+/** Returns whether grpc-js would retry a call that ends with the status `UNAVAILABLE`. */
 export type RetryRule = (method: string, metadata: Metadata) => boolean;
 
 export class ChannelInstances {

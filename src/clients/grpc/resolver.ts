@@ -1,4 +1,4 @@
-/** The registry as a name resolver of grpc-js: `folkmoot:///log`. */
+/** Lets grpc-js resolve a target such as `folkmoot:///log` through the service registry. */
 
 import { experimental, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
@@ -38,7 +38,10 @@ export interface ResolverOptions extends Pick<
 > {
   /** The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Give each cluster its own scheme. */
   readonly scheme?: string;
-  /** Certificates are verified against the name `<service>.<suffix>` (the authority). Default `service.folkmoot`. */
+  /**
+   * The suffix of the name `<service>.<suffix>`, against which certificates are verified (gRPC's authority). Default
+   * `service.folkmoot`.
+   */
   readonly suffix?: string;
   /** Selects instances by their health, as the same option of `watch` does. Default `true`. */
   readonly healthy?: boolean | 'passing';
@@ -129,7 +132,7 @@ class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
-  /** Counts the scheduled reports. A report is dropped if a newer report was scheduled after it. */
+  /** The number of instance updates scheduled for the channel so far. Only the newest update is delivered. */
   #reports = 0;
 
   constructor(parts: ResolverParts) {
@@ -205,8 +208,8 @@ class ServiceResolver implements experimental.Resolver {
     }));
     listener({ ok: true, value: endpoints }, { [instancesKey]: channel }, config, note);
     if (endpoints.length > 0) return;
-    // Given an empty list, the balancer drops its connections, and `round_robin` queues calls until their deadline. So
-    // an error is reported too, which makes the calls fail at once.
+    // Also report an error, so that calls fail at once. With only an empty list, the balancer would drop its
+    // connections and `round_robin` would queue calls until their deadline.
     const details = `No instance of ${target.path} can be used now. See whether it is registered and its checks pass, or set waitForReady.`;
     listener(unavailable(details), {}, config, note);
   }

@@ -1,4 +1,4 @@
-/** Watches a gRPC call: whether its instance is still alive, and how well the instance answers. */
+/** Monitors a gRPC call, to detect that its service instance has died, is slow or returns errors. */
 
 import { status } from '@grpc/grpc-js';
 import type { experimental, Metadata, StatusObject } from '@grpc/grpc-js';
@@ -27,7 +27,7 @@ const faults: ReadonlySet<status> = new Set([
   status.DATA_LOSS,
 ]);
 
-/** Maximum bytes that a call may send and still move to another instance. grpc-js may not keep more for a retry. */
+/** Maximum bytes that a call may have sent and still be retried on another instance. grpc-js might not buffer more. */
 const movedBytesMax = 65_536;
 
 /** Intercepts the events of a grpc-js call, and forwards them to the call's listener. */
@@ -39,7 +39,7 @@ export class WatchedCall extends InFlight implements CallListener {
   readonly #trial: Trial | undefined;
   #operation: ObservedOperation | undefined;
   #call: Call | undefined;
-  /** How many more bytes the call may send and still move to another instance. Negative if it must not move. */
+  /** How many more bytes the call may send and still be retried on another instance. Negative if it must not be. */
   #movableBytes = -1;
 
   constructor(instance: ServiceInstance, channel: ChannelInstances, listener: CallListener) {
@@ -105,7 +105,7 @@ export class WatchedCall extends InFlight implements CallListener {
   }
 }
 
-/** `path` has the form `/package.Service/Method`. */
+/** Describes a gRPC call for tracing. `path` has the form `/package.Service/Method`. */
 function callInfo(path: string, { service, node, address, port }: ServiceInstance): OperationInfo {
   const [, rpcService = '', method = ''] = path.split('/');
   return {

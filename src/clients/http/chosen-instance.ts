@@ -1,7 +1,7 @@
 /**
- * Stores the chosen instance in the request's options, because Node's agents pass these options to all their methods.
- * The instance is also part of the key under which an agent pools idle connections. A request therefore reuses only
- * connections to its chosen instance.
+ * Stores the service instance that was chosen for a request in the request's options, because Node's agents pass these
+ * options to all their methods. The instance is also part of the key under which an agent pools idle connections. A
+ * request therefore reuses only connections to its chosen instance.
  */
 
 import type { ClientRequestArgs } from 'node:http';

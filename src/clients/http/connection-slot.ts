@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 
 export type OnSocket = (error: Error | null, socket: Duplex) => void;
 
-/** A property of Node's agents that its types do not declare. */
+/** The socket count of a Node.js HTTP agent. Node's type declarations omit this property. */
 interface Counted {
   totalSocketCount: number;
 }

@@ -16,9 +16,9 @@ export class Connection extends InFlight {
   /** Whether the connection is in the agent's pool of idle connections. */
   isIdle = false;
   isConnecting = true;
-  /** The value of {@link received} at the end of the previous request. */
+  /** The value of {@link received} when the previous request on this connection ended. */
   receivedBefore = 0;
-  /** Moves the current request to another instance, if that is possible. */
+  /** Resends the current request to another service instance, if that is possible. */
   move: (() => void) | undefined;
 
   constructor(socket: Duplex, instance: ServiceInstance, chooser: Chooser) {

@@ -7,10 +7,10 @@ import type { Socket } from 'node:net';
 
 import type { Trial } from '../outlier-detector.ts';
 
-/** Despite its name, Node publishes to this channel when the response headers arrive. */
+/** The diagnostics channel on which Node reports that response headers have arrived (despite the name `finish`). */
 const answerChannel = 'http.client.response.finish';
 
-/** The latest measured request of each connection. An entry per request would burden the garbage collector. */
+/** The measurement of each connection's latest request. A map entry per request would burden the garbage collector. */
 const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
@@ -28,8 +28,8 @@ function followAnswers(): void {
 }
 
 /**
- * `begin` is called when the request gets a connection. It returns `undefined` if the connection does not lead to an
- * instance.
+ * Reports a request's result and latency to outlier detection. `begin` starts the measurement when the request gets a
+ * connection. `begin` returns `undefined` if that connection does not lead to a service instance.
  */
 export function judgeRequest(
   request: ClientRequest,
@@ -40,7 +40,7 @@ export function judgeRequest(
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(socket, trial);
-    // Record the timeout here. Most programs then destroy the request, with an error that does not mention it.
+    // Record the timeout now, because most programs then destroy the request with an error that hides the cause.
     request.on('timeout', () => {
       trial.end('failure');
     });

@@ -7,7 +7,7 @@ import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { ServiceHost } from '../service-host.ts';
 import { beginOperation } from '../../system/operations.ts';
 
-/** Calls `send`. If there are observers, the call runs inside an operation that they can trace. */
+/** Calls `send`. If a tracer or other observer is subscribed, the call runs as a traced operation. */
 export function observeRequest(
   request: ClientRequest,
   target: ServiceHost,
@@ -23,7 +23,7 @@ export function observeRequest(
   request.once('socket', ({ remoteAddress: address, remotePort: port }) => {
     if (address !== undefined && port !== undefined) peer = { address, port };
   });
-  // An ordinary `error` listener would stop Node from throwing an error that the user does not handle.
+  // Use `errorMonitor`, because an `error` listener would stop Node from throwing errors that the user does not handle.
   request.once(errorMonitor, (reason: Error) => {
     error = reason;
   });

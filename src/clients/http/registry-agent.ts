@@ -12,7 +12,7 @@ import type { OnSocket } from './connection-slot.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { ServiceSocketOptions } from './service-sockets.ts';
 
-/** The defaults of Node's global agent. `timeout` is needed, or the agent ignores a server's keep-alive hint. */
+/** The default options, copied from Node's global agent. Without `timeout`, a server's keep-alive hint is ignored. */
 export const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
 
 export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}
@@ -37,7 +37,7 @@ export class RegistryAgent extends Agent {
     this.#sockets.addRequest(request, options);
   }
 
-  /** @internal Chooses another instance for `hedgedGet`. */
+  /** @internal Chooses a service instance that is not in `asked`, for an additional request of `hedgedGet`. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     return this.#sockets.chooseBeside(host, asked);
   }

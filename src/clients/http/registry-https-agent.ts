@@ -14,10 +14,10 @@ import { agentDefaults } from './registry-agent.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { ServiceSocketOptions } from './service-sockets.ts';
 
-/** The agent verifies certificates against `servername`, which defaults to the host name in the URL. */
+/** Options of the HTTPS agent. Certificates are verified against `servername` (default: the URL's host name). */
 export interface RegistryHttpsAgentOptions extends ServiceSocketOptions, AgentOptions {}
 
-/** `RegistryAgent` for `https:`. */
+/** An agent for `node:https` that sends requests to service instances. It works like `RegistryAgent`. */
 export class RegistryHttpsAgent extends Agent {
   readonly #sockets: ServiceSockets;
 
@@ -32,7 +32,7 @@ export class RegistryHttpsAgent extends Agent {
     this.#sockets.addRequest(request, options);
   }
 
-  /** @internal Chooses another instance for `hedgedGet`. */
+  /** @internal Chooses a service instance that is not in `asked`, for an additional request of `hedgedGet`. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     return this.#sockets.chooseBeside(host, asked);
   }

@@ -9,7 +9,7 @@ import type { Duplex } from 'node:stream';
 
 import { isRead } from '../hedging.ts';
 
-/** A socket with two private fields of Node: its current request, and that request's serialised headers. */
+/** A socket with two private Node.js fields: the socket's current request, and that request's serialised headers. */
 export type RequestSocket = Socket & {
   readonly _httpMessage?: (ClientRequest & { readonly _header?: string | null }) | null;
 };
@@ -46,11 +46,11 @@ export function resend(
   });
 }
 
-/** Makes `socket` deliver the data from `spare`, with backpressure. The socket's own data is discarded. */
+/** Makes `socket` emit the data that arrives on `spare`, with backpressure. Data arriving on `socket` is discarded. */
 function feed(socket: Socket, spare: Duplex, first: Buffer): void {
   const push = socket.push.bind(socket);
   const deliver = (chunk: Buffer): void => {
-    // Data from the spare must also restart the socket's idle timeout.
+    // Data from the second connection (`spare`) must also restart the idle timeout of `socket`.
     if (socket.timeout) socket.setTimeout(socket.timeout);
     if (!push(chunk)) spare.pause();
   };

@@ -35,7 +35,7 @@ export interface ServiceSocketOptions extends ClientOptions {
 /** Starts a connection to an instance. */
 type Open = (instance: ServiceInstance) => Duplex | null | undefined;
 
-/** Node calls `addRequest` for each request, but its types do not declare the method. */
+/** The prototype of Node's agent, typed with `addRequest`. Node calls that method, but its types do not declare it. */
 const nodeAgent = Agent.prototype as Agent & {
   addRequest(request: ClientRequest, options: ClientRequestArgs): void;
 };
@@ -76,7 +76,7 @@ export class ServiceSockets {
     this.#departures = new Departures(registry, (connection) => connection.retire());
   }
 
-  /** Returns `undefined` if the host name does not stand for a service. */
+  /** Returns the object that picks instances for a host name, or `undefined` if the name is not a service. */
   chooserOf(host: string | null | undefined): Chooser | undefined {
     return typeof host === 'string' ? this.#router.chooserOf(host) : undefined;
   }
@@ -89,8 +89,8 @@ export class ServiceSockets {
       return;
     }
     const given = options.folkmootInstance;
-    // Node's agent copies the options synchronously. So the property is set here and restored below, which is cheaper
-    // than making another copy.
+    // Set the property on the caller's options and restore it below, which is cheaper than copying the options. This is
+    // safe because Node's agent makes its own copy synchronously.
     options.folkmootInstance = given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#key);
     this.#follow(request, chooser);
     observeRequest(request, chooser.target, () =>
@@ -185,7 +185,7 @@ export class ServiceSockets {
         max: connectingMax,
       });
     }
-    // Check the chosen instance again, because the request may have been queued since it was chosen.
+    // Confirm that the chosen instance is still usable, because the request may have waited in a queue.
     let instance =
       chosen !== undefined && !this.#isAvoided(chosen) ? chosen : chooser.first(this.#key);
     if (instance === undefined) {
@@ -232,13 +232,13 @@ export class ServiceSockets {
     const head = resendableHead(socket);
     const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
     if (head === undefined || other === undefined) return;
-    // -1 prevents a second resend. If the original instance answers after all, `release` resets the field.
+    // The value -1 prevents a second resend. If the original instance answers after all, `release` resets the field.
     connection.receivedBefore = -1;
     try {
       const spare = this.#open(chooser, other, open);
       resend(socket, spare.socket, head, () => this.#router.silences.delete(connection));
     } catch {
-      // No spare connection could be started. The request goes on waiting for the original instance.
+      // The second connection could not be opened, so the request keeps waiting for the original instance.
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * Undici has two handler interfaces. An attempt implements the same interface as the caller's handler, because a
- * conversion would parse and encode all response headers again.
+ * The undici handlers for one attempt of a request. Undici has two handler interfaces. Each attempt uses the same
+ * interface as the caller's handler, because a conversion would parse and encode all response headers again.
  */
 
 import type { Dispatcher } from 'undici';

@@ -30,15 +30,15 @@ export interface AttemptOwner {
 
 export abstract class Attempt extends InFlight {
   protected readonly owner: AttemptOwner;
-  /** `undefined` until the attempt has a connection. */
+  /** Aborts, pauses or resumes this attempt. It is `undefined` until the attempt has a connection. */
   controller: AttemptControl | undefined;
   /** The number of header blocks and body chunks received so far. */
   received = 0;
-  /** Set if the attempt was ended because its node had failed. */
+  /** The error that ended the attempt, if the cause was a failure of the instance's node. */
   lostError: FolkmootError | undefined;
   /** The reason why the request abandoned this attempt. Once it is set, further events are ignored. */
   abandonedWith: Error | undefined;
-  /** `undefined` if outlier detection is off. */
+  /** Measures this attempt for outlier detection. `undefined` if outlier detection is off. */
   readonly trial: Trial | undefined;
   /** Whether undici is done with the attempt, so that nothing is left to abort. */
   #hasEnded = false;
@@ -107,8 +107,8 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // While undici is connecting, a stream body cannot be moved to another attempt. So report progress, and let the
-    // connect timeout end the attempt.
+    // While undici is connecting, pretend that data is being sent, so that only the connect timeout ends the attempt.
+    // Ending it sooner would not help, because a stream body cannot be reused for another attempt.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
       // Undici is already reading the stream, so this listener does not take any data away.

@@ -1,8 +1,8 @@
-/** Recognises the errors after which another instance may succeed. */
+/** Recognises connection errors, after which a retry on another service instance may succeed. */
 
 import { errorCode } from '../../model/error-message.ts';
 
-/** Undici's codes for connections that could not be established, or were lost. */
+/** Undici's error codes for connections that could not be established, or were lost. */
 const connectionCodes: ReadonlySet<string> = new Set([
   'UND_ERR_CLOSED',
   'UND_ERR_CONNECT_TIMEOUT',
@@ -11,7 +11,7 @@ const connectionCodes: ReadonlySet<string> = new Set([
   'UND_ERR_SOCKET',
 ]);
 
-/** Codes of the operating system and Node.js for broken connections. */
+/** The error codes with which the operating system and Node.js report a broken connection. */
 const brokenCodes: ReadonlySet<string> = new Set([
   'ECONNABORTED',
   'ECONNRESET',

@@ -1,4 +1,4 @@
-/** One request to a service. It is sent to an instance, and to another one if the first is unreachable or slow. */
+/** Sends one request to a service instance, and fails over to another instance if the first is unreachable or slow. */
 
 import type { Dispatcher } from 'undici';
 
@@ -26,7 +26,7 @@ import type { InstanceOptions, ServiceOrigin } from './service-origin.ts';
 type Handler = Dispatcher.DispatchHandler;
 type Options = Dispatcher.DispatchOptions;
 
-/** The idempotent methods (RFC 9110, 9.2.2), and QUERY, which is safe. */
+/** The idempotent HTTP methods (RFC 9110, 9.2.2), plus the read-only method QUERY. */
 const idempotentMethods: ReadonlySet<string> = new Set([
   'DELETE',
   'GET',
@@ -67,7 +67,7 @@ export class Failover implements AttemptOwner {
   readonly #deadline: Deadline | undefined = currentDeadline();
   readonly #operation: ObservedOperation | undefined;
   readonly #failures: FailedAttempt[] = [];
-  /** Several attempts run at the same time only while a hedged request is waiting for its response. */
+  /** The running attempts. There are several only while a hedged request is waiting for its response. */
   readonly #attempts: Attempt[] = [];
   #stopHedging: (() => void) | undefined;
   #deadlineTimer: NodeJS.Timeout | undefined;
@@ -145,7 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // The handler may throw, and undici then reports an error. Undici's retry handler restarts requests this way.
+    // The caller's handler may throw here, and undici then reports an error. Undici's retry handler throws on purpose,
+    // to restart a request.
     this.notify(forward);
     this.#isNotified = true;
   }
@@ -162,8 +163,8 @@ export class Failover implements AttemptOwner {
   }
 
   /**
-   * Moves an attempt to another instance if that is safe. A non-idempotent request that was sent is never moved, even
-   * with `retryNonIdempotent`, because the first instance may only be paused and still process it.
+   * Resends the request to another instance, if that is safe. A non-idempotent request is never resent once it was
+   * sent, even with `retryNonIdempotent`. The first instance may only be paused, and could still process it.
    */
   unreachable(attempt: Attempt): void {
     if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
@@ -180,7 +181,7 @@ export class Failover implements AttemptOwner {
     }
   }
 
-  /** Restores the deadline, because undici's retry and redirect handlers start new requests in their callbacks. */
+  /** Runs `forward` under the request's deadline, because undici's retry and redirect handlers start new requests. */
   notify<T>(forward: () => T): T {
     return restoreDeadline(this.#deadline, forward);
   }
@@ -193,7 +194,7 @@ export class Failover implements AttemptOwner {
     return this.#attempts.some((other) => other !== attempt && other.isRunning);
   }
 
-  /** Classifies an error. `undefined` means no retry: it would not help, or the caller already has response data. */
+  /** Classifies an error. Returns `undefined` if a retry would not help or the caller already has response data. */
   #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
     if (this.control.aborted || this.#answered !== undefined) return undefined;
     if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
@@ -253,7 +254,7 @@ export class Failover implements AttemptOwner {
       const instance = this.#chooser.beside(asked, this.#key);
       if (instance !== undefined) this.#sendTo(instance);
     } catch {
-      // Sending throws if the dispatcher is closing. The earlier attempts continue.
+      // Ignore the error, which means that the dispatcher is closing. The attempts that were sent earlier continue.
     }
   }
 

@@ -5,7 +5,7 @@ import type { Dispatcher } from 'undici';
 
 type Dispatch = Dispatcher['dispatch'];
 
-/** Only undici 8 has this class. Its dispatchers no longer accept legacy handlers. */
+/** Undici's adapter for legacy handlers. Only undici 8 has it, as its dispatchers reject such handlers. */
 const { Dispatcher1Wrapper } = undici as {
   readonly Dispatcher1Wrapper?: new (dispatcher: { dispatch: Dispatch }) => Dispatcher;
 };
@@ -15,7 +15,7 @@ export function isLegacy(handler: Dispatcher.DispatchHandler): boolean {
   return Dispatcher1Wrapper === undefined && typeof handler.onConnect === 'function';
 }
 
-/** An interceptor that converts legacy handlers for undici 8. Unconverted, their requests would never end. */
+/** An interceptor that converts legacy handlers for undici 8. Without it, their requests would never end. */
 export function acceptLegacyHandlers(dispatch: Dispatch): Dispatch {
   if (Dispatcher1Wrapper === undefined) return dispatch;
   const converting = new Dispatcher1Wrapper({ dispatch });

@@ -65,7 +65,7 @@ export class RegistryDispatcher extends Dispatcher {
       (at, attempt, instance) => this.#pools.for(instance, at).dispatch(at, attempt),
       (request, handler) => this.#others.dispatch(request, handler),
     );
-    // `compose` returns a proxy of this object, and a proxy cannot reach private members. So these methods are bound.
+    // Bind these methods, because `compose` returns a proxy of this object and a proxy cannot reach private members.
     this.close = this.close.bind(this);
     this.destroy = this.destroy.bind(this);
   }

@@ -12,7 +12,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   readonly #source: AsyncIterator<Chunk> | Iterator<Chunk>;
   readonly #keptBytesMax: number;
   /**
-   * All chunks read so far. Once they exceed `keptBytesMax`, only the last chunk is kept. `#keptFrom` is the index of
+   * The chunks read so far. Once they exceed `keptBytesMax`, only the last chunk is kept. `#keptFrom` is the index of
    * the first kept chunk.
    */
   #kept: Chunk[] = [];
@@ -37,7 +37,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     return this.#keptBytes <= this.#keptBytesMax;
   }
 
-  /** True before the first chunk and after the last. In between, a pending read could exceed `keptBytesMax`. */
+  /** Whether reading has not begun or has finished. At other times, a pending read could exceed `keptBytesMax`. */
   get isAtRest(): boolean {
     return this.#taken === 0 || this.#isDone;
   }
@@ -56,7 +56,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     }
   }
 
-  /** Releases the source when no attempt needs it any more. */
+  /** Closes the original body. Call this when no attempt of the request needs the body any more. */
   async discard(): Promise<void> {
     this.#kept = [];
     if (!this.#isDone) await this.#source.return?.();
@@ -85,7 +85,10 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   }
 }
 
-/** Returns the body for all attempts. Read-once bodies, except Node.js streams, are wrapped in `ReplayableBody`. */
+/**
+ * Prepares a request body so that retries can resend it. A body that can be read only once is wrapped in
+ * `ReplayableBody`, unless it is a Node.js stream.
+ */
 export function replayable(body: unknown, keptBytesMax: number): unknown {
   if (isOnceOnly(body) && !isStream(body)) return new ReplayableBody(body, keptBytesMax);
   return body;
@@ -98,7 +101,7 @@ export function canSend(body: unknown): boolean {
   return !isStream(body) || (!Readable.isDisturbed(body) && !isErrored(body));
 }
 
-/** Whether a running attempt can be aborted without losing the body. Undici destroys a stream when it aborts. */
+/** Whether the body can still be resent after a running attempt is aborted. Undici destroys a stream body on abort. */
 export function canMove(body: unknown): boolean {
   return body instanceof ReplayableBody ? body.canReplay && body.isAtRest : !isStream(body);
 }

@@ -1,10 +1,10 @@
-/** The controller that the caller of a request gets. One controller serves all attempts of the request. */
+/** The undici controller with which a caller aborts, pauses or resumes a request, across all its attempts. */
 
 import type { Dispatcher } from 'undici';
 
 type Controller = Dispatcher.DispatchController;
 
-/** The controller of one attempt. With a legacy handler, it can only abort. */
+/** The undici controller of one attempt. With undici's legacy handler interface, it has only `abort`. */
 export type AttemptControl = Pick<Controller, 'abort'> & Partial<Controller>;
 
 interface Aborted {
@@ -49,7 +49,7 @@ export class RequestControl implements Controller {
     return this.#attempt?.rawHeaders ?? null;
   }
 
-  /** Set by interceptors that change a response. */
+  /** Replaces the raw response headers. Interceptors that change a response use this setter. */
   set rawHeaders(headers: NonNullable<Controller['rawHeaders']> | null) {
     if (this.#attempt !== undefined) this.#attempt.rawHeaders = headers;
   }

@@ -1,4 +1,4 @@
-/** The options of the clients for undici, in addition to those of all clients. */
+/** The options that only the undici clients have. They extend the options that all clients share. */
 
 import type { Dispatcher } from 'undici';
 
@@ -13,7 +13,10 @@ import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
-  /** Takes the key for rendezvous hashing from a header or a function. Requests without a key use the other options. */
+  /**
+   * Where a request's key for rendezvous hashing comes from: a header or a function. For a request without a key, the
+   * other options choose the instance.
+   */
   readonly rendezvousKey?:
     | { readonly header: string }
     | ((request: Dispatcher.DispatchOptions, service: string) => string | undefined);
@@ -45,7 +48,7 @@ export interface RegistryInterceptorOptions extends ClientOptions {
 export interface ResolvedServiceOptions extends ResolvedClientOptions {
   readonly rendezvousKey: RegistryInterceptorOptions['rendezvousKey'];
   readonly retryNonIdempotent: boolean;
-  /** `undefined` if hedging is off. */
+  /** The hedging settings, or `undefined` if hedging is off. */
   readonly hedging: ResolvedHedging | undefined;
   readonly host: NonNullable<RegistryInterceptorOptions['host']>;
   readonly servername: RegistryInterceptorOptions['servername'];

@@ -18,7 +18,7 @@ const originsMax = 1_024;
 
 export class ServiceRequests {
   readonly #client: Client;
-  /** `null` marks an origin that is not a service. */
+  /** Caches parsed URL origins. `null` marks an origin that is not a service. */
   readonly #origins = new BoundedMap<string, ServiceOrigin | null>(originsMax);
 
   constructor(registry: ServiceReader, options: ResolvedServiceOptions) {
