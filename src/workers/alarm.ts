@@ -11,12 +11,12 @@
 export const drainTicksMax = 256;
 
 /**
- * Maximum time between two alarms. It limits the error when a pause is measured. The value equals the probe interval of
- * the `lan` profile, so an idle node needs no extra wake-up.
+ * Maximum time between two firings of the timer. It bounds the inaccuracy of a measured process pause. The value equals
+ * the probe interval of the `lan` profile, so an idle node needs no extra wake-up.
  */
 export const heartbeatMs = 1_000;
 
-/** If the alarm fires more than this late, the process is assumed to have been paused. */
+/** If the timer is late by more than this many milliseconds, the process is assumed to have been paused. */
 export const pauseThresholdMs = 200;
 
 export interface AlarmOptions {
@@ -31,7 +31,7 @@ export interface AlarmOptions {
   judge(pausedMs: number): number;
 }
 
-/** Call {@link Alarm.set} once to begin, and whenever the next deadline changes. */
+/** A timer for a node's next deadline. Call {@link Alarm.set} to start it, and whenever that deadline changes. */
 export class Alarm {
   readonly #options: AlarmOptions;
   #timer: NodeJS.Timeout | undefined;
@@ -41,7 +41,7 @@ export class Alarm {
   #isStopped = false;
   #isReferenced = true;
   #pausedMsMax = 0;
-  /** The length of a pause that happened while deadlines were being handled. The next alarm reports it. */
+  /** The length of a process pause during the handling of deadlines. It is reported when the timer next fires. */
   #heldMs = 0;
 
   constructor(options: AlarmOptions) {
@@ -95,7 +95,7 @@ export class Alarm {
     const now = this.#options.now();
     const pausedMs = Math.max(this.#pauseSince(this.#wakeAt, now), this.#heldMs);
     if (pausedMs === 0 && now < this.#deadline) {
-      // This is only a heartbeat, and it fired on time. There is no deadline to check.
+      // No deadline is due: the timer fired only to detect process pauses, and it fired on time.
       this.#wake(now, Math.min(this.#deadline, now + heartbeatMs));
       return;
     }

@@ -1,6 +1,5 @@
 /**
- * Delivers the contents of a batch to the runtime's listener, and sends the listener's results back to the
- * engine.
+ * Delivers a batch of engine outputs to the runtime's listener, and sends the listener's results back to the engine.
  */
 
 import type { CheckRun, RegistrarReply } from '../checks/registrar-protocol.ts';
@@ -18,11 +17,11 @@ import type { PendingRequests } from './pending-requests.ts';
 import type { QueryProgress, RuntimeListener } from './runtime.ts';
 import type { SlicedJob } from '../system/sliced-queue.ts';
 
-/** A large batch is delivered in steps of about this size. The event loop may run between the steps. */
+/** Approximate number of facts (recorded changes) that are delivered before the event loop may run again. */
 const factsPerStep = 16;
 const ownersPerStep = 4;
 
-/** The number of members per step when a checkpoint is compared with the known members. */
+/** The number of members in a full state copy (checkpoint) that are compared before the event loop may run again. */
 const membersPerStep = 64;
 
 export interface DispatcherParts {
@@ -32,8 +31,8 @@ export interface DispatcherParts {
 }
 
 /**
- * Sends the result of a check or delegate call only to the engine instance that asked for it. That instance may have
- * ended meanwhile, and its successor uses the same ids for other calls.
+ * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes only to the
+ * engine that asked for it, because a restarted engine uses the same ids for other calls.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
@@ -68,8 +67,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Applying a large checkpoint (a full copy of the state) would be one long step. So its differences from the known
-   * members are first delivered as facts (single changes), in small steps.
+   * Delivers the differences between a checkpoint (a full copy of the state) and the known members as single changes,
+   * in small steps. Applying a large checkpoint at once would block the event loop.
    */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
     if (members.length <= membersPerStep) return;
@@ -93,7 +92,10 @@ export class BatchDispatcher {
     yield* this.#dispatchFacts(facts.slice(dispatched));
   }
 
-  /** Consecutive facts about one member stay in the same step, so that readers never see half of a change. */
+  /**
+   * Delivers facts (recorded changes) in small steps. Consecutive facts about one member stay in the same step, so that
+   * readers never see half of a change.
+   */
   *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
     for (let from = 0; from < facts.length;) {
       if (from > 0) yield;

@@ -8,7 +8,7 @@ import { FolkmootError } from '../model/error.ts';
 export interface OpeningRuntime {
   /** Resolves when an engine runs. Rejects if no engine will run again. */
   running(): Promise<void>;
-  /** Opens the catalogue of the running engine; rejects with `ERR_WORKER` if that engine is lost first. */
+  /** Opens the service catalogue in the running engine. Rejects with `ERR_WORKER` if that engine crashes first. */
   open(start: CatalogueStart): Promise<CommandValue>;
 }
 
@@ -47,14 +47,15 @@ export class CatalogueOpening {
     }
   }
 
-  /** Retries after each restart of the engine. The loop ends because the number of restarts is limited. */
+  /** Opens the catalogue, and retries after each engine restart. The retries end because restarts are limited. */
   async #openInSomeInstance(start: CatalogueStart): Promise<void> {
     for (;;) {
       await this.#runtime.running();
       if (this.#isGivenToInstance) return;
       try {
         const value = await this.#runtime.open(start);
-        // Use the epoch that the engine returns. On a shared node, the first process to open the catalogue sets it.
+        // Keep the catalogue's epoch (run id) that the engine returns, because another process that shares the node may
+        // have set it first.
         if (value.kind === 'open-catalogue') this.#start = { ...start, epoch: value.epoch };
         return;
       } catch (error) {

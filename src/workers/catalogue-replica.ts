@@ -1,4 +1,4 @@
-/** The main thread's copy of the catalogue, from which a restarted engine resumes. */
+/** The main thread's copy of the service catalogue. A restarted engine resumes from this copy. */
 
 import { resumeVersionSkip } from '../catalogue/order.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
@@ -6,7 +6,7 @@ import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 interface OwnerState {
   readonly epoch: number;
   version: number;
-  /** Entries in ascending order of version, without deleted ones. */
+  /** The member's service entries in ascending order of version. Deleted entries are left out. */
   readonly entries: Map<string, CatalogueEntry>;
 }
 
@@ -18,7 +18,7 @@ export class CatalogueReplica {
     for (const delta of deltas) this.#apply(delta);
   }
 
-  /** The complete state of every owner (a member that offers services). */
+  /** Returns the complete list of services of every member that offers services. */
   states(): readonly OwnerDelta[] {
     return [...this.#owners].map(([owner, { epoch, version, entries }]) => ({
       owner,
@@ -30,9 +30,9 @@ export class CatalogueReplica {
   }
 
   /**
-   * Like {@link states}, but for an engine that is about to start. It also raises the version of the local node, `own`.
-   * The previous engine may have gossiped changes that the main thread never received, and their version numbers must
-   * not be reused.
+   * Like {@link states}, but for an engine that is about to start. It also raises the catalogue version of the local
+   * node, `own`. The previous engine may have gossiped changes that the main thread never received, and their version
+   * numbers must not be reused.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);
@@ -43,7 +43,7 @@ export class CatalogueReplica {
   }
 
   #apply({ owner, epoch, from, to, entries }: OwnerDelta): void {
-    // Epoch 0 says that the owner is no longer known.
+    // An epoch of 0 means that the engine has forgotten this member and its services.
     if (epoch === 0) {
       this.#owners.delete(owner);
       return;

@@ -4,7 +4,7 @@ import type { CheckRun, CheckRunResult } from '../checks/registrar-protocol.ts';
 import { errorMessage } from '../model/error-message.ts';
 import type { RuntimeListener } from './runtime.ts';
 
-/** Always resolves, because the registrar waits for a result. A check that throws or does not exist is critical. */
+/** Runs a health check function, and never rejects. A check that throws or is missing gets the status critical. */
 export async function checkResult(
   run: CheckRun,
   listener: RuntimeListener,

@@ -1,4 +1,4 @@
-/** Runs the TCP exchanges that this node starts. Each one connects, sends a request, and reads at most one reply. */
+/** Runs the outgoing TCP exchanges of this node. An exchange connects, sends a request, and reads at most one reply. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { ExchangeFailure, Input } from '../core/input.ts';
@@ -16,8 +16,8 @@ import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionFailure, ConnectionListener, Transport } from './transport.ts';
 
 /**
- * Maximum number of concurrent exchanges. Further exchanges fail with `overload`. Joins have a separate limit, so that
- * unresponsive seeds do not delay probes.
+ * Maximum number of concurrent outgoing TCP exchanges. Further exchanges fail with `overload`. Joins have a separate
+ * limit, so that unresponsive seed nodes do not delay probes.
  */
 export const exchangesMax = 128;
 
@@ -28,8 +28,8 @@ export interface DiallerOptions {
   readonly security: Security;
   readonly compressedBytesMin: number;
   /**
-   * Passes an exchange's outcome to the engine. If the engine is in a step, the outcome is queued until that ends. A
-   * reply's message must not be used after this call returns.
+   * Passes the outcome of a TCP exchange to the engine. If the engine is processing another input, the outcome is
+   * queued. The message of a reply must not be used after this call returns.
    */
   report(outcome: Extract<Input, { kind: 'exchange-replied' | 'exchange-failed' }>): void;
   /** The driver's clock, in milliseconds. */
@@ -56,7 +56,7 @@ export class Dialler {
     return this.#dialled;
   }
 
-  /** When to call {@link Dialler.expire}. */
+  /** The time at which the next exchange times out. Call {@link Dialler.expire} then. */
   get deadline(): number {
     let earliest = Infinity;
     for (const { deadline } of this.#exchanges.values()) earliest = Math.min(earliest, deadline);
@@ -187,7 +187,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Set once the connection is kept open as a tether (see `TetherKeeper`). It then receives all events. */
+  /** Receives all events once the connection is kept open to detect the peer's death (see `TetherKeeper`). */
   heldBy: ConnectionListener | undefined;
   /** Bytes of the reply received so far. */
   bytes = 0;

@@ -1,4 +1,4 @@
-/** Network measurements that the driver (the engine's I/O layer) reports along with the engine's own. */
+/** Network metrics that the driver (the engine's I/O layer) reports together with the engine's metrics. */
 
 import type { EngineMeasures } from '../core/tally.ts';
 import { Sampler } from '../model/samples.ts';
@@ -13,7 +13,7 @@ export interface RuntimeMeasures extends EngineMeasures {
   readonly gossipMs: Samples;
   /** Durations of push/pull exchanges in ms. Joins and failed exchanges are included. */
   readonly pushPullMs: Samples;
-  /** Sizes of push/pull messages in bytes, as sent and as received. */
+  /** Sizes in bytes of the push/pull messages that were sent. The next field covers those that were received. */
   readonly stateBytesSent: Samples;
   readonly stateBytesReceived: Samples;
 }

@@ -51,7 +51,7 @@ export interface DriverListener {
   nameLost(vote: { readonly matching: number; readonly responses: number }): void;
   /** Called when the services of the member `owner` have changed in the engine's catalogue. */
   catalogueChanged(owner: string): void;
-  /** Returns the latest check outputs of a local service, encoded. Returns `null` if there is no such service. */
+  /** Returns the encoded output of a local service's health checks, or `null` if there is no such service. */
   outputsOf(id: string): Uint8Array | null;
   /** The engine threw an error, and the driver has stopped. The caller must still close the driver's sockets. */
   crashed(error: unknown): void;
@@ -75,7 +75,7 @@ export interface DriverOptions {
   readonly snapshot?: SnapshotKeeper | undefined;
 }
 
-/** The part of a driver that a session uses. The simulator implements it, too. */
+/** The methods of `Driver` that an `EngineSession` uses. The simulator has its own implementation of them. */
 export type SessionDriver = Pick<
   Driver,
   | 'open'
@@ -105,7 +105,7 @@ export class Driver {
   readonly #tally = new DriverTally();
   readonly #drops: WireDrops;
   readonly #pauseThrottle = new LogThrottle();
-  /** Inputs that arrived while the driver was carrying out outputs. They are processed next. */
+  /** Engine inputs that arrived while the driver was carrying out the engine's outputs. They are processed next. */
   readonly #inputs: Input[] = [];
   #engine: DrivenEngine | undefined;
   #isStepping = false;
@@ -226,7 +226,7 @@ export class Driver {
     };
   }
 
-  /** Tells the peers on idle connections (tethers) that only this thread ends, so they do not declare the node dead. */
+  /** Tells peers that only this thread is ending, so that they do not take the closed connections for a dead node. */
   farewell(): void {
     this.#tethers.farewell();
   }
@@ -297,7 +297,7 @@ export class Driver {
     };
   }
 
-  /** Checks the deadlines. Called only after everything that was received has been processed. */
+  /** Handles the timeouts that are due. Called only after all received network data has been processed. */
   #judge(pausedMs: number): number {
     if (pausedMs > 0) {
       this.#notePause(pausedMs);
@@ -311,7 +311,7 @@ export class Driver {
     return this.#deadline;
   }
 
-  /** Logs a pause at most once a minute, because a process with a CPU quota is paused again and again. */
+  /** Logs that the process was paused. It logs at most once a minute, because a CPU quota causes frequent pauses. */
   #notePause(pausedMs: number): void {
     const unsaid = this.#pauseThrottle.suppressed('paused', this.#tick());
     if (unsaid === undefined) return;
@@ -332,10 +332,7 @@ export class Driver {
     if (this.#engine !== undefined) this.#alarm.set(this.#deadline);
   }
 
-  /**
-   * Processes one input at a time. Inputs caused by an output wait until all outputs of the current step are
-   * done.
-   */
+  /** Passes an input to the engine, and carries out the outputs. Any input that arises meanwhile is queued. */
   #step(input: Input): void {
     if (this.#engine === undefined) return;
     this.#inputs.push(input);

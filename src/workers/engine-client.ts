@@ -1,4 +1,7 @@
-/** The engine thread's state for serving one main thread: an outbox, a registrar, and the handling of requests. */
+/**
+ * Serves one main thread from the engine's thread. It holds that main thread's outgoing queue (outbox) and health check
+ * runner (registrar), and handles its requests.
+ */
 
 import type { Command } from '../core/input.ts';
 import type { CommandResult, Note } from '../core/output.ts';
@@ -20,14 +23,14 @@ export type ClientRequest = Exclude<ToEngine, { readonly kind: 'port-free' | 'cl
  * share the node.
  */
 export interface EngineAudience extends Omit<DriverListener, 'crashed'> {
-  /** The outbox for the main thread of this process. */
+  /** The queue of engine outputs for the main thread of this process. */
   readonly outbox: Outbox;
   /** Called once the engine has started. If it fails, it rejects with a `FolkmootError`. */
   started(message: Extract<ToHost, { readonly kind: 'started' }>): Promise<void>;
   keysChanged(keys: readonly Uint8Array[]): void;
   /** Handles a request from the main thread of this process. */
   receive(request: ClientRequest): void;
-  /** Never rejects. */
+  /** Releases all resources. Never rejects. */
   close(): Promise<void>;
 }
 
@@ -41,7 +44,7 @@ export interface EngineClientOptions {
   readonly recording: () => Uint8Array | undefined;
   readonly post: (message: ToHost) => void;
   readonly receipts: Receipts;
-  /** The catalogue that the main thread already has from an earlier engine. */
+  /** The service catalogue that the main thread already received before the engine restarted. */
   readonly catalogueSent: readonly OwnerDelta[] | undefined;
   readonly createRegistrar: CreateRegistrar | undefined;
 }

@@ -19,8 +19,8 @@ export interface Loss {
 export interface InstanceListener {
   message(message: ToHost): void;
   /**
-   * If defined, this method receives a thread's messages instead of `message`, still encoded. The listener calls
-   * `decode` when it has time.
+   * Optional replacement for `message`. It receives a worker thread's message still encoded, so that the listener can
+   * call `decode` later.
    */
   encodedMessage?(decode: () => ToHost): void;
   /**
@@ -32,7 +32,7 @@ export interface InstanceListener {
 
 export interface EngineInstance {
   post(message: ToEngine): void;
-  /** Acknowledges the batch with this number, and all earlier batches. */
+  /** Tells the engine that its output batch with this number, and all earlier batches, have been processed. */
   taken(batch: number): void;
   /** Closes the sockets and ends the engine. Idempotent; never rejects. */
   close(): Promise<void>;

@@ -1,4 +1,4 @@
-/** Runs one engine instance: creates its driver, and connects it to the main thread. */
+/** Runs one engine: creates the engine's I/O layer (the driver), and connects that layer to the main thread. */
 
 import { processNow } from '../system/process-now.ts';
 import { Engine } from '../core/engine.ts';
@@ -117,8 +117,8 @@ export class EngineSession {
   }
 
   /**
-   * Opens the sockets and starts the engine. Then posts a first batch, followed by the message `started`. Rejects with
-   * `ERR_BIND`, or with `ERR_OPTION` if the snapshot file cannot be opened.
+   * Opens the sockets and starts the engine. Then sends the initial state to the main thread, followed by the message
+   * `started`. Rejects with `ERR_BIND`, or with `ERR_OPTION` if the snapshot file cannot be opened.
    */
   async open(): Promise<void> {
     const { outbox } = this.#audience;
@@ -131,8 +131,8 @@ export class EngineSession {
     // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
-      // Send the checkpoint after the start, because the start restores members without reporting them as facts
-      // (changes).
+      // Start the engine before sending its full state, because starting restores members without reporting the
+      // changes.
       this.#driver.start();
       outbox.sendCheckpoint();
     } else {
@@ -158,7 +158,7 @@ export class EngineSession {
     else this.#audience.receive(message);
   }
 
-  /** See {@link Driver.farewell}. */
+  /** Tells peers that only this thread is ending, and not the process. See {@link Driver.farewell}. */
   farewell(): void {
     this.#driver.farewell();
   }
@@ -179,7 +179,7 @@ export class EngineSession {
       catalogueChanged: (owner) => this.#audience.catalogueChanged(owner),
       outputsOf: (id) => this.#audience.outputsOf(id),
       crashed: (error) => {
-        // Send the recording now: after the crash, the main thread cannot request it any more.
+        // Send the engine's recorded inputs now, because the main thread cannot request them after the crash.
         const bytes = this.#recording();
         if (bytes !== undefined) this.#post({ kind: 'recording', id: 0, bytes });
         crashed(error);
@@ -201,7 +201,7 @@ export class EngineSession {
     });
   }
 
-  /** Asks the main thread to release the port. The main thread has held it since the previous engine ended. */
+  /** Asks the main thread to release the gossip port, which it has kept open since the previous engine ended. */
   #portFree(): Promise<void> {
     return new Promise((resolve) => {
       this.#goOn = resolve;
@@ -239,7 +239,7 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** Gives key queries access to the keyring. The main thread receives each change before the query is answered. */
+/** Gives Serf's key queries access to the keyring. The main thread gets each change before the query is answered. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,
@@ -263,8 +263,8 @@ function engineOptions(
 }
 
 /**
- * Returns the default engine factory. If `bounds` is given, each engine gets a flight recorder. The engine's random
- * numbers are seeded, so that a replay can reproduce them.
+ * Returns the default engine factory. If `bounds` is given, each engine records its recent inputs for replay. The
+ * engine's random numbers are seeded, so that a replay can reproduce them.
  */
 function engineMaker(
   bounds: RecorderBounds | undefined,

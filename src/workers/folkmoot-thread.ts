@@ -1,6 +1,6 @@
 /**
- * The entry point of the worker thread. Piscina calls the default export once to start a session, which then
- * communicates over its message port. This thread never writes to the console, because a worker's output passes through
+ * The entry point of the worker thread. Piscina calls the default export once to start the engine, which then
+ * communicates over a message port. This thread never writes to the console, because a worker's output passes through
  * the main thread, which may be blocked.
  */
 
@@ -22,7 +22,7 @@ export interface StartTask {
   readonly options: RuntimeOptions;
   /** The message port to the main thread. It is transferred to the worker, not copied. */
   readonly port: MessagePort;
-  /** The shared memory of the session's {@link Receipts}. */
+  /** The shared memory through which the main thread acknowledges the engine's output. See {@link Receipts}. */
   readonly receipts: SharedArrayBuffer;
 }
 

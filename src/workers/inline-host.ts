@@ -17,7 +17,7 @@ import { startSupervised } from './supervised-runtime.ts';
 import type { Transport } from './transport.ts';
 import { UdpTcpTransport } from './udp-tcp-transport.ts';
 
-/** Options of an inline engine; all of them have defaults. */
+/** Options for an engine that runs in the caller's thread. All of them have defaults. */
 export interface InlineOptions extends Pick<
   SessionDependencies,
   'createEngine' | 'createRegistrar' | 'createDriver'
@@ -131,7 +131,7 @@ class InlineInstance implements EngineInstance {
     });
   }
 
-  /** Closes the sockets before it reports the loss, so that the port is free for the next engine. */
+  /** Ends the engine after a crash. The sockets are closed first, so that the port is free for the next engine. */
   async #end(error: unknown): Promise<void> {
     await this.close();
     this.#listener.lost(lossOf(error));

@@ -5,7 +5,7 @@ import { errorMessage } from '../model/error-message.ts';
 import type { Keyring, KeyringChange } from '../wire/keyring.ts';
 import { saveKeyringFile } from './keyring-file.ts';
 
-/** The same messages as in Serf, because operators may search for them. */
+/** The error messages for key queries. They are the same as in Serf, because operators may search for them. */
 const reasons = {
   'bad-size': 'key size must be 16, 24 or 32 bytes',
   'not-installed': 'requested key is not in the keyring',
@@ -13,8 +13,8 @@ const reasons = {
 } as const;
 
 /**
- * Each change updates the keyring, and then writes the file if a path is given. A failed write is reported. As in Serf,
- * the change stays in effect anyway, because other members may already use the key.
+ * Returns the operations that read and change a keyring. Each change is also written to the file at `path`, if given. A
+ * failed write is reported, but the change stays in effect (as in Serf), because other members may already use the key.
  */
 export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {

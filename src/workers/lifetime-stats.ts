@@ -41,7 +41,7 @@ export class LifetimeStats {
   /** The engine instance that `#latest` came from. */
   #instance: object | undefined;
   #latest: DriverStats | undefined;
-  /** The totals of earlier engines when they were last read. Anything they counted after that is lost. */
+  /** The counter totals of the engines before the last restart. Counts made after an engine's last reading are lost. */
   #earlier: DriverStats | undefined;
 
   /** Adds the totals of earlier engines to the statistics of the engine `instance`. */

@@ -26,8 +26,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * Once this many batches are unacknowledged, only full batches are sent. This way, more facts fit within the limit on
- * unacknowledged batches.
+ * The number of unacknowledged batches at which the outbox stops sending partly filled batches. Full batches fit more
+ * changes within the limit on unacknowledged batches.
  */
 const batchesUntakenEager = 2;
 
@@ -39,14 +39,14 @@ export interface OutboxOptions {
   memberCount(): number;
   clocks(): Clocks;
   catalogue(): Pick<CatalogueView, 'self' | 'since'> | undefined;
-  /** The catalogue that the main thread already has from an earlier engine. */
+  /** The service catalogue that the main thread already received before the engine restarted. */
   readonly catalogueSent?: readonly OwnerDelta[] | undefined;
   /** Runs `flush` soon, after the current call has returned. Only one call is scheduled at a time. */
   schedule(flush: () => void): void;
 }
 
 export class Outbox {
-  /** Updates about services, sent as part of the same batches. */
+  /** The queue of service updates. They are sent to the main thread in the same batches as the other outputs. */
   readonly registry: RegistryOutbox;
   readonly #options: OutboxOptions;
   #facts: Fact[] = [];
@@ -175,7 +175,7 @@ export class Outbox {
     return this.#untaken < batchesUntakenMax;
   }
 
-  /** Whether the batch is full of facts and may be sent now. */
+  /** Whether the batch has its maximum number of facts (recorded changes), and the send limit allows another batch. */
   #mayPostFacts(): boolean {
     if (this.#facts.length < factsPerBatchMax) return false;
     const facts = this.#options.memberCount() * factsUntakenPerMember;

@@ -9,7 +9,7 @@ interface PendingRequest<T, P> {
   readonly progress: ((progress: P) => void) | undefined;
 }
 
-/** `P` is the type of progress reports that may precede an answer. */
+/** The requests that await an answer of type `T`. `P` is the type of progress reports that may precede an answer. */
 export class PendingRequests<T, P = never> {
   readonly #waiting = new Map<number, PendingRequest<T, P>>();
   #nextId = 1;

@@ -16,7 +16,7 @@ export class PortCodec<Message = ToHost> {
   readonly #packr = new Packr({
     // Preserves `Uint8Array` values, and the `Error` objects in log entries.
     moreTypes: true,
-    // Without a copy, a small field such as a member's metadata would keep the whole message in memory.
+    // Copy binary fields when decoding. Otherwise a small field would keep the whole message buffer in memory.
     copyBuffers: true,
   });
 

@@ -6,7 +6,7 @@
 import type { Address } from '../model/address.ts';
 import type { Transport, TransportListener } from './transport.ts';
 
-/** Ignores packets, and closes streams at once. */
+/** A transport listener that ignores packets, and closes incoming streams at once. */
 const silence: TransportListener = { packet: () => undefined, accepted: () => undefined };
 
 export class PortPlaceholder {

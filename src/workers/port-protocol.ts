@@ -32,8 +32,9 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * In a large cluster, the limit on unacknowledged facts grows to this many per member. Otherwise, when many members
- * change at once, even a slightly slow main thread would miss facts and need expensive checkpoints.
+ * The number of unacknowledged facts (recorded changes) allowed per member, which raises the limit in a large cluster.
+ * Otherwise, when many members change at once, a slightly slow main thread would need expensive full copies of the
+ * state.
  */
 export const factsUntakenPerMember = 4;
 
@@ -48,7 +49,7 @@ export type EngineMessage = Extract<
   }
 >;
 
-/** A message and its position in a batch. `facts` is the number of the batch's facts that come before it. */
+/** A message and its position in a batch. `facts` is the number of recorded changes in the batch that precede it. */
 export interface PositionedMessage {
   readonly facts: number;
   readonly message: EngineMessage;
@@ -66,7 +67,7 @@ export interface RegistrarAnswer {
 
 /** Updates about services. They are delivered in the order of these fields. */
 export interface RegistryUpdates {
-  /** At most one delta per member. Each delta builds on the last delta that was sent for that member. */
+  /** The service changes, with at most one delta per member. Each delta builds on the member's previous delta. */
   readonly catalogue: readonly OwnerDelta[];
   readonly expiries: readonly Expiry[];
   /** Health checks that are due and must run on the main thread, because they are functions. */
@@ -75,8 +76,9 @@ export interface RegistryUpdates {
 }
 
 /**
- * Everything that happened since the previous batch. It is delivered in this order: the checkpoint (if facts were
- * dropped), facts and messages, services, answers. The main thread acknowledges batches through {@link Receipts}.
+ * The engine's outputs since the previous batch. They are delivered in this order: the full state (if changes were
+ * dropped), member changes and messages, service updates, command results. The main thread acknowledges batches through
+ * {@link Receipts}.
  */
 export interface Batch {
   readonly kind: 'batch';
@@ -103,7 +105,7 @@ export type ToHost =
       /** The members in the snapshot file, if there is one. */
       readonly remembered?: readonly JoinTarget[];
     }
-  /** A restarted engine asks for the port of the previous engine. The main thread answers `port-free`. */
+  /** A restarted engine asks the main thread to release the gossip port. The main thread answers `port-free`. */
   | { readonly kind: 'port-wanted' }
   | { readonly kind: 'stats'; readonly id: number; readonly stats: DriverStats }
   | {
@@ -112,14 +114,17 @@ export type ToHost =
       readonly coordinates: CoordinateView;
     }
   /**
-   * A flight recording. `bytes` is undefined if recording is off. `id` is 0 if it is sent unrequested, after a crash.
+   * The engine's recorded inputs. `bytes` is undefined if recording is off. `id` is 0 if a crash caused the message.
    */
   | {
       readonly kind: 'recording';
       readonly id: number;
       readonly bytes: Uint8Array | undefined;
     }
-  /** The keyring has changed, so a restarted engine must use these keys. On a shared node, `version` counts changes. */
+  /**
+   * The new keys after a keyring change, for use after a restart. If processes share the node, `version` counts
+   * changes.
+   */
   | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
 /** Messages to the engine. */
@@ -127,22 +132,22 @@ export type ToEngine =
   | { readonly kind: 'command'; readonly id: number; readonly command: Command }
   | { readonly kind: 'verdict'; readonly consult: number; readonly verdict: Verdict }
   | { readonly kind: 'stats'; readonly id: number }
-  /** Without `names`, asks for the coordinates of all members. */
+  /** Asks for the network coordinates of the members in `names`, or of all members if `names` is absent. */
   | {
       readonly kind: 'coordinates';
       readonly id: number;
       readonly names: readonly string[] | undefined;
     }
   | { readonly kind: 'recording'; readonly id: number }
-  /** A request to the registrar. The reply arrives in a batch, after the changes that the request caused. */
+  /** A request to the registrar (the manager of local services). Its reply follows the changes that it caused. */
   | { readonly kind: 'registrar'; readonly id: number; readonly request: RegistrarRequest }
-  /** The result of a function check. */
+  /** The result of a health check function that ran on the main thread. */
   | { readonly kind: 'check-ran'; readonly result: CheckRunResult }
   /** A batch was acknowledged. Sent only if the engine has asked for this notification through {@link Receipts}. */
   | { readonly kind: 'taken' }
   /** The main thread has closed the socket that held the port, so the engine can bind it. */
   | { readonly kind: 'port-free' }
-  /** Close the sockets, then the message port. */
+  /** Tells the engine's thread to close its sockets, and then the message port. */
   | { readonly kind: 'close' };
 
 /**

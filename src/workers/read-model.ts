@@ -25,7 +25,7 @@ export class ReadModel {
     this.#catalogue.apply(deltas);
   }
 
-  /** A checkpoint (a full copy of the state) replaces this map. A fact (a single change) modifies it in place. */
+  /** The members by name. A full state update replaces this map, but a single change modifies it in place. */
   get members(): ReadonlyMap<string, Member> {
     return this.#members;
   }
@@ -34,12 +34,12 @@ export class ReadModel {
     return this.#members.get(name);
   }
 
-  /** The state to resume from; `undefined` before the first batch. */
+  /** The state from which a restarted engine resumes. `undefined` until the first engine has sent its state. */
   checkpoint(): Checkpoint | undefined {
     return this.#clocks && { members: [...this.#members.values()], ...this.#clocks };
   }
 
-  /** The complete catalogue, for the engine that starts next. `own` identifies the local node. */
+  /** Returns the complete service catalogue, for a restarted engine. `own` identifies the local node. */
   catalogueForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     this.#catalogue ??= new CatalogueReplica();
     return this.#catalogue.statesForNextInstance(own);

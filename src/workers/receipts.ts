@@ -1,6 +1,6 @@
 /**
- * Acknowledges an engine's batches through a counter in shared memory. A message per batch is avoided, because it would
- * wake the engine's thread as often as network packets do.
+ * Lets the main thread acknowledge batches of engine output through a counter in shared memory. A message per batch
+ * would wake the engine's thread as often as network packets do.
  */
 
 const taken = 0;

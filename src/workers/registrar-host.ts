@@ -1,6 +1,7 @@
 /**
- * Runs the registrar in the engine's thread. Forwards requests to the registrar, and service records from the registrar
- * to the engine. The registrar is loaded lazily, because a node without services does not need it.
+ * Runs the registrar (which manages local services and their health checks) in the engine's thread. Forwards requests
+ * to the registrar, and its service records to the engine. It is loaded lazily, because a node without services does
+ * not need it.
  */
 
 import type {
@@ -32,14 +33,14 @@ export type DrivenRegistrar = Pick<Registrar, 'request' | 'ran' | 'outputs' | 'c
 
 export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegistrar>;
 
-/** Timeout for stopping all checks on close. It allows for a script that takes a second to end after SIGTERM. */
+/** Timeout for stopping all health checks on close. It allows a check script one second to end after SIGTERM. */
 export const registrarCloseTimeoutMs = 1_500;
 
 export class RegistrarHost {
   readonly #options: RegistrarHostOptions;
   /** The registrar's pending `put-services` commands, by command id. */
   readonly #puts = new Map<number, (result: CommandResult) => void>();
-  /** The registrar's command ids count down from here, so they never collide with users' positive ids. */
+  /** The id of the registrar's last command. These ids count down, so they never collide with users' positive ids. */
   #lastPut = -1;
   #loading: Promise<DrivenRegistrar> | undefined;
   #registrar: DrivenRegistrar | undefined;
@@ -49,7 +50,7 @@ export class RegistrarHost {
     this.#options = options;
   }
 
-  /** Handles a request, in order of arrival. The reply is sent through the outbox. */
+  /** Handles a request from the main thread. Requests run in order of arrival, and replies are queued in the outbox. */
   request(id: number, request: RegistrarRequest): void {
     void this.#request(id, request); // Never rejects.
   }
@@ -58,7 +59,7 @@ export class RegistrarHost {
     this.#registrar?.ran(result);
   }
 
-  /** The encoded check outputs of a service instance, or `null` if there is no such instance. */
+  /** The encoded output of a service instance's health checks, or `null` if there is no such instance. */
   outputs(id: string): Uint8Array | null {
     return this.#registrar?.outputs(id) ?? null;
   }
@@ -71,7 +72,7 @@ export class RegistrarHost {
     return resolve !== undefined;
   }
 
-  /** Ends all checks. Idempotent; never rejects. */
+  /** Stops all health checks. Idempotent; never rejects. */
   close(): Promise<void> {
     this.#closed ??= this.#close();
     return this.#closed;

@@ -21,7 +21,7 @@ const entryOverheadBytes = 32;
 export interface RegistryOutboxOptions {
   /** The engine's catalogue; `undefined` if there is none, or the engine no longer runs. */
   catalogue(): Pick<CatalogueView, 'self' | 'since'> | undefined;
-  /** The catalogue that the main thread already has from an earlier engine. */
+  /** The service catalogue that the main thread already received before the engine restarted. */
   readonly sent?: readonly OwnerDelta[] | undefined;
   /** Called when there is something to send. */
   wake(): void;
@@ -34,7 +34,7 @@ export class RegistryOutbox {
   /** The names of the members whose service changes have not been sent yet. */
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, Known>();
-  /** The checks that are due. Only the latest run of each check is kept. */
+  /** The health checks that are due to run on the main thread. Only the latest run of each check is kept. */
   #runs = new Map<string, CheckRun>();
   /** Expired registrations. The list is bounded, because each registration expires only once. */
   #expiries: Expiry[] = [];
@@ -62,7 +62,7 @@ export class RegistryOutbox {
     this.#options.wake();
   }
 
-  /** Queues a check run. It replaces an unsent earlier run of the same check, which has timed out by now. */
+  /** Queues a health check for the main thread. Replaces an unsent run of the same check, which has timed out. */
   checkDue(run: CheckRun): void {
     this.#runs.set(`${run.id.length} ${run.id} ${run.check}`, run);
     this.#options.wake();
@@ -74,8 +74,7 @@ export class RegistryOutbox {
   }
 
   /**
-   * Queues a reply. The reply must follow the catalogue changes that the request caused, so this node's own changes are
-   * sent first.
+   * Queues a reply to a request. This node's service changes are sent first, because the request may have caused them.
    */
   replied(id: number, reply: RegistrarReply): void {
     this.#replies.push({ id, reply });
@@ -127,7 +126,7 @@ export class RegistryOutbox {
   }
 }
 
-/** Whether the delta says that the owner is no longer known. */
+/** Whether the catalogue change says that the engine has forgotten the member and its services. */
 function isGone({ epoch }: OwnerDelta): boolean {
   return epoch === 0;
 }

@@ -44,7 +44,7 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** The current rollout stage, while encryption or the label is being turned on in a running cluster. */
+  /** The stage of a gradual rollout, while encryption or the cluster label is being turned on in a running cluster. */
   readonly keyStage?: Stage;
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
@@ -53,7 +53,7 @@ export interface RuntimeOptions {
   readonly receiveBufferBytes: number;
   /** The limits of the flight recorder, which keeps the engine's recent inputs. If unset, nothing is recorded. */
   readonly recorder?: RecorderBounds;
-  /** Present if several processes share the node. */
+  /** The settings for sharing the node between processes. Absent if only this process uses the node. */
   readonly sharing?: Sharing;
 }
 
@@ -63,11 +63,11 @@ export interface Sharing {
   readonly path: string;
   /** A random id for this process. */
   readonly process: string;
-  /** The ids of the processes last known to be connected to the primary, in the order in which they take over. */
+  /** The ids of the processes last known to share the node, in the order in which they would take over the engine. */
   readonly successors: readonly string[];
   /** The number of changes to the node's keys that this process knows of. Default 0. */
   readonly keysVersion?: number;
-  /** The latest `setTags` call that this process knows of. Any of the processes may have made it. */
+  /** The latest known `setTags` call, made by any of the processes that share the node. */
   readonly tagsChange?: TagsChange;
 }
 
@@ -93,15 +93,16 @@ export interface RuntimeStats extends EngineStats {
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-/** The statistics of one driver. `restarts` is missing, because each restart creates a new driver. */
+/** The statistics of one run of the engine. `restarts` is omitted, because a restart begins a new run. */
 export type DriverStats = Omit<RuntimeStats, 'restarts'>;
 
 /**
  * Receives a runtime's events on the main thread, in the order in which they happened. The first event arrives before
- * the start has resolved. If a listener throws, the error becomes an uncaught exception and the runtime continues.
+ * the promise that starts the runtime resolves. If a listener throws, the error becomes an uncaught exception and the
+ * runtime continues.
  */
 export interface RuntimeListener {
-  /** Receives new facts (recorded changes) in order. None is missing since the previous call or checkpoint. */
+  /** Receives new facts (recorded changes) in order, with no gap since the previous call or full state copy. */
   facts(facts: readonly Fact[]): void;
   /**
    * Receives a full copy of the state, which replaces all known state. It is called at the start, after an engine
@@ -125,11 +126,11 @@ export interface RuntimeListener {
    * Even a main thread that was blocked receives the latest state of each member whose services changed.
    */
   catalogue?(deltas: readonly OwnerDelta[]): void;
-  /** Runs a function check that is due. The promise may settle late or never, as the registrar enforces the timeout. */
+  /** Runs a health check function that is due. The promise need not settle, as the caller enforces a timeout. */
   runCheck?(run: CheckRun): Promise<CheckRunResult>;
   /** A service instance was deregistered because one of its checks had been critical for too long. */
   expired?(expiry: Expiry): void;
-  /** The process was paused for `forMs` milliseconds. Pauses and facts arrive in their original order. */
+  /** Reports that the process was paused for `forMs` milliseconds. Pauses arrive in order with member changes. */
   paused?(pause: { readonly forMs: number; readonly at: number }): void;
   note(note: Note): void;
   /** The cluster voted on a name conflict, and the other member with this name won. The runtime is closing. */
@@ -151,7 +152,7 @@ export interface QueryProgress {
   readonly payload: Uint8Array | undefined;
 }
 
-/** Receives the progress of a command before it resolves. */
+/** Receives progress reports about a command before the command's result arrives. */
 export interface CommandListener {
   /** Receives the command's id synchronously. `end-query` needs this id to end a query. */
   asked?(id: number): void;
@@ -169,7 +170,10 @@ export interface Runtime {
   readonly remembered?: readonly JoinTarget[] | undefined;
   /** Whether the node is shared and its engine currently runs in another process. */
   isSecondary?(): boolean;
-  /** Runs a command. Resolves once all resulting changes reached the listener. Rejects with a `FolkmootError`. */
+  /**
+   * Runs an engine command. Resolves after the runtime's listener has received all changes that the command caused.
+   * Rejects with a `FolkmootError`.
+   */
   command(command: Command, listener?: CommandListener): Promise<CommandValue>;
   stats(): Promise<RuntimeStats>;
   /** Returns the network coordinates of the named members (default: all). Members without a coordinate are omitted. */
@@ -181,14 +185,14 @@ export interface Runtime {
    */
   openCatalogue(start: CatalogueStart): Promise<void>;
   /**
-   * Sends a request to the registrar, which runs in the engine's thread and ends with the engine. Resolves once the
-   * resulting catalogue changes have been delivered. Rejects with `ERR_STATE` after a shutdown, and with `ERR_WORKER`
-   * if the engine is restarting or ends before it answers.
+   * Sends a request to the registrar, which manages local services in the engine's thread and ends with the engine.
+   * Resolves once the resulting catalogue changes have been delivered. Rejects with `ERR_STATE` after a shutdown, and
+   * with `ERR_WORKER` if the engine is restarting or ends before it answers.
    */
   registrar(request: RegistrarRequest): Promise<RegistrarReply>;
   /**
-   * Returns the flight recording of the current engine (`present`) or of the last engine that crashed (`lost`). Returns
-   * `undefined` if the recorder is off or there is no such engine.
+   * Returns the recorded inputs of the current engine (`present`) or of the last engine that crashed (`lost`). Returns
+   * `undefined` if the flight recorder is off or there is no such engine.
    */
   recording(of: 'present' | 'lost'): Promise<Uint8Array | undefined>;
   /** Closes the sockets and ends the thread, without a graceful leave. Idempotent. */

@@ -1,4 +1,4 @@
-/** Encodes stream messages, and detects those that exceed the protocol's limit, as in a very large cluster. */
+/** Encodes TCP stream messages, and detects those over the protocol's size limit (as in a very large cluster). */
 
 import type { StreamMessage } from '../model/message.ts';
 import { limits } from '../wire/limits.ts';
@@ -16,7 +16,7 @@ export interface SealedOptions {
 /** Maximum size of a message that is normally compressed. Compressing 1 MB blocks the thread for 50 ms. */
 export const compressedBytesMax = 2 * 1024 * 1024;
 
-/** Maximum size of an uncompressed message. Larger ones are compressed anyway, to fit the encrypted envelope. */
+/** Maximum size of an uncompressed message. Larger ones must be compressed to fit the limit for encrypted messages. */
 const plainBytesMax = limits.streamEncryptedBytesMax - 1024;
 
 /** Encodes and encrypts a message. Returns `undefined` if it is larger than any peer accepts. */

@@ -32,11 +32,11 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
   readonly nodesMax: number;
   /** The state that the engine resumes from, if it replaces one that crashed. */
   readonly resume: Checkpoint | undefined;
-  /** The clock that {@link SnapshotKeeper.expire} is called with. */
+  /** Returns the current time, on the same clock as the argument of {@link SnapshotKeeper.expire}. */
   now(): number;
   /** The engine's Lamport clocks. */
   clocks(): Clocks;
-  /** The engine's current state; `undefined` before it was created. */
+  /** Returns the engine's current state, or `undefined` if the engine has not been created yet. */
   checkpoint(): Checkpoint | undefined;
   note(note: Note): void;
   readonly disk?: Disk;
@@ -71,7 +71,7 @@ export class SnapshotKeeper {
     else await within(snapshotPatienceMs, this.#openAtLeisure());
     if (this.#file === undefined) return undefined;
     const { memberTime, eventTime, queryTime } = this.#file.state;
-    // The file holds the latest Lamport times seen. Each clock starts one higher.
+    // Start each Lamport clock one higher than its value in the file, because the file holds the last time seen.
     return {
       memberTime: memberTime + 1,
       eventTime: eventTime + 1,
@@ -103,7 +103,7 @@ export class SnapshotKeeper {
     this.#file?.leave();
   }
 
-  /** The latest time at which to call {@link expire}. */
+  /** The time by which {@link expire} must next be called. */
   get deadline(): number {
     return this.#file?.deadline ?? this.#openAt;
   }
@@ -187,7 +187,7 @@ const noFile: SnapshotStats = {
   compactMs: noSamples,
 };
 
-/** Serf's file stores the latest Lamport times seen. Each of these times is one lower than the clock's value. */
+/** Converts Lamport clocks to the "last seen" times in Serf's snapshot file. Each time is the clock's value minus 1. */
 function lastSeen({ memberTime, eventTime, queryTime }: Clocks): Clocks {
   return { memberTime: memberTime - 1, eventTime: eventTime - 1, queryTime: queryTime - 1 };
 }

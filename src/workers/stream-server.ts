@@ -1,4 +1,4 @@
-/** Serves the TCP exchanges that peers start. For each, it reads one request, sends the engine's reply, and closes. */
+/** Serves incoming TCP connections from peers. For each, it reads one request, sends the engine's reply, and closes. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
@@ -30,7 +30,7 @@ export interface StreamServerOptions {
   now(): number;
   readonly tally: DriverTally;
   readonly tethers: TetherKeeper;
-  /** Passes a request to the engine. Its message must not be used after this call returns. */
+  /** Passes a request to the engine. The request's message must not be used after this call returns. */
   request(input: Extract<Input, { kind: 'stream-request' }>): void;
   countDrop(reason: DropReason): void;
 }
@@ -55,7 +55,7 @@ export class StreamServer {
     return this.#nextStream - 1;
   }
 
-  /** When to call {@link StreamServer.expire}. All streams have the same timeout, so the oldest expires first. */
+  /** The time at which the oldest stream times out. Call {@link StreamServer.expire} then. All timeouts are equal. */
   get deadline(): number {
     for (const { deadline } of this.#streams.values()) return deadline;
     return Infinity;
@@ -78,8 +78,9 @@ export class StreamServer {
   }
 
   /**
-   * Sends the engine's reply, unless `message` is null. Then closes the stream, or keeps it open if a `tether` id is
-   * given (see `TetherKeeper`). If the stream is already closed, it only reports that the tether is lost.
+   * Sends the engine's reply, unless `message` is null, and closes the stream. If a `tether` id is given, the stream
+   * instead stays open to detect the peer's death (see `TetherKeeper`). If the stream is already closed, this only
+   * reports the tether as lost.
    */
   reply({ stream: id, message, tether }: Omit<ReplyOutput, 'kind'>): void {
     const stream = this.#streams.get(id);
@@ -90,7 +91,7 @@ export class StreamServer {
     if (message !== null) {
       const { compressedBytesMin, tally } = this.#options;
       const security = stream.reader.replySecurity;
-      // While a label is being turned on, a reply uses its request's label. Such a reply may not be cached.
+      // During the rollout of a cluster label, a reply uses the label of its request. Such a reply must not be cached.
       const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??
@@ -123,7 +124,7 @@ export class StreamServer {
 
   #data(stream: Stream, chunk: Uint8Array): void {
     if (!stream.isReading) return;
-    // Check the size here too, because chunks may wait in a queue before the reader checks them.
+    // Enforce the size limit on arrival too, because chunks may wait in a queue before the reader sees them.
     const isTooLarge = stream.bytes + chunk.length > limits.streamBytesMax;
     if (isTooLarge || this.#requestBytes + chunk.length > requestBytesMax) {
       this.#options.countDrop(isTooLarge ? 'too-large' : 'overload');
@@ -209,7 +210,7 @@ class Stream {
   /** Bytes of the request so far. */
   bytes = 0;
   isReading = true;
-  /** Set once the connection is kept open as a tether (see `TetherKeeper`). It then receives all events. */
+  /** Receives all events once the connection is kept open to detect the peer's death (see `TetherKeeper`). */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

@@ -52,7 +52,7 @@ export interface SupervisedOptions {
   readonly runtime: RuntimeOptions;
   readonly listener: RuntimeListener;
   readonly launch: Launch;
-  /** Keeps the port open between two engine instances. */
+  /** Keeps the gossip port open while the engine restarts. */
   readonly placeholder: Pick<PortPlaceholder, 'keep' | 'release'>;
   /** Releases the resources that all engine instances share, including the socket that holds the port. */
   release(): Promise<void>;
@@ -84,9 +84,9 @@ export class SupervisedRuntime implements Runtime {
   /** All engine messages pass through this queue, so that no message overtakes a partly delivered batch. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
-  /** The flight recording of the last engine that crashed. */
+  /** The recorded inputs (flight recording) of the last engine that crashed. */
   #lastWords: Uint8Array | undefined;
-  /** The current keys; `undefined` until the keyring first changes. */
+  /** The current encryption keys. `undefined` until the keyring first changes. */
   #keys: readonly Uint8Array[] | undefined;
   #settleStart: { resolve(): void; reject(error: unknown): void } | undefined;
   #state: SupervisionState = 'starting';
@@ -323,7 +323,7 @@ export class SupervisedRuntime implements Runtime {
         if (this.#state === 'stopped') return;
       }
     } finally {
-      // Acknowledge the batch even if a listener throws; otherwise the engine would wait forever.
+      // Acknowledge the batch even if a listener throws, because the engine would otherwise wait forever.
       instance.taken(batch.number);
     }
     // `close` never rejects. It is not awaited, because callers that need to wait call `close` themselves.
@@ -346,7 +346,7 @@ export class SupervisedRuntime implements Runtime {
 
   #giveUp(): void {
     this.#stopTimer();
-    // A failed first start is reported only to the caller, not to the listener.
+    // If the very first start fails, only the caller gets the error. The listener is not notified.
     if (this.#addresses === undefined)
       this.#settleStart?.reject(this.#loss?.error ?? this.#unavailable());
     else this.#notifySupervision('given-up');
@@ -396,7 +396,7 @@ export class SupervisedRuntime implements Runtime {
     return new FolkmootError('ERR_WORKER', text, { restarts });
   }
 
-  /** Starts or replaces the timer. A single timer is enough, because each state has at most one timeout. */
+  /** Starts or replaces the timer. One timer is enough, because each supervision state has at most one timeout. */
   #startTimer(afterMs: number, elapsed: () => void): void {
     this.#stopTimer();
     this.#timer = setTimeout(elapsed, afterMs);

@@ -6,13 +6,11 @@
 import type { Input } from '../core/input.ts';
 import type { Connection, ConnectionListener } from './transport.ts';
 
-/**
- * The byte that is sent before a tether is closed on purpose. A close without this byte means that the process died.
- */
+/** The byte that is sent before an idle connection is closed on purpose. A close without it means the process died. */
 const farewell = Uint8Array.of(0);
 
 export class TetherKeeper {
-  /** The tethers by id. The engine limits their number. */
+  /** The idle connections (tethers), keyed by tether id. The engine limits their number. */
   readonly #held = new Map<number, Connection>();
   readonly #report: (input: Extract<Input, { kind: 'tether-closed' }>) => void;
 
@@ -20,7 +18,7 @@ export class TetherKeeper {
     this.#report = report;
   }
 
-  /** Keeps a connection as the tether with the given id. Returns the listener for its further events. */
+  /** Keeps a connection open as a tether, to detect the peer's death. Returns the listener for its further events. */
   hold(tether: number, connection: Connection): ConnectionListener {
     this.#held.set(tether, connection);
     connection.keepAlive();
@@ -42,14 +40,14 @@ export class TetherKeeper {
   }
 
   /**
-   * Sends the farewell byte on all tethers. Call this when the thread ends but its process lives on. The writes are
-   * synchronous, so this can be the thread's last action.
+   * Tells all connected peers that the coming close is intentional. Call this when the thread ends but its process
+   * lives on. The writes are synchronous, so this can be the thread's last action.
    */
   farewell(): void {
     for (const connection of this.#held.values()) connection.write(farewell);
   }
 
-  /** Sends the farewell byte, and closes the tether. */
+  /** Closes a tether (an idle connection), after telling the peer that the close is intentional. */
   release(tether: number): void {
     const connection = this.#held.get(tether);
     this.#held.delete(tether);

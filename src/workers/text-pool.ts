@@ -1,4 +1,4 @@
-/** Runs the worker thread from a source code string, for bundled programs. Piscina cannot, because it needs files. */
+/** Starts the worker thread from a string of source code, for bundled programs. The Piscina pool can only run files. */
 
 import { EventEmitter, once } from 'node:events';
 import { Worker } from 'node:worker_threads';

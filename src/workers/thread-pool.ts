@@ -18,8 +18,8 @@ import type { ThreadCode } from './thread-code.ts';
 export const workerHeapMbMax = 512;
 
 /**
- * Default limit of the heap's young generation, in MiB. Without it, V8 lets the young generation grow up to 48 MiB and
- * fills it with garbage. That costs about 6 MB with a thousand members.
+ * Default limit of the heap's young generation, in MiB. Without a limit, V8 grows it up to 48 MiB and fills it with
+ * garbage. That costs about 6 MB in a cluster of a thousand members.
  */
 export const workerYoungMbMax = 3;
 
@@ -46,8 +46,8 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
     minThreads: 1,
     maxThreads: 1,
     idleTimeout: Infinity,
-    // By default, the thread would block on `Atomics.wait` after the start task returns. That would freeze its timers
-    // and sockets.
+    // Without this setting, the thread would block on `Atomics.wait` after the start task returns. That would freeze
+    // its timers and sockets.
     atomics: 'disabled',
     recordTiming: false,
   });

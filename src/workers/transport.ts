@@ -1,6 +1,7 @@
 /**
- * The driver's interface to the network: packets and streams on one port. A transport only moves bytes and reports
- * events. It has no clock and no timeouts, because the driver checks all deadlines after reading what has arrived.
+ * The interface through which a node sends and receives packets and streams on one port. A transport only moves bytes
+ * and reports events. It has no clock and no timeouts, because its user (the driver) handles timeouts after reading
+ * what has arrived.
  */
 
 import type { Address } from '../model/address.ts';
@@ -48,7 +49,7 @@ export interface TransportCounters {
   packetsSent: number;
   bytesReceived: number;
   bytesSent: number;
-  /** The part of `bytesReceived` that came over streams. `streamBytesSent` is the same for `bytesSent`. */
+  /** The part of `bytesReceived` that came over streams. Likewise, `streamBytesSent` is a part of `bytesSent`. */
   streamBytesReceived: number;
   streamBytesSent: number;
   /** The number of packets that could not be handed to the network. */

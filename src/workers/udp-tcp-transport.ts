@@ -131,7 +131,7 @@ export class UdpTcpTransport implements Transport {
   #createUdp(): UdpSocket {
     const type = this.#isIpv6 ? 'udp6' : 'udp4';
     const family = this.#isIpv6 ? 6 : 4;
-    // Skip the name lookup, which would delay each packet by a tick. Every destination is already an IP address.
+    // Skip the DNS lookup, which would delay each packet by an event loop tick. Every destination is an IP address.
     const lookup = (
       host: string,
       _options: object,

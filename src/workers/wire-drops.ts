@@ -6,7 +6,9 @@ import { LogThrottle } from '../core/log-throttle.ts';
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 
-/** Warnings for drop reasons that suggest another cluster on the network, or a member with a wrong or missing key. */
+/**
+ * The warning to log for each reason for rejecting a message that suggests another cluster, or a wrong or missing key.
+ */
 const foreign: Partial<Record<DropReason, string>> = {
   undecryptable:
     'dropped a message that no key of this node decrypts: do all members have the same keys?',

@@ -36,7 +36,7 @@ export interface WorkerOptions {
   readonly supervision?: Partial<SupervisionOptions>;
   /** The module to run in the thread. The default is Folkmoot's own `folkmoot-thread`. */
   readonly entry?: URL;
-  /** A pool that was started in advance. If it is given, `entry` and `resourceLimits` are ignored. */
+  /** A thread pool that was started in advance. If it is given, `entry` and `resourceLimits` are ignored. */
   readonly pool?: ThreadPool | undefined;
 }
 
@@ -79,7 +79,7 @@ export class Thread {
 
   constructor(pool: ThreadPool) {
     this.#pool = pool;
-    // Remember the error that ended the thread. The end itself is noticed by the `exit` event.
+    // Only remember the error that ended the thread. The `exit` event handles the end of the thread.
     this.#pool.on('error', (error) => {
       this.#lastError = error;
     });
@@ -141,8 +141,8 @@ class ThreadInstance implements EngineInstance {
       if (listener.encodedMessage === undefined) listener.message(codec.decode(bytes));
       else listener.encodedMessage(() => codec.decode(bytes));
     });
-    // The engine counts as lost only when the port has closed and the thread has exited. By then its last messages have
-    // arrived and its sockets are closed.
+    // The engine counts as lost only when the message port has closed and the thread has exited. By then its last
+    // messages have arrived and its sockets are closed.
     this.#exited = Promise.all([
       once(port, 'close'),
       new Promise<void>((resolve) => {
@@ -153,7 +153,7 @@ class ThreadInstance implements EngineInstance {
     this.ref();
   }
 
-  /** Waits for the start task and then for the end of the thread, and reports the loss of the engine. */
+  /** Waits until the thread has started and later ended. Then reports that the engine is lost. */
   async follow(started: Promise<StartResult>): Promise<void> {
     try {
       const result = await started;
@@ -185,7 +185,7 @@ class ThreadInstance implements EngineInstance {
 
   ref(): void {
     this.#port.ref();
-    // Reference the worker too. Otherwise the process could exit between the thread's end and its restart.
+    // Call `ref` on the worker too. Otherwise the process could exit between the thread's end and its restart.
     this.#worker?.ref();
   }
 
@@ -205,7 +205,7 @@ class ThreadInstance implements EngineInstance {
   async #close(): Promise<void> {
     this.#isOver = true;
     this.post({ kind: 'close' });
-    // The thread closes its end of the port once its sockets are closed.
+    // Wait for the thread to close its end of the message port, which it does once its sockets are closed.
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), closeTimeoutMs);
     try {

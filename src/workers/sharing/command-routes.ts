@@ -1,4 +1,4 @@
-/** Renumbers the commands of all processes for the engine, because each process numbers its own commands from 1. */
+/** Gives each command a unique id for the shared engine, because every process numbers its own commands from 1. */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandResult } from '../../core/output.ts';
@@ -13,7 +13,7 @@ export interface CommandRoute {
 
 export class CommandRoutes {
   readonly #send: (id: number, command: Command) => void;
-  /** One entry for each pending command, by the engine's id. */
+  /** The route of each pending command, keyed by the command id that was sent to the engine. */
   readonly #routes = new Map<number, CommandRoute>();
   #lastId = 0;
 
@@ -21,7 +21,7 @@ export class CommandRoutes {
     this.#send = send;
   }
 
-  /** Sends a command to the engine. `route` says who gets the result. Without it, the result is discarded. */
+  /** Sends a command to the engine. `route` names the process that gets the result. Without a route, nobody gets it. */
   send(command: Command, route?: CommandRoute): void {
     this.#lastId += 1;
     if (route !== undefined) this.#routes.set(this.#lastId, route);
@@ -47,7 +47,7 @@ export class CommandRoutes {
       if (route.client === client && route.id === command.command)
         return { ...command, command: id };
     }
-    // The query has already ended. No command has the id 0, so the engine finds nothing.
+    // The query has already ended. Use the id 0, which no command has, so that the engine ends no other query.
     return { ...command, command: 0 };
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Lets one engine serve all processes that share a node. The hub runs in the worker thread of the primary (the process
- * with the engine). Each process has its own outbox and registrar, so a blocked process delays no other.
+ * with the engine). Each process has its own output queue and health check runner, so a blocked process delays no
+ * other.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -28,7 +29,7 @@ import { SharedKeys } from './shared-keys.ts';
 import { SharedTags } from './shared-tags.ts';
 import type { TagsChange } from './shared-tags.ts';
 
-/** After a takeover, how long the new primary keeps the services of processes that have not reconnected. */
+/** How long a process that has taken over the engine keeps the services of processes that have not reconnected. */
 const reattachMs = 3_000;
 
 type Started = Extract<ToHost, { readonly kind: 'started' }>;
@@ -44,8 +45,8 @@ interface Sharer {
   /** How far the process's clock is ahead of the engine's clock. */
   readonly aheadMs: number;
   /**
-   * Catalogue changes are sent only to a process with a registry. Any other process would drop them, and could then not
-   * apply later changes.
+   * Whether the process has a service registry. Only such a process is sent catalogue changes, because any other would
+   * drop them and could then not apply later changes.
    */
   hasRegistry: boolean;
 }
@@ -69,11 +70,11 @@ export class Hub implements EngineAudience {
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
   #limits: CatalogueLimits | undefined;
-  /** The primary's own leave command. It is delayed while processes in `#expected` may still reconnect. */
+  /** The leave command of this (primary) process, delayed while processes in `#expected` may still reconnect. */
   #waitingLeave: Leave | undefined;
   #isEnding = false;
 
-  /** `base` holds the client options for the main thread of this process. */
+  /** `base` holds the options of the `EngineClient` that serves the main thread of this process. */
   constructor(
     base: EngineClientOptions,
     runtime: RuntimeOptions,
@@ -257,7 +258,7 @@ export class Hub implements EngineAudience {
   #receive({ client }: Sharer, message: ClientRequest): void {
     if (message.kind !== 'registrar' || message.request.kind !== 'outputs')
       return client.receive(message);
-    // Look up the check outputs here, because the service may belong to another process.
+    // Look up the health check output in all processes, because the service may belong to another process.
     const bytes = this.outputsOf(message.request.id);
     const outputs = bytes === null ? undefined : decodeCheckOutputs(bytes);
     if (outputs === undefined) return client.receive(message);
@@ -311,7 +312,7 @@ export class Hub implements EngineAudience {
   #followCatalogue(sharer: Sharer, start: CatalogueStart): void {
     const { driver } = this.#base;
     sharer.hasRegistry = true;
-    // If the primary has no registry itself, its engine has not opened the catalogue yet.
+    // Open the engine's service catalogue if necessary. It is still closed if the primary process has no registry.
     if (driver.catalogue === undefined) {
       this.#limits = start.limits;
       this.#routes.send({ kind: 'open-catalogue', start });

@@ -40,7 +40,8 @@ export class MessageSocket<In, Out> {
     try {
       for (let next = this.#read(); next !== undefined; next = this.#read()) receive(next);
     } catch (error) {
-      // Continue later, in case the program survives the error. `readable` does not fire again for buffered data.
+      // Read the remaining messages later, in case the program survives the error. This is needed because `readable`
+      // does not fire again for buffered data.
       setImmediate(() => this.#drain(receive));
       throw error;
     }
@@ -74,7 +75,7 @@ export class MessageSocket<In, Out> {
 export async function connectToPrimary(path: string): Promise<Socket | undefined> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return undefined;
-  // Check the owner. The primary supplies keys and service addresses, so another user must not impersonate it.
+  // Refuse another user's socket, because the primary process is trusted to supply keys and service addresses.
   if (!found.isSocket() || found.uid !== process.geteuid?.()) {
     throw optionError(
       'sharedSocket',

@@ -1,9 +1,9 @@
 /**
- * Lets other processes see that this process holds the state of a shared node. The process listens on its own socket,
- * next to the shared socket. The kernel accepts connections there even while the process is blocked, and refuses them
- * once it has died.
+ * Lets other processes see that this process is alive and holds the state of a shared node. A new process needs to know
+ * this: it has neither the members nor the current keys, so it lets an existing process take over the node.
  *
- * A new process knows neither the members nor the current keys. So it lets an existing process take over the node.
+ * Each process listens on its own Unix socket, next to the shared socket. The kernel accepts connections there even
+ * while the process is blocked, and refuses them once it has died.
  */
 
 import { once } from 'node:events';
@@ -22,8 +22,8 @@ const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 const suffix = /^\.[\da-f]{8}$/;
 
 /**
- * Opens this process's own socket. The process counts as present until that socket is closed. Never rejects, because a
- * node also works without the socket.
+ * Opens the Unix socket that shows other processes that this process is alive. Never rejects, because a node also works
+ * without the socket.
  */
 export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;

@@ -14,26 +14,26 @@ import type { VersionedKeys } from './shared-keys.ts';
 import type { TagsChange } from './shared-tags.ts';
 
 /**
- * Increase this whenever these messages, or those in `port-protocol.ts`, change in a way that an older process would
- * misread.
+ * The version of the protocol between processes. Increase it whenever these messages, or those in `port-protocol.ts`,
+ * change in a way that an older process would misread.
  */
 const sharingVersion = 1;
 
 /** The settings on which all processes must agree. The property names appear in error messages. */
 export type NodeIdentity = Readonly<Record<string, string | number | boolean>>;
 
-/** The first message of a secondary. */
+/** The first message that a secondary process sends to the primary (the process that runs the engine). */
 export interface Hello {
   readonly kind: 'hello';
   readonly process: string;
   readonly identity: NodeIdentity;
-  /** The secondary's current time. The two clocks differ if the system time changed between the process starts. */
+  /** The sender's current time. Two processes' clocks differ if the system time changed between their starts. */
   readonly now: number;
-  /** The secondary's `tags` option. It is `undefined` if the secondary is reconnecting after a takeover. */
+  /** The sending process's `tags` option. `undefined` if the process is reconnecting to a new primary process. */
   readonly tags: Tags | undefined;
-  /** The catalogue that the secondary had under the previous primary. */
+  /** The service catalogue that the sending process received from the previous primary process. */
   readonly catalogue: CatalogueStart | undefined;
-  /** The keys from the previous primary. Absent if they never changed. Versions before 0.3.0 do not send them. */
+  /** The encryption keys from the previous primary process. Absent if they never changed, and before Folkmoot 0.3.0. */
   readonly keys?: VersionedKeys;
   /** The latest `setTags` call that the secondary knows of. Versions before 0.3.0 do not send this field. */
   readonly tagsChange?: TagsChange | undefined;
@@ -42,7 +42,8 @@ export interface Hello {
 export type ToPrimary =
   | Hello
   | ClientRequest
-  // `Receipts` and `MainBeat` use shared memory, which cannot cross a socket. These two messages replace them.
+  // These two messages carry batch acknowledgements and heartbeats. `Receipts` and `MainBeat` cannot be used between
+  // processes, because they need shared memory.
   | { readonly kind: 'receipt'; readonly batch: number }
   | { readonly kind: 'beat'; readonly intervalMs: number };
 
@@ -50,7 +51,7 @@ export type ToSecondary =
   | ToHost
   | { readonly kind: 'refused'; readonly error: ErrorRecord }
   | { readonly kind: 'tags'; readonly change: TagsChange }
-  /** The secondaries, in the order in which they take over. */
+  /** The ids of the secondary processes, in the order in which they would take over the engine. */
   | { readonly kind: 'successors'; readonly processes: readonly string[] };
 
 export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeIdentity {
@@ -63,7 +64,7 @@ export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeI
   };
 }
 
-/** The suffix that makes a process's service ids unique. Processes of one program would otherwise use equal ids. */
+/** The suffix that makes a process's service ids unique. Without it, copies of one program would use equal ids. */
 export function idSuffix(process: string): string {
   return `@${process}`;
 }

@@ -65,8 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // `setImmediate` lets a process that was blocked read before it writes. If the primary has ended meanwhile, a write
-    // would destroy the socket and discard all unread messages.
+    // Send the heartbeat from `setImmediate`, so that a process that was blocked reads before it writes. If the primary
+    // process has ended meanwhile, a write would destroy the socket and discard all unread messages.
     this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

@@ -1,4 +1,6 @@
-/** The socket of the primary (the process with the engine). It admits other processes and forwards their requests. */
+/**
+ * The Unix socket server of the process that runs the engine. It accepts other processes and forwards their requests.
+ */
 
 import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -34,7 +36,7 @@ export interface Attachment {
 export interface SecondaryServerOptions {
   readonly path: string;
   readonly identity: NodeIdentity;
-  /** Returns `undefined` if this primary is ending. The secondary must then wait for the next primary. */
+  /** Admits a process. Returns `undefined` if this process is ending, so the other must wait for the next primary. */
   attach(hello: Hello, link: SecondaryLink): Attachment | undefined;
 }
 
@@ -121,7 +123,10 @@ export class SecondaryServer {
   }
 }
 
-/** Gives the registrar a local buffer with the secondary's heartbeats, because shared memory cannot cross a socket. */
+/**
+ * Makes a `watch-main` request use a local heartbeat buffer. The sending process's own buffer is shared memory, which
+ * cannot cross a socket.
+ */
 function withBeat(message: ClientRequest, beat: BeatWriter | undefined): ClientRequest {
   if (message.kind !== 'registrar' || message.request.kind !== 'watch-main') return message;
   return beat === undefined

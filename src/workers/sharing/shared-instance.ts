@@ -23,12 +23,12 @@ import { identityOf } from './protocol.ts';
 import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
 
-/** The delay between the takeover attempts of successive processes, so that they do not all start a thread at once. */
+/** The delay between the attempts of successive processes to take over the engine, so that not all start a thread. */
 const precedenceMs = 500;
 
 const connectEveryMs = 20;
 
-/** Maximum attempts to bind the port. If all fail and no primary appears, another program must hold the port. */
+/** Maximum attempts to bind the gossip port. If all fail and no process runs the engine, another program has it. */
 const bindsMax = 4;
 
 /** Maximum time that a new process waits for an existing process to become the primary. Then its start fails. */
@@ -88,14 +88,14 @@ export class SharedInstance implements EngineInstance {
     this.#inner?.unref();
   }
 
-  /** Resolves when the engine is lost, or when no engine can be reached or started. */
+  /** Connects to the engine or starts it. Resolves when the engine is lost, or cannot be reached or started. */
   async #run(): Promise<Loss | undefined> {
     const { sharing, runtime } = this.#options;
     const { path } = sharing;
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
-    // If the folder was just removed, existing processes need a moment to create their sockets again.
+    // If the socket's folder was just removed, give existing processes a moment to create their sockets again.
     if (isNew && !existsSync(dirname(path))) bindAt += 2 * lookEveryMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
@@ -177,9 +177,9 @@ function predecessorsOf({ process, successors }: Sharing): number {
 }
 
 /**
- * Raises the version of the node's services above any version that a predecessor (a process earlier in the takeover
- * order) can have used. Each predecessor may have been the primary without this process noticing. If so, it raised the
- * version by `resumeVersionSkip` twice: once on its main thread and once in its engine.
+ * Raises the catalogue version of the node's services, so that no version number is reused. Each predecessor (a process
+ * earlier in the takeover order) may have run the engine without this process noticing. If so, it raised the version by
+ * `resumeVersionSkip` twice: once on its main thread and once in its engine.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -1,12 +1,12 @@
 /**
- * The keys of a shared node, with a version that counts their changes. A new primary may have missed changes while it
- * was blocked or starting its thread. So it adopts the keys of any process that has a higher version.
+ * The encryption keys of a node that processes share, with a version that counts key changes. A process that takes over
+ * the engine may have missed changes while it was blocked or starting. So it adopts any keys with a higher version.
  */
 
 import type { KeyringAccess } from '../../core/keyring.ts';
 
 export interface VersionedKeys {
-  /** The first key is the primary encryption key. */
+  /** The encryption keys. The first is the primary key, which encrypts outgoing messages. */
   readonly keys: readonly Uint8Array[];
   readonly version: number;
 }
@@ -43,7 +43,7 @@ export class SharedKeys {
     if (theirs.version <= this.#present.version || !keyring || !primary) return;
     const isKept = (key: Uint8Array): boolean =>
       theirs.keys.some((other) => Buffer.compare(key, other) === 0);
-    // Do not announce the intermediate states to other processes.
+    // Do not announce the keys to other processes while they are only partly replaced.
     this.#isAdopting = true;
     for (const key of theirs.keys) keyring.install(key);
     keyring.use(primary);

@@ -1,4 +1,6 @@
-/** The runtime of a node that several processes share. Losing the primary is handled like losing a worker thread. */
+/**
+ * The runtime of a node that processes share. The end of the engine's process is handled like a worker thread crash.
+ */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -20,7 +22,10 @@ import type { KeptSocket } from './kept-socket.ts';
 import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
-/** The restart limit is high and there is no back-off, because a rolling restart ends one primary after another. */
+/**
+ * The policy for engine restarts. It allows many restarts without back-off, because a rolling restart of the program
+ * ends one engine process after another.
+ */
 const supervision: Partial<SupervisionOptions> = {
   restartsMax: 120,
   backoffMsMin: 0,
@@ -44,7 +49,8 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // Make sure that this process's presence socket exists, because new processes look for it during a takeover.
+      // Recreate the socket that shows this process is alive, if it is missing. New processes look for it during a
+      // takeover.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
@@ -58,7 +64,7 @@ export async function startShared(
       });
       return instance;
     },
-    // Do not hold the port between engines, because the next primary must be able to bind it.
+    // Do not keep the gossip port open during an engine restart, because another process may need to bind it.
     placeholder: { keep: () => undefined, release: () => Promise.resolve() },
     release: async () => (await presence)?.close(),
     supervision,
@@ -74,13 +80,13 @@ class SharedRuntime extends SupervisedRuntime {
     return command.kind === 'leave' ? this.#leave(command) : super.command(command, listener);
   }
 
-  /** Runs the leave command, and repeats it if the primary is lost. All processes often leave at the same time. */
+  /** Runs the leave command. Repeats it if the engine's process ends first, as all processes often leave together. */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {
       await this.running();
       try {
         const value = await super.command(command);
-        // A process that has left must neither stay the primary nor become it.
+        // Close the runtime, because a process that has left the cluster must not run the engine or take it over.
         await this.close();
         return value;
       } catch (error) {

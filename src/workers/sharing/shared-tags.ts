@@ -1,6 +1,6 @@
 /**
- * Tracks the latest `setTags` call of a shared node. A new primary may have missed the call while it was blocked. If
- * so, it repeats the call as soon as a process that knows about the call connects.
+ * Tracks the latest `setTags` call of a node that processes share. A process that takes over the engine may have missed
+ * the call while it was blocked. If so, it repeats the call as soon as a process that knows about the call connects.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -10,7 +10,7 @@ import type { Tags } from '../../model/member.ts';
 
 export interface TagsChange {
   readonly tags: Tags;
-  /** The time of the call. A counter would not work, because a process that missed calls would reuse their numbers. */
+  /** The time of the `setTags` call. A counter would fail, as a process that missed calls would reuse numbers. */
   readonly at: number;
 }
 
@@ -38,7 +38,7 @@ export class SharedTags {
     this.#keep({ tags, at: Math.max(now, (this.#latest?.at ?? 0) + 1) });
   }
 
-  /** Applies a change if it is newer than the latest one. */
+  /** Applies a change of tags if it is newer than the latest known change. */
   adopt(change: TagsChange | undefined): void {
     if (change === undefined || change.at <= (this.#latest?.at ?? 0)) return;
     const { present, set } = this.#options;
