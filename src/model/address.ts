@@ -68,7 +68,7 @@ export function parseCidr(text: string): Cidr | undefined {
   return [ip.toString(), prefixLength];
 }
 
-/** Whether `ip` is in one of the blocks. An empty array allows every address, as in memberlist. */
+/** Whether `ip` is in one of the CIDR blocks. An empty array allows every address, as in memberlist. */
 export function isIpAllowed(ip: string, blocks: readonly Cidr[]): boolean {
   if (blocks.length === 0) return true;
   const address = ipaddr.process(ip);

@@ -3,9 +3,9 @@
 import type { Random } from './random.ts';
 
 export interface BackOff {
-  /** Maximum delay after the first failure. */
+  /** Maximum delay before the retry that follows the first failure. */
   readonly firstMs: number;
-  /** Maximum delay after any number of failures. */
+  /** Maximum delay before any retry, however many failures there were. */
   readonly maxMs: number;
 }
 

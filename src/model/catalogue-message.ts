@@ -10,59 +10,61 @@
 import type { LamportTime } from './lamport.ts';
 import type { Bytes } from './message.ts';
 
-/** The hard limits of catalogue messages. No option can raise them. */
+/** The hard limits of catalogue messages, by which nodes exchange their services. No option can raise them. */
 export const catalogueBounds = {
-  /** Maximum size of an owner's name, and of an instance's id. */
+  /** Maximum size of the name of an owner (the node that offers a service), and of a service instance's id. */
   nameBytesMax: 255,
-  /** Maximum size of one encoded record. */
+  /** Maximum size of the encoded record of one service instance. */
   recordBytesMax: 4096,
-  /** Maximum size of the encoded check outputs of one instance. */
+  /** Maximum size of the encoded outputs of all health checks of one service instance. */
   outputsBytesMax: 256 * 1024,
-  /** Maximum number of checks of one service. */
+  /** Maximum number of health checks of one service instance. */
   recordItemsMax: 256,
-  /** Maximum number of services of one owner, not counting the record that describes the node itself. */
+  /** Maximum number of services that one node offers, not counting the record that describes the node itself. */
   servicesMax: 1024,
-  /** Maximum number of deleted services that are remembered for one owner. */
+  /** Maximum number of tombstones (markers of deleted services) that are kept per node. */
   tombstonesMax: 1024,
-  /** Maximum number of entries in one message, for all owners together. */
+  /** Maximum number of entries (changed service instances) in one message, summed over all nodes in it. */
   messageEntriesMax: 262_144,
-  /** Maximum number of owners that one message may list, as deltas or as heads (`OwnerHead`). */
+  /** Maximum number of nodes whose changes (`OwnerDelta`) or versions (`OwnerHead`) one message may list. */
   messageOwnersMax: 65_536,
 } as const;
 
 /**
- * An owner's version jumps above this number at its first "wide" entry, which is too large for releases before 0.3.0.
- * Those releases drop wide entries when they forward a delta. The high version tells the receiver to check for that.
+ * A threshold for the version number of a node's services. The version jumps above it when the node first publishes a
+ * "wide" entry: one too large for releases before 0.3.0. Those releases drop wide entries when they forward changes. So
+ * a version above the threshold tells the receiver to check for missing entries.
  */
 export const wideVersion = 2 ** 40;
 
-/** The latest known version of one owner's services, called the owner's "head". */
+/** The latest known version number of the services that one node (their "owner") offers. */
 export interface OwnerHead {
-  /** The owner's member name. */
+  /** The name of the node that offers the services. */
   readonly owner: string;
-  /** Identifies one run of the owner: its start time in Unix milliseconds, or higher. The highest epoch wins. */
+  /** Identifies one run of the owner node. It is at least the run's start time in Unix ms. The highest epoch wins. */
   readonly epoch: number;
-  /** The number of changes that the owner has made in this epoch. */
+  /** The number of times that the owner node has changed its services in this epoch (one run of the node). */
   readonly version: number;
 }
 
 /** The latest change of one service instance. */
 export interface CatalogueEntry {
-  /** The id of the instance, unique among the owner's instances. */
+  /** The id of the service instance, unique on the node that offers it. */
   readonly id: string;
-  /** The owner's version after this change. It is unique within an epoch. */
+  /** The version number of the owner node's services after this change. It is unique within an epoch. */
   readonly version: number;
-  /** The Lamport time of the change, by the owner's event clock. It is only displayed, and orders nothing. */
+  /** The Lamport time of the change, from the owner's clock for user events. It is for display, not for ordering. */
   readonly time: LamportTime;
-  /** The encoded record, or `null` if the instance was deleted. */
+  /** The encoded record of the service instance, or `null` if the instance was deleted. */
   readonly body: Bytes | null;
-  /** Whether the entry is "wide": it exceeds the limits of releases before 0.3.0, so they do not receive it. */
+  /** Whether the entry exceeds the size limits of releases before 0.3.0. Those releases do not receive such entries. */
   readonly isWide?: boolean;
 }
 
 /**
- * All changes of an owner between the versions `from` and `to`. Applying them to the state at `from` gives exactly the
- * state at `to`. If `from` is 0, the delta holds the complete state, which replaces the receiver's copy.
+ * All changes to one node's services between the versions `from` and `to`. Applying the changes to version `from` gives
+ * exactly version `to`. If `from` is 0, the delta holds all of that node's services, and replaces what the receiver has
+ * stored for that node.
  */
 export interface OwnerDelta {
   readonly owner: string;
@@ -71,19 +73,25 @@ export interface OwnerDelta {
   readonly to: number;
   /** The changed entries in order of version, at most one per id. If `from` is 0, there are no deletions. */
   readonly entries: readonly CatalogueEntry[];
-  /** Whether wide entries (see `isWide`) are missing, because a release before 0.3.0 forwarded the delta. */
+  /** Whether large entries (see `isWide`) are missing, because a node older than 0.3.0 forwarded this delta. */
   readonly isNarrowed?: boolean;
 }
 
-/** Carries changes of services. A node pushes it to a few peers by UDP, or answers a pull with it by TCP. */
+/** A message with changes of services. It is pushed to a few peers by UDP, or sent by TCP in reply to a pull. */
 export interface CatalogueDeltas {
   readonly kind: 'catalogue-deltas';
   readonly deltas: readonly OwnerDelta[];
-  /** Owners whose services may be missing here. Only answers to a pull with `isComplete` have it, since 0.3.0. */
+  /**
+   * The nodes whose services may be missing from this message. Set only in the reply to a pull that has `isComplete`,
+   * and only by releases since 0.3.0.
+   */
   readonly unsure?: readonly string[];
 }
 
-/** Lets two nodes compare their catalogues. The owners are divided into 16 buckets, each with an 8-byte hash. */
+/**
+ * A message of hashes, by which two nodes compare the services that they know. The nodes that offer services are
+ * divided into 16 buckets, and each bucket has an 8-byte hash.
+ */
 export interface CatalogueDigest {
   readonly kind: 'catalogue-digest';
   /** The hashes of all buckets, 128 bytes in total. */
@@ -91,8 +99,8 @@ export interface CatalogueDigest {
 }
 
 /**
- * Lists the owners' versions that the sender knows. A receiver with older versions answers with a pull. A receiver with
- * newer versions answers with deltas, but only if `isReply` is not set.
+ * A message that lists, for each node, the latest version of its services that the sender knows. A receiver that is
+ * behind answers with a pull. A receiver that is ahead answers with the changes, unless `isReply` is set.
  */
 export interface CatalogueNotice {
   readonly kind: 'catalogue-notice';
@@ -101,8 +109,8 @@ export interface CatalogueNotice {
 }
 
 /**
- * A request, sent by TCP, for all changes that are newer than the versions in `heads`. With `isComplete`, it also
- * requests the services of all owners that `heads` does not list.
+ * A request, sent by TCP, for all changes of services that are newer than the versions in `heads`. With `isComplete`,
+ * it also requests the services of all nodes that `heads` does not list.
  */
 export interface CataloguePull {
   readonly kind: 'catalogue-pull';
@@ -110,13 +118,13 @@ export interface CataloguePull {
   readonly heads: readonly OwnerHead[];
 }
 
-/** Asks an owner, by TCP, for the latest check outputs of the instance `id`. */
+/** Asks a node, by TCP, for the latest health check outputs of its service instance `id`. */
 export interface CheckOutputsRequest {
   readonly kind: 'check-outputs-request';
   readonly id: string;
 }
 
-/** The encoded check outputs. `body` is `null` if the owner has no such instance. */
+/** The reply with the encoded outputs of an instance's health checks. `body` is `null` for an unknown instance. */
 export interface CheckOutputsReply {
   readonly kind: 'check-outputs-reply';
   readonly body: Bytes | null;

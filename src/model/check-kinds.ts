@@ -10,9 +10,9 @@
 type CheckSource = 'network' | 'process' | 'main' | 'engine' | 'report';
 
 interface CheckKindRow {
-  /** The option that selects this kind. */
+  /** The name of the option that selects this kind of health check, such as `http`. */
   readonly key: string;
-  /** The options that are specific to this kind, not including `key`. */
+  /** The names of the other options that only this kind of health check has. */
   readonly options: readonly string[];
   readonly source: CheckSource;
 }
@@ -34,7 +34,7 @@ export const checkKinds = {
 
 export type CheckKind = keyof typeof checkKinds;
 
-/** The kinds whose results come from one of the sources `S`. */
+/** The kinds of health checks whose results come from one of the sources `S`. */
 export type KindFrom<S extends CheckSource> = {
   [K in CheckKind]: (typeof checkKinds)[K]['source'] extends S ? K : never;
 }[CheckKind];

@@ -1,4 +1,4 @@
-/** Interprets the results of user-defined checks, so that all parts of Folkmoot treat them alike. */
+/** Interprets the results of user-defined health checks, so that all parts of Folkmoot treat them alike. */
 
 import type { CheckStatus } from './service.ts';
 
@@ -13,7 +13,7 @@ export type CheckResult =
   | (string & {})
   | { readonly status: CheckStatus | (string & {}) | boolean; readonly output?: string };
 
-/** The status names that other systems use: Consul, health+json, Spring Boot and Terminus. */
+/** Maps the status names of other systems (Consul, health+json, Spring Boot, Terminus) to a check status. */
 const words: ReadonlyMap<string, CheckStatus> = new Map([
   ...['passing', 'pass', 'ok', 'up', 'healthy'].map((word) => [word, 'passing'] as const),
   ...['warning', 'warn', 'degraded'].map((word) => [word, 'warning'] as const),
@@ -28,7 +28,7 @@ export function checkStatusOf(said: unknown): CheckStatus | undefined {
   return typeof said === 'string' ? words.get(said.trim().toLowerCase()) : undefined;
 }
 
-/** The result of a check: its status, and a message for people. */
+/** The result of a health check: its status, and a human-readable message. */
 export interface CheckJudgement {
   readonly status: CheckStatus;
   readonly output: string;

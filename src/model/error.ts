@@ -29,7 +29,7 @@ export type ErrorCode =
   | 'ERR_RESPONSE_SIZE'
   /** The query has already been answered, or its deadline has passed. `details`: `{ id }`. */
   | 'ERR_QUERY_CLOSED'
-  /** A key operation did not succeed on every member. `details`: the `KeyReport`. */
+  /** An operation on encryption keys did not succeed on every member. `details`: the `KeyReport`. */
   | 'ERR_KEYS'
   /** A service would exceed a limit of the registry. `details`: `{ limit, value, max }`. */
   | 'ERR_SERVICE_LIMIT'
@@ -52,7 +52,10 @@ export type ErrorCode =
   | 'ERR_OVERLOAD'
   /** An operation did not finish in time. `details`: `{ timeoutMs }`. */
   | 'ERR_TIMEOUT'
-  /** Another node has the same name, and won the members' vote on it. `details`: `{ name, matching, responses }`. */
+  /**
+   * Another node has the same name, and the members voted to let that node keep it. `details`: `{ name, matching,
+   * responses }`.
+   */
   | 'ERR_NAME_CONFLICT'
   /** The node's worker thread did not start, or has died. `details`: `{ restarts }`. */
   | 'ERR_WORKER';
@@ -66,7 +69,7 @@ export interface ErrorRecord {
 
 const brand = Symbol.for('folkmoot.error');
 
-/** The class of all errors that Folkmoot throws. Branch on `code`. */
+/** The class of all errors that Folkmoot throws. Use `code` to tell the errors apart. */
 export class FolkmootError extends Error {
   override readonly name = 'FolkmootError';
   readonly code: ErrorCode;

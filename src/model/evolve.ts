@@ -1,6 +1,6 @@
 /**
- * Applies facts to the known members. The engine and the main thread both use this module, so their member lists always
- * agree.
+ * Applies facts (recorded membership changes) to the map of members. The engine and the main thread both use this
+ * module, so their member lists always agree.
  */
 
 import type { Fact, NodeDescription } from './fact.ts';
@@ -11,7 +11,7 @@ import type { Member, MemberState, NodeState } from './member.ts';
 /** All known nodes by name. Records are immutable, so each change stores a new record. */
 export type Members = Map<string, Member>;
 
-/** Applies a fact (a recorded change). For an unknown node, only `node-joined` has an effect. */
+/** Applies a fact (a recorded change) to `members`. For an unknown node, only `node-joined` has an effect. */
 export function evolve(members: Members, fact: Fact): void {
   const before = members.get(fact.name);
   if (before === undefined) {
@@ -26,7 +26,7 @@ export function evolve(members: Members, fact: Fact): void {
   else members.set(fact.name, after);
 }
 
-/** A record under construction, which may still be modified. */
+/** A mutable member record, used while a new record is being built. */
 type Draft = { -readonly [Field in keyof Member]: Member[Field] };
 
 function newMember(name: string, description: NodeDescription, at: number): Member {
@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact changes the member's record. Records do not store confirmed suspicions or name conflicts.
- * `member-updated` changes nothing either, because an earlier fact has already stored the new tags.
+ * Whether a fact (a recorded change) alters the member's record. Confirmed suspicions and name conflicts do not,
+ * because records do not store them. Nor does `member-updated`, because an earlier fact has already stored the tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,7 +108,7 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // A forced leave keeps the time of the failure, so that the member is not reaped later than planned.
+      // A forced leave keeps the time of the failure, so that it does not delay the removal of the member's record.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

@@ -21,25 +21,25 @@ export interface ProbeReport {
   readonly timeoutMs: number;
   /** The members that were asked to probe indirectly. */
   readonly relays: readonly RelayReport[];
-  /** Whether the fallback ping over TCP was tried. */
+  /** The result of the fallback ping over TCP. */
   readonly stream: 'failed' | 'not-tried';
   /** This node's local health score (Lifeguard) during the probe. 0 means healthy. */
   readonly awareness: number;
 }
 
-/** The earlier events that led to a change. Every kind of {@link Cause} can have these fields. */
+/** The earlier events that led to a membership change. Every kind of {@link Cause} can have these fields. */
 export interface Grounds {
   /** The names of the nodes that suspected the member. The first one raised the suspicion; the rest confirmed it. */
   readonly accusers?: readonly string[];
   /** The node that suspects the member or declared it failed. */
   readonly by?: string;
-  /** The member's earlier leave intent: its Lamport time, and the `ip:port` of the node that forwarded it. */
+  /** The member's earlier announcement that it leaves: its Lamport time, and the `ip:port` that forwarded it. */
   readonly intent?: { readonly time: LamportTime; readonly via: string | undefined };
   /** Whether `forceLeave` caused this change. */
   readonly forced?: boolean;
 }
 
-/** Why a change happened. */
+/** Why a membership change happened. */
 export type Cause = Grounds & CauseKind;
 
 type CauseKind =
@@ -48,7 +48,7 @@ type CauseKind =
   | { readonly kind: 'push-pull'; readonly via: string }
   /** This node probed the member, and got no answer. */
   | { readonly kind: 'probe'; readonly report: ProbeReport }
-  /** A suspicion has timed out. `wanted` confirmations would have reduced the timeout to its minimum. */
+  /** A suspicion has timed out. `wanted` is the number of confirmations that would have given the shortest timeout. */
   | {
       readonly kind: 'suspicion-timeout';
       readonly accusers: readonly string[];
@@ -71,13 +71,13 @@ type CauseKind =
       readonly kind: 'command';
       readonly command: 'create' | 'join' | 'leave' | 'force-leave' | 'set-tags';
     }
-  /** A join or leave intent arrived from the node at `via`, by gossip or push/pull. */
+  /** A member's announcement that it joins or leaves arrived from the address `via`, by gossip or push/pull. */
   | { readonly kind: 'intent'; readonly time: LamportTime; readonly via: string }
   /** This node refuted a false message about itself. */
   | { readonly kind: 'refutation'; readonly accuser: string; readonly claim: NodeState }
   /** The record of a member was removed `afterMs` after the member had failed or left. */
   | { readonly kind: 'expiry'; readonly afterMs: number }
-  /** The main thread missed the original change, and derived it by comparing two member lists. */
+  /** The main thread missed the original change, and inferred it by comparing the old and the new member list. */
   | { readonly kind: 'checkpoint' }
   /**
    * The change follows from an earlier change of the same node. This cause occurs only inside the engine. `member$`,
@@ -117,21 +117,21 @@ export interface NodeRefuted extends FactAbout, NodeDescription {
   readonly kind: 'node-refuted';
 }
 
-/** SWIM: the node is newly suspected. `from` raised the suspicion. */
+/** SWIM: the node is newly suspected of failure, by the member named in `from`. */
 export interface NodeSuspected extends FactAbout {
   readonly kind: 'node-suspected';
   readonly incarnation: number;
   readonly from: string;
 }
 
-/** SWIM: `from` confirms the suspicion of a node. */
+/** SWIM: the member named in `from` also suspects the node, which confirms the suspicion. */
 export interface SuspicionConfirmed extends FactAbout {
   readonly kind: 'suspicion-confirmed';
   readonly incarnation: number;
   readonly from: string;
 }
 
-/** SWIM: the node is declared failed by `from`. */
+/** SWIM: the member named in `from` has declared the node failed. */
 export interface NodeFailed extends FactAbout {
   readonly kind: 'node-failed';
   readonly incarnation: number;
@@ -156,7 +156,7 @@ export interface NameConflicted extends FactAbout {
   readonly other: Address;
 }
 
-/** Serf: the member has joined. `memberState` is `leaving` if its leave intent arrived before the join. */
+/** Serf: the member has joined. `memberState` is `leaving` if its leave message arrived before its join. */
 export interface MemberJoined extends FactAbout {
   readonly kind: 'member-joined';
   readonly memberState: 'alive' | 'leaving';
@@ -175,13 +175,13 @@ export interface MemberLeaving extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a newer join intent cancelled the leave. */
+/** Serf: a leaving member is alive again, because a newer join message cancelled its leave. */
 export interface MemberStayed extends FactAbout {
   readonly kind: 'member-stayed';
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a newer intent arrived, but the status is unchanged. Intents older than `statusTime` are ignored. */
+/** Serf: a newer join or leave message only advanced `statusTime`. Messages older than that time are ignored. */
 export interface MemberTimeAdvanced extends FactAbout {
   readonly kind: 'member-time-advanced';
   readonly statusTime: LamportTime;
@@ -205,7 +205,7 @@ export interface MemberReaped extends FactAbout {
   readonly reason: 'failed-timeout' | 'tombstone-timeout' | 'prune';
 }
 
-/** The changes of a node in SWIM, the failure detector. The node's state machine decides them. */
+/** The changes of a node's state in SWIM, the failure detector. The node state machine produces them. */
 export type NodeFact =
   | NodeJoined
   | NodeRefreshed
@@ -217,7 +217,7 @@ export type NodeFact =
   | NodeForgotten
   | NameConflicted;
 
-/** The changes of a member in Serf. The member's state machine decides them. */
+/** The changes of a member's state in Serf, which tracks joins and leaves. The member state machine produces them. */
 export type MemberFact =
   | MemberJoined
   | MemberUpdated

@@ -1,10 +1,10 @@
-/** Counts measurements in buckets. Unlike a `Sampler`, a histogram loses nothing if it is read rarely. */
+/** Counts measurements in buckets. Unlike a `Sampler`, which keeps only recent values, it counts every value. */
 
 /** The state of a histogram, as plain data. */
 export interface HistogramCounts {
   /** The upper limits of the buckets, in ascending order. One extra bucket takes all higher values. */
   readonly limits: readonly number[];
-  /** The number of values in each bucket. This array is one longer than `limits`. */
+  /** The number of values in each bucket. This array has one more element than `limits`. */
   readonly counts: readonly number[];
   readonly sum: number;
 }

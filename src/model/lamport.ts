@@ -1,4 +1,4 @@
-/** Lamport clocks, by which Serf orders intents, user events and queries. */
+/** Lamport clocks, by which Serf orders join and leave messages, user events and queries. */
 
 declare const lamportTime: unique symbol;
 
@@ -15,7 +15,7 @@ export type LamportTime = number & { readonly [lamportTime]?: never };
  */
 export const lamportJumpMax = 2 ** 32;
 
-/** Maximum time that is accepted. Above it, a clock still has room to count within the safe integers. */
+/** Maximum Lamport time that is accepted. It leaves a clock room to keep counting within the safe integers. */
 export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
 /** A clock that only moves forward. Starts at 0, like Serf's. */
@@ -41,7 +41,7 @@ export class LamportClock {
     if (seen >= this.#time) this.#time = seen + 1;
   }
 
-  /** Whether a time from the network is in the range that may be passed to `witness`. */
+  /** Whether a Lamport time from the network is in the range that may be passed to `witness`. */
   accepts(seen: number | bigint): seen is LamportTime {
     return (
       typeof seen === 'number' && seen <= Math.min(this.#time + lamportJumpMax, lastLamportTime)

@@ -36,7 +36,7 @@ export interface Member extends Address {
   readonly memberState: MemberState;
   /** A counter that orders SWIM's messages about this node. Only the node itself increases it. */
   readonly incarnation: number;
-  /** The Lamport time of the member's last accepted join or leave intent. */
+  /** The Lamport time of the last accepted intent (an announcement that this member joins or leaves). */
   readonly statusTime: LamportTime;
   readonly versions: Versions;
   /** When `nodeState` last changed, in Unix milliseconds by the local node's clock. */

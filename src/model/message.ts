@@ -9,7 +9,7 @@ export type Bytes = Uint8Array;
 /** An unsigned 64-bit number. It is a `bigint` only if it is too large for a safe integer. */
 export type Uint64 = number | bigint;
 
-/** The address for the answer. If the address is empty or the port is 0, the answer goes to the packet's source. */
+/** The address to which the ack of a ping goes. With an empty address or port 0, it goes to the packet's source. */
 export interface ReplyTo {
   readonly sourceAddress: Bytes;
   readonly sourcePort: number;
@@ -23,11 +23,14 @@ export interface Ping extends ReplyTo {
   readonly node: string;
   /** Pads the packet to a given size. All receivers ignore this field, including Serf. */
   readonly padding?: Bytes;
-  /** Asks to keep this connection open as a crash detector (tether). The value is a version. Serf ignores it. */
+  /**
+   * Asks to keep this TCP connection open, so that a crash of either node is noticed. The value is the version of this
+   * feature ("tethers"). Serf ignores the field.
+   */
   readonly tethers?: number;
 }
 
-/** Asks the receiver to ping `node` at `target`:`port`. With `nack`, the receiver reports a timeout too. */
+/** Asks the receiver to ping `node` at `target`:`port`. If `nack` is set, the receiver also reports a timeout. */
 export interface IndirectPing extends ReplyTo {
   readonly kind: 'indirect-ping';
   readonly sequence: number;
@@ -42,7 +45,7 @@ export interface Ack {
   readonly kind: 'ack';
   readonly sequence: number;
   readonly payload: Bytes | null;
-  /** The version of the accepted tether (a connection kept open). 0 is a refusal: the node has too many tethers. */
+  /** The reply to `tethers` in a ping: the feature's version, or 0 if this node has too many such connections. */
   readonly tethers?: number;
 }
 
@@ -59,7 +62,8 @@ export interface Suspect {
   readonly node: string;
   readonly from: string;
   /**
-   * Set if the failed probe was one that a client requested. Folkmoot then starts no timeout. Serf ignores the field.
+   * Set if the suspicion comes from an on-demand probe, which a client requested. Folkmoot starts no timeout for such a
+   * suspicion. Serf ignores the field.
    */
   readonly isProvisional?: true;
 }
@@ -89,7 +93,7 @@ export interface UserMessage {
   readonly payload: Bytes;
 }
 
-/** One node in a push/pull. `state`: 0 alive, 1 suspect, 2 dead, 3 left. */
+/** The entry for one node in a push/pull (a full state exchange). `state`: 0 alive, 1 suspect, 2 dead, 3 left. */
 export interface NodeEntry {
   readonly name: string;
   readonly address: Bytes;
@@ -123,7 +127,7 @@ export type StreamMessage = Ping | Ack | PushPull | UserMessage | StreamError;
 /** Any memberlist message. */
 export type Message = PacketMessage | StreamMessage;
 
-/** Whether the connection stays open after this reply, as a tether that detects a crash of the peer. */
+/** Whether the TCP connection stays open after this reply, so that a crash of the peer is noticed. */
 export function holdsTether(reply: StreamMessage): boolean {
   return reply.kind === 'ack' && (reply.tethers ?? 0) > 0;
 }

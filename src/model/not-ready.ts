@@ -1,4 +1,4 @@
-/** The error of an agent that does not know its cluster yet. RPC clients recognise this error by its message. */
+/** The error that an agent returns before it has found its cluster. RPC clients recognise it by its message. */
 
 import { FolkmootError } from './error.ts';
 

@@ -2,7 +2,7 @@
 
 import { optionError } from './option-error.ts';
 
-/** The range of a numeric option, with both ends included. */
+/** The allowed range of a numeric option, with both ends included. */
 export interface NumberRule {
   readonly min: number;
   readonly max: number;

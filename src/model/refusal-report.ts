@@ -1,11 +1,14 @@
-/** The message that reports that a node's process seems to have died. Serf agents never receive it. */
+/** Defines the message by which a node reports that another node's process seems dead. Serf agents never get it. */
 
-/** Reports that `node` refuses connections. Receivers try to connect too. If two nodes agree, `node` has failed. */
+/**
+ * A report that `node` refuses TCP connections. Receivers then try to connect too. If two nodes are refused, `node` is
+ * declared failed.
+ */
 export interface RefusalReport {
   readonly kind: 'refusal-report';
   /** The reporting node. */
   readonly from: string;
   readonly node: string;
-  /** The number of refused connections in a row. Two or more count as evidence. */
+  /** The number of consecutive refused connections. Two or more count as evidence that the process has died. */
   readonly refusals: number;
 }

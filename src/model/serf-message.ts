@@ -4,7 +4,7 @@ import type { CatalogueMessage } from './catalogue-message.ts';
 import type { Bytes, Uint64 } from './message.ts';
 import type { RefusalReport } from './refusal-report.ts';
 
-/** Announces that `node` has joined, or has cancelled its leave. `time` is from the Lamport clock for members. */
+/** Announces that `node` has joined, or has cancelled its leave. `time` is from the membership Lamport clock. */
 export interface JoinIntent {
   readonly kind: 'join-intent';
   readonly time: Uint64;
@@ -25,7 +25,7 @@ export interface EventSlot {
   readonly events: readonly { readonly name: string; readonly payload: Bytes | null }[] | null;
 }
 
-/** Serf's part of a push/pull. */
+/** The state that Serf adds to a push/pull, memberlist's full state exchange. */
 export interface SerfState {
   readonly kind: 'serf-state';
   readonly time: Uint64;
@@ -95,13 +95,13 @@ export interface ConflictResponse {
   readonly member: ConflictMember | null;
 }
 
-/** The payload of a key query. */
+/** The payload of a query that installs, uses, removes or lists encryption keys. */
 export interface KeyRequest {
   readonly kind: 'key-request';
   readonly key: Bytes | null;
 }
 
-/** The answer to a key query; keys are base64. */
+/** A member's answer to a query about encryption keys. The keys are in base64. */
 export interface KeyResponse {
   readonly kind: 'key-response';
   readonly result: boolean;

@@ -1,14 +1,14 @@
 /**
- * Encodes `nodeHealth` (the status of the node's own checks) as one extra check of each service. Releases before 0.3.0
- * do not know the field. The extra check makes them, too, stop using the services of a critical node.
+ * Encodes the field `nodeHealth` (the status of the node's own health checks) as one extra check of each service.
+ * Releases before 0.3.0 do not know that field. The extra check makes them stop using the services of a critical node.
  */
 
 import type { CheckSummary, ServiceRecord } from './service.ts';
 
-/** The name and the kind of the extra check. */
+/** The value of both `name` and `kind` in the extra health check that carries `nodeHealth`. */
 const nodeCheck = 'node';
 
-/** The checks to encode for a record, including the extra check for `nodeHealth`. */
+/** Returns the health checks to encode for a service record: its own, plus one extra that carries `nodeHealth`. */
 export function writtenChecks({
   checks,
   nodeHealth,
@@ -20,12 +20,12 @@ export function writtenChecks({
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];
 }
 
-/** Whether a decoded check is the extra check for `nodeHealth`. */
+/** Whether a decoded health check is the extra one that only carries the field `nodeHealth`. */
 export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
   return kind === nodeCheck;
 }
 
-/** Turns the extra check of a decoded record back into `nodeHealth`. */
+/** Restores the field `nodeHealth` of a decoded service record from the extra health check that carried it. */
 export function withNodeHealth(read: ServiceRecord): ServiceRecord {
   const ofNode = read.checks.find(isOfNode);
   if (ofNode === undefined || ofNode.status === 'passing') return read;

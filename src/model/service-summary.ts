@@ -12,7 +12,7 @@ export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
   readonly isStale?: boolean;
 }
 
-/** The health levels of a service, worst first. `down`: no instance is usable. `degraded`: only some are. */
+/** The health levels of a service, worst first. `down`: no instance is usable. `degraded`: only some are usable. */
 export const serviceLevels = ['down', 'degraded', 'warning', 'passing'] as const;
 export type ServiceLevel = (typeof serviceLevels)[number];
 
@@ -28,7 +28,7 @@ export interface ServiceCondition {
 /** Maximum number of instances that a summary lists with their problems. */
 const namedMax = 2;
 
-/** Summarises a service. `usable` is the number of instances that `resolve` returns. */
+/** Summarises the health of a service. `usable` is the number of instances that `resolve` returns. */
 export function conditionOf(
   service: string,
   instances: readonly Summarised[],
@@ -39,7 +39,7 @@ export function conditionOf(
   return { service, level: levelOf(usable, total, trouble), usable, total, trouble };
 }
 
-/** Sorts services so that the worst level comes first, and then by name. */
+/** A comparator that sorts services by health level, worst first, and then by name. */
 export function byCondition(a: ServiceCondition, b: ServiceCondition): number {
   const byLevel = serviceLevels.indexOf(a.level) - serviceLevels.indexOf(b.level);
   return byLevel || (a.service < b.service ? -1 : 1);

@@ -3,7 +3,7 @@
 /** The status of a health check, listed from best to worst as in Consul. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
-/** The description and the status of a check, as all nodes see them. For its output, call `registry.outputs`. */
+/** The description and status of a health check, as all nodes see them. For its output, call `registry.outputs`. */
 export interface CheckSummary {
   /** The name of the check, unique within its service instance. */
   readonly name: string;
@@ -14,13 +14,13 @@ export interface CheckSummary {
   readonly id?: string;
   /** A display name. */
   readonly title?: string;
-  /** A description for people. */
+  /** A human-readable description of the check. */
   readonly notes?: string;
 }
 
 /**
- * Whether an instance is meant to get requests. By default, `resolve` skips instances that are `draining` or in
- * `maintenance`, even if their checks pass.
+ * Whether a service instance is meant to get requests. By default, `resolve` skips instances that are `draining` or in
+ * `maintenance`, even if their health checks pass.
  */
 export type ServiceMode = 'serving' | 'draining' | 'maintenance';
 
@@ -54,7 +54,7 @@ export interface ServiceRecord {
   readonly checks: readonly CheckSummary[];
   /** Additional addresses by name. */
   readonly taggedAddresses?: ReadonlyMap<string, TaggedAddress>;
-  /** The weight while the status is `warning`. If absent, `weight` applies. */
+  /** The load-balancing weight while the instance's status is `warning`. If absent, `weight` applies. */
   readonly warningWeight?: number;
   /** Consul's `EnableTagOverride`. Folkmoot stores the value, but does not act on it. */
   readonly enableTagOverride?: boolean;
@@ -64,16 +64,16 @@ export interface ServiceRecord {
   readonly maintenanceReason?: string;
   /** The reason why the instance's whole node is in maintenance, which may be empty. Absent outside of maintenance. */
   readonly nodeMaintenanceReason?: string;
-  /** The worst status among the checks of the instance's node. Absent while all those checks pass. */
+  /** The worst status among the node-level health checks of the instance's node. Absent while they all pass. */
   readonly nodeHealth?: Exclude<CheckStatus, 'passing'>;
 }
 
-/** The prefix of the ids that Folkmoot reserves for its own entries in the catalogue. */
+/** The prefix of the service ids that Folkmoot reserves for its internal records. */
 export const reservedIdPrefix = '_folkmoot-';
 
 /**
- * The service name and the id of the "node record". This extra record carries the checks and the maintenance state of
- * the node itself. The record is not a service, so it is never resolved or listed.
+ * The service name and the id of the "node record", which a node publishes next to its services. That record carries
+ * the health checks and the maintenance state of the node itself. It is never resolved or listed as a service.
  */
 export const nodeRecordService = '';
 export const nodeRecordId = `${reservedIdPrefix}node`;
@@ -105,7 +105,7 @@ export function recordStatus({
   return nodeHealth === undefined || own === 'critical' ? own : nodeHealth;
 }
 
-/** The weight that an instance has in its present status. */
+/** The load-balancing weight of an instance, which depends on its current health status. */
 export function weightOf(
   instance: Pick<ServiceRecord, 'weight' | 'warningWeight'> & { readonly status: CheckStatus },
 ): number {

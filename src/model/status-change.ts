@@ -17,7 +17,7 @@ export interface StatusChange {
   readonly cause: Cause;
 }
 
-/** The status of a record. It is `none` if there is no record, or if Serf does not list the node. */
+/** The status of the member with this record. It is `none` without a record, or if Serf does not list the node. */
 export function lifecycleStateOf(member: Member | undefined): LifecycleState {
   return member === undefined || member.memberState === 'none' ? 'none' : member.status;
 }

@@ -15,7 +15,7 @@ export const ownVersions: Versions = {
 
 const ownBytes = write(ownVersions);
 
-/** Decodes a version vector, reusing `ownVersions` if they are equal. Missing bytes are 0, as in memberlist. */
+/** Decodes the protocol versions. Missing bytes are 0, as in memberlist. Returns `ownVersions` if they equal it. */
 export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   if (sameBytes(bytes, ownBytes)) return ownVersions;
   const at = (index: number): number => bytes?.[index] ?? 0;
@@ -29,7 +29,7 @@ export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   };
 }
 
-/** Encodes a version vector. Do not modify the result, because it may be a shared array. */
+/** Encodes the protocol versions as six bytes. Do not modify the result, because it may be a shared array. */
 export function versionsToBytes(versions: Versions): Uint8Array {
   return versions === ownVersions ? ownBytes : write(versions);
 }

@@ -1,4 +1,4 @@
-/** Makes waits abortable with an `AbortSignal`. */
+/** Lets an `AbortSignal` abort the wait for a promise. */
 
 import { Deferred } from '../model/deferred.ts';
 import { optionError } from '../model/option-error.ts';

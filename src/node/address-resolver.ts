@@ -20,7 +20,7 @@ export interface ResolvedTarget {
 export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
-  /** Set if the DNS look-up itself failed. The host name may then exist after all. */
+  /** Set if the DNS look-up itself failed, so that it is unknown whether the host name exists. */
   readonly isInDoubt?: true;
 }
 
@@ -35,7 +35,7 @@ export interface AddressOptions {
   readonly portDefault: number;
   readonly signal?: AbortSignal | undefined;
   readonly resolver: NameResolver;
-  /** Looks up the host name in an SRV record. Default: the same look-up as for any other host name. */
+  /** Resolves the target host of an SRV record to IP addresses. Default: the same look-up as for other host names. */
   readonly lookUpTarget?: (host: string, port: number) => Promise<readonly string[]>;
   /** Maximum number of IP addresses for one host name. Default {@link hostAddressesMax}. */
   readonly ipsMax?: number;
@@ -47,7 +47,7 @@ const joinAddressesMax = 1_024;
 /** Maximum number of IP addresses that are tried for one host name. A name may list thousands of machines. */
 export const hostAddressesMax = 64;
 
-/** Time for which resolved addresses wait for slower look-ups, so that all are joined in one batch. */
+/** How long resolved addresses wait for slower DNS look-ups, so that all addresses can be joined in one batch. */
 const batchMs = 100;
 
 /** Matches `_service._tcp.domain`. Ordinary host names do not contain such underscores. */
@@ -144,7 +144,7 @@ interface WantedAddress {
   readonly name: string | undefined;
 }
 
-/** @throws FolkmootError `ERR_OPTION` unless this is a valid array of addresses for `join`. */
+/** Validates the array of addresses that was passed to `join`. Throws `ERR_OPTION` if it is invalid. */
 export function checkAddresses(addresses: readonly string[]): void {
   if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > joinAddressesMax) {
     const remedy = `Give a list of 1 to ${joinAddressesMax} addresses, such as ['127.0.0.1:7946'].`;
@@ -183,7 +183,7 @@ export function isJoinable(text: string): boolean {
  * valid, the list is returned unchanged, so that `join` reports the error.
  */
 export function joinable(texts: readonly string[]): readonly string[] {
-  // Skip the parsing, which would block the process. `join` refuses such a long array anyway.
+  // Do not parse an oversized array, because that would block the process. `join` refuses the array anyway.
   if (texts.length > joinAddressesMax) return texts;
   const addresses = texts.filter(isJoinable);
   return addresses.length === 0 ? texts : addresses;

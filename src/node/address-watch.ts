@@ -11,7 +11,7 @@ export class AddressWatch {
   #isGone = false;
   readonly #timer: NodeJS.Timeout | undefined;
 
-  /** Does not watch an address that the machine lacks from the start, such as the public address of a NAT. */
+  /** Starts checking the address periodically, unless the machine lacks it from the start (as behind a NAT). */
   constructor(advertised: string, interfaces: () => Interfaces, log: NodeLogger) {
     const ip = unmapIp(advertised);
     if (isLoopback(ip) || !ipsOf(interfaces).has(ip)) return;

@@ -23,7 +23,7 @@ const privateRanges: readonly string[] = ['private', 'carrierGradeNat', 'uniqueL
  */
 const reservedRanges: readonly string[] = ['reserved', 'benchmarking', 'deprecatedSiteLocal'];
 
-/** IP ranges that the internet cannot reach. They need no warning about a public address. */
+/** IP ranges that the internet cannot reach. An address in them causes no warning about being public. */
 const unroutedRanges: ReadonlySet<string> = new Set([
   ...privateRanges,
   ...reservedRanges,
@@ -75,7 +75,7 @@ function remedyFor(publicIps: readonly string[]): string {
   );
 }
 
-/** Lists the machine's interfaces. The default route's interface is first, because others are often virtual. */
+/** Lists the network interfaces. The default route's interface comes first, because the others are often virtual. */
 function systemInterfaces(): Interfaces {
   const interfaces = networkInterfaces();
   const name = defaultInterface();

@@ -60,7 +60,7 @@ export interface LeaveResult {
   readonly complete: boolean;
 }
 
-/** A read-only view of the journal: the latest membership changes. `base` is the member list before them. */
+/** A read-only view of the journal of recent membership changes. `base` is the member list before those changes. */
 export type JournalView = Pick<
   Journal,
   'lastIndex' | 'base' | 'entries' | 'since' | 'about' | 'replay'
@@ -74,7 +74,7 @@ export interface NodeStats extends RuntimeStats, MessageStats {
   readonly isReady: boolean;
   /** Whether the machine has lost the IP address that the node advertises. */
   readonly isAddressGone: boolean;
-  /** One entry for each source of seeds. */
+  /** The statistics of each source of seed addresses, such as a host name or a provider. */
   readonly seeds: readonly SeedStats[];
 }
 
@@ -118,9 +118,7 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   readonly status$: Observable<StatusChange>;
   /** Emits when a member is suspected of failure, and when it refutes the suspicion. Most suspicions are refuted. */
   readonly suspicion$: Observable<SuspicionEvent>;
-  /**
-   * The latest changes of the membership ("facts"), each with its cause. It keeps at most `journalEntriesMax` facts.
-   */
+  /** The journal of the latest membership changes, each with its cause. It has at most `journalEntriesMax` entries. */
   readonly journal: JournalView;
   /** Emits the state of this node on subscription, and after each change. Completes after `'shutdown'`. */
   readonly state$: Observable<LocalNodeState>;
@@ -199,6 +197,6 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   ref(): void;
   /** Lets the process exit while the node is running. A pending command still keeps the process alive. */
   unref(): void;
-  /** Like `stop`, but also waits while gossip repeats the leave message. It does not reject if the leave fails. */
+  /** Like `stop`, but also waits until gossip has finished spreading the leave. Does not reject if the leave fails. */
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -13,7 +13,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
   /** The error to throw to the consumer, if it has not been thrown yet. */
   #failure: { readonly error: unknown } | undefined;
 
-  /** `abandoned` is called when the consumer stops before the end, for example by `break`. */
+  /** Creates the queue. `abandoned` is called when the consumer stops before the end, for example by `break`. */
   constructor(itemsMax: number, abandoned: () => void) {
     this.#itemsMax = itemsMax;
     this.#abandoned = abandoned;

@@ -8,7 +8,7 @@ import { checkLeniently } from './lenient-options.ts';
 import type { NodeParts } from './node-parts.ts';
 import { optionError } from './option-values.ts';
 
-/** A member, and its estimated round-trip time. */
+/** A member, and the estimated round-trip time to that member. */
 export interface NearMember {
   readonly name: string;
   /** The round-trip time in milliseconds; `undefined` while it is unknown. */

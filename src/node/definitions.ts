@@ -5,13 +5,13 @@ import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from './option-values.ts';
 
-/** The result of `defineEvent`: the name and the payload type of a user event. Any node can use it. */
+/** The result of `defineEvent`: the name and payload type of a user event. It is not tied to one node. */
 export interface EventDefinition<In, Out = In> extends ResolvedCodec<In, Out> {
   readonly kind: 'event';
   readonly name: string;
 }
 
-/** The result of `defineQuery`: the name and the payload types of a query. Any node can use it. */
+/** The result of `defineQuery`: the name and payload types of a query. It is not tied to one node. */
 export interface QueryDefinition<
   RequestIn,
   RequestOut = RequestIn,

@@ -16,8 +16,8 @@ import { optionError, parseChoice } from './option-values.ts';
 import { defaultLimits } from './profiles.ts';
 
 /**
- * The result of `merge` or `alive`: a boolean, or an object that gives the reason for a refusal. If the delegate
- * throws, that counts as a refusal, and the error's message is the reason.
+ * The result of the delegate `merge` or `alive`: a boolean, or an object that gives the reason for a refusal. If the
+ * delegate throws, that counts as a refusal, and the error's message is the reason.
  */
 export type DelegateVerdict = boolean | Verdict;
 
@@ -77,7 +77,7 @@ export interface Delegates {
    * acknowledges a query.
    */
   readonly validateMessage?: ((message: MessageToValidate) => boolean) | undefined;
-  /** Called when two nodes use the same name. It is only a notification, with the same reports as `conflict$`. */
+  /** Called when two nodes use the same name. It decides nothing, and gets the same reports as `conflict$`. */
   readonly nameConflict?: ((conflict: NameConflict) => void) | undefined;
 }
 
@@ -129,7 +129,7 @@ export function resolveDelegates(input: unknown): {
   };
 }
 
-/** Calls the delegate that the engine requested. Never rejects: an exception counts as a refusal. */
+/** Calls the delegate (`merge` or `alive`) that the engine asks for. Never rejects: an exception is a refusal. */
 export async function judge(
   delegates: Delegates,
   request: DelegateRequest,
@@ -165,7 +165,7 @@ function ask(
   }
 }
 
-/** JavaScript callers may return any value. Only `true` and `{ accept: true }` count as acceptance. */
+/** Normalises a delegate's result, which may be any value. Only `true` and `{ accept: true }` mean acceptance. */
 function verdictOf(said: unknown): Verdict {
   if (said === true) return { accept: true };
   if (typeof said !== 'object' || said === null || !('accept' in said)) return refusal;

@@ -9,7 +9,7 @@ export type { ThreadPool };
 /** Starts a thread, and passes it to `use`. The thread ends when `use` settles, even if no node has used it. */
 export async function withEarlyThread<T>(use: (pool: ThreadPool) => Promise<T>): Promise<T> {
   const pool = createPool(await threadCode());
-  // Ignore errors here. A thread that cannot start fails again when the node needs it, which reports the error.
+  // Ignore errors here. A thread that cannot start fails again when the node needs it, and is reported then.
   pool.on('error', () => {});
   try {
     return await use(pool);

@@ -20,7 +20,7 @@ import type { PayloadInput } from './payload-codec.ts';
 
 /** The options of `node.emit`. */
 export interface EmitOptions extends WaitOptions {
-  /** Whether receivers may drop all but the latest of a burst of events with this name. Default `false`. */
+  /** Whether receivers may keep only the latest of a burst of events that have this name. Default `false`. */
   readonly coalesce?: boolean | undefined;
 }
 
@@ -65,7 +65,7 @@ export interface EventApi {
 type AnyEvent = EventDefinition<never, unknown>;
 
 export function eventsOf({ commands, inbox }: NodeParts): EventApi {
-  /** Subscribers of one definition share a stream, so that each event is decoded and counted only once. */
+  /** One shared stream per event definition, so that each event is decoded and counted only once. */
   const streams = new WeakMap<AnyEvent, Observable<UserEvent<unknown>>>();
 
   async function emit(

@@ -42,7 +42,7 @@ export class MemberFollowers {
     return followers;
   }
 
-  /** Stops all followers, and resolves when their `leave` handlers have finished. */
+  /** Stops every running `follow`, and resolves when their `leave` handlers have finished. */
   async stop(): Promise<void> {
     await Promise.all(Array.from(this.#all, (following) => following.stop()));
   }
@@ -57,7 +57,7 @@ function feed(followers: Followers<Member>, node: FollowedNode): Subscription {
       complete: stop,
     }),
   );
-  // `members$` alone would miss a member that fails and returns within one batch.
+  // Also watch `member$`, because `members$` would miss a member that fails and returns within one batch.
   subscription.add(
     node.member$.subscribe(({ kind, members }) => {
       if (kind === 'member-join' || kind === 'member-update') return;

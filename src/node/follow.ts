@@ -12,11 +12,11 @@ import type { NodeLogger } from './logger.ts';
  */
 export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | PeerHandler<Peer>;
 
-/** A follower with separate functions for the arrival and the departure of a peer. */
+/** An argument for `follow` that has separate functions for the arrival and the departure of a peer. */
 export interface PeerHandler<Peer> {
   /** Called for each peer, in the same way as a function that is passed to `follow`. */
   join(peer: Peer, signal: AbortSignal): unknown;
-  /** Called when the peer goes away, unless its `join` threw. The peer's next `join` waits for this call. */
+  /** Called when the peer goes away, unless `join` threw for it. The next `join` for this peer waits for this call. */
   leave(peer: Peer): unknown;
 }
 
@@ -36,19 +36,22 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** If a call runs for this long before it fails, the back-off is reset. */
+/** A call of the user's function that runs this long counts as having worked, so its failure resets the back-off. */
 const workedAfterMs = 10_000;
 
-/** Earlier failures log no warning, because a stopping peer closes its connections before it is reported gone. */
+/**
+ * The number of consecutive failures at which the first warning is logged. A few failures are normal, because a
+ * stopping peer closes its connections before it is reported gone.
+ */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
 
 interface Run<Peer> {
-  /** The latest state of the peer, which the next call gets. */
+  /** The latest state of the peer. It is passed to the next call of the user's function. */
   peer: Peer;
   readonly location: string;
   failures: number;
-  /** The latest call, whether running or finished. `undefined` before the first call and after a failure. */
+  /** The latest call of the user's function, running or finished. `undefined` at first, and after a failure. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
   retry: NodeJS.Timeout | undefined;
 }
@@ -60,7 +63,7 @@ export class Followers<Peer> implements Following<Peer> {
   readonly #leaves = new Map<string, Promise<void>>();
   readonly #stopped = new AbortController();
 
-  /** Throws `ERR_OPTION` for an invalid follower, and the signal's reason if the signal is already aborted. */
+  /** Throws `ERR_OPTION` if `follower` is invalid. Throws the signal's reason if the signal is already aborted. */
   constructor(follower: Follower<Peer>, { signal }: FollowOptions, log: NodeLogger) {
     this.#handler = handlerOf(follower);
     this.#log = log;
@@ -79,7 +82,7 @@ export class Followers<Peer> implements Following<Peer> {
     else signal.addEventListener('abort', cleanUp);
   }
 
-  /** Reports that the peer `key` exists. If its `location` has changed, the follower is aborted and called again. */
+  /** Calls the user's function for the new peer `key`. If a known peer's `location` changed, restarts the call. */
   present(key: string, location: string, peer: Peer): void {
     if (this.#stopped.signal.aborted) return;
     const known = this.#runs.get(key);

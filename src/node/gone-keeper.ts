@@ -5,13 +5,13 @@ import { pairwise } from 'rxjs';
 import type { Member } from '../model/member.ts';
 import type { NodeParts } from './node-parts.ts';
 
-/** Maximum number of concurrent commands that send a result of the delegate to the engine. */
+/** Maximum number of concurrent `keep-gone` commands. Each tells the engine how long to keep one gone member. */
 const sendingMax = 32;
 
-/** Calls the delegate for each member that fails or leaves, until the node shuts down. */
+/** Calls the delegate `reconnectTimeoutMs` for each member that fails or leaves, until the node shuts down. */
 export function keepGoneMembers(parts: NodeParts): void {
   const { view, lifecycle } = parts.projection;
-  /** The members that still wait for a call of the delegate. The set cannot grow beyond the number of members. */
+  /** The names of the members for which the delegate has yet to be called. The member count bounds this set. */
   const pending = new Set<string>();
   let sending = 0;
   const send = async (name: string, forMs: number): Promise<void> => {
@@ -41,7 +41,10 @@ export function keepGoneMembers(parts: NodeParts): void {
   });
 }
 
-/** Calls the delegate. Its result is sent even if it equals the default, because the engine may have an older value. */
+/**
+ * Asks the delegate `reconnectTimeoutMs` how long to keep a failed or left member. A result that equals the default is
+ * returned too, because the engine may still have an older value.
+ */
 function keepMs({ options }: NodeParts, member: Member | undefined): number | undefined {
   if (member?.memberState !== 'failed' && member?.memberState !== 'left') return undefined;
   const { delegates, logger: log } = options;

@@ -19,7 +19,7 @@ export interface HistoryOptions {
 }
 
 /**
- * The selected facts of the journal, newest last.
+ * Returns the changes in the journal that match the filters, newest last.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */
@@ -62,7 +62,7 @@ function parseTime(option: string, time: unknown): number {
   throw optionError(option, time, 'Give a Date, or milliseconds since the Unix epoch.');
 }
 
-// The kinds are written as object keys, so that the compiler reports a missing kind.
+// All kinds of recorded changes. They are written as object keys, so that the compiler reports a missing kind.
 const factKinds: ReadonlySet<string> = new Set(
   Object.keys({
     'node-joined': 0,

@@ -20,7 +20,7 @@ export interface InvalidMessage {
   readonly payload: Uint8Array;
   /** The name of the sender. It is `undefined` for user events, which do not carry their sender. */
   readonly from: string | undefined;
-  /** `undecodable` if the definition could not decode the payload, or `refused` if `validateMessage` refused it. */
+  /** `undecodable` if the codec or schema rejected the payload, or `refused` if `validateMessage` refused it. */
   readonly reason: 'undecodable' | 'refused';
   /** The error that the codec or the delegate threw, if any. */
   readonly error: unknown;
@@ -36,14 +36,14 @@ export interface NameConflict {
   readonly isLocal: boolean;
   /** The address that this node has stored for the name. */
   readonly existing: Address;
-  /** The address of the second node. */
+  /** The address of the other node that claims the name. */
   readonly other: Address;
   readonly at: number;
 }
 
-/** Statistics of messages on the main thread. Counters never decrease. */
+/** Counts the events, queries and answers that the main thread could not handle. Counters never decrease. */
 export interface MessageStats {
-  /** The number of payloads that a definition could not decode. */
+  /** The number of payloads that the codec or schema of their event or query could not decode. */
   readonly messagesInvalid: number;
   /** The number of messages that `validateMessage` refused. */
   readonly messagesRefused: number;

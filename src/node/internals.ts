@@ -17,37 +17,37 @@ import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
 /**
- * The runtime's reports for the registry. Each report is emitted after all earlier membership changes, and before the
- * reply to the command that caused the report. While the worker thread restarts, nothing is emitted, and earlier
- * reports stay valid. All streams complete at shutdown.
+ * The streams by which the runtime informs the service registry. Each item is emitted after all earlier membership
+ * changes, and before the reply to the command that caused the item. While the worker thread restarts, nothing is
+ * emitted, and earlier items stay valid. All streams complete at shutdown.
  */
 export interface RegistryFeed {
   /** Emits the name of each member whose record changed, before `member$` and `suspicion$` emit the change. */
   readonly members$: Observable<string>;
-  /** The cause of the change that `members$` is emitting. */
+  /** Returns the cause of the member change that `members$` is currently emitting. */
   cause?(this: void): Cause;
   readonly catalogue$: Observable<readonly OwnerDelta[]>;
   readonly expired$: Observable<Expiry>;
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
-  /** Emits when the worker thread has restarted. The new thread has no registrations. */
+  /** Emits when the worker thread has restarted. The new thread has no registered services. */
   readonly restored$: Observable<void>;
-  /** Runs a check function. While this field is unset, all function checks are critical. */
+  /** Runs a health check that is a user's function. While this field is unset, all such checks are critical. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
-/** The progress of the first search. `tried`: each seed has been dialled once. `met`: another member is known. */
+/** How far the first search for the cluster is. `tried`: every seed was dialled. `met`: another member is known. */
 export type SeedStage = 'searching' | 'tried' | 'met';
 
-/** Searches for the node's cluster at its seeds. */
+/** Finds the node's cluster by dialling the seed addresses. */
 export interface NodeSeeder {
   readonly stats: readonly SeedStats[];
   /** Whether this node's own address is among its seeds. If so, it may be the first member of its cluster. */
   readonly isListed: boolean;
-  /** Emits the name of a source whenever a member has answered at one of its addresses. */
+  /** Emits the name of a source of seeds whenever a member has answered at one of that source's addresses. */
   readonly joined$: Observable<string>;
-  /** Starts the search with the node's own sources plus `more`. Needed only if the search has `isDeferred` set. */
+  /** Starts dialling the configured sources of seeds, plus `more`. Call it only if the search is `isDeferred`. */
   start(more?: readonly SeedSource[]): void;
-  /** Resolves when the search has reached at least this stage, or has ended. */
+  /** Resolves when the search for the cluster has reached at least this stage, or has ended. */
   reached(stage: Exclude<SeedStage, 'searching'>): Promise<SeedStage>;
   close(): void;
 }
@@ -56,8 +56,9 @@ export interface NodeInternals {
   readonly log: NodeLogger;
   readonly commands: Commander;
   /**
-   * `openCatalogue` and `registrar` keep the process alive until they settle, and reject if the node ends first. Each
-   * `ref` keeps the process alive until a matching `unref`, regardless of the user's `node.unref()`.
+   * The runtime's methods that the registry may call. `openCatalogue` and `registrar` keep the process alive until they
+   * settle, and reject if the node ends first. Each `ref` keeps the process alive until a matching `unref`, regardless
+   * of the user's `node.unref()`.
    */
   readonly runtime: Pick<
     Runtime,
@@ -69,11 +70,11 @@ export interface NodeInternals {
   readonly seeder: NodeSeeder;
   /** The tasks that run in parallel before the node leaves, when it is stopped or disposed of. */
   readonly beforeLeave: Set<BeforeLeave>;
-  /** Awaited after a successful join, before `join` resolves. */
+  /** A hook that `join` awaits after it has succeeded, before it resolves. */
   afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
   /** The time at which the node was created, as returned by `processNow`. */
   readonly startedAt: number;
-  /** The suffix of this process's service ids, if several processes share the node. */
+  /** The suffix that this process adds to its service ids. Set only if several processes share the node. */
   readonly idSuffix?: string;
   /** State of the registry, stored here so that the registry needs no module state. */
   registry?: unknown;
@@ -81,20 +82,24 @@ export interface NodeInternals {
   openRegistry?: unknown;
   /** The request counters of the node's HTTP and DNS servers. */
   readonly requests: RequestTally;
-  /** The metrics of the node, stored here so that all their readers share them. */
+  /** The metrics of the node, stored here so that everything that reads them shares one instance. */
   metrics?: unknown;
-  /** The RPC command `folkmoot-doctor` of this node, stored here by the RPC server. */
+  /** The handler of the RPC command `folkmoot-doctor`. The RPC server stores it here. */
   doctor?: unknown;
 }
 
 /** The URL of this module. It is `undefined` if esbuild has bundled the program into one CommonJS file. */
 const here = import.meta.url as string | undefined;
 
-/** The folder of this copy of the package. It identifies the copy, because its entry points share no module. */
+/**
+ * The folder in which this package is installed. It tells two installed copies apart. A module-level value could not do
+ * that, because the package's entry points share no module.
+ */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 
 /**
- * The key under which a node stores its {@link NodeInternals}. All entry points of one copy of the package share it.
+ * The symbol under which a node stores its {@link NodeInternals}. It is the same in all entry points of one installed
+ * copy of the package.
  */
 export const internals: unique symbol = Symbol.for(`folkmoot.internals ${home}`);
 

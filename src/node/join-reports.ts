@@ -26,10 +26,10 @@ export interface SeedStats {
   readonly source: string;
   readonly lookUps: number;
   readonly lookUpFailures: number;
-  /** The number of successful joins through this source. Addresses of live members are never dialled. */
+  /** The number of successful joins through this source of seeds. Addresses of live members are never dialled. */
   readonly joins: number;
   readonly joinFailures: number;
-  /** The number of addresses that the last look-up returned. */
+  /** The number of seed addresses that the last look-up of this source returned. */
   readonly addressCount: number;
   /** The first 16 addresses from the last look-up. */
   readonly addresses: readonly string[];

@@ -37,7 +37,7 @@ export function describeFailure({ address, dialled, text, remedy }: FailedAddres
   return `${where}: ${text}. ${remedy}`;
 }
 
-/** Converts a failure from the engine into a report. Returns `undefined` if the node only reached itself. */
+/** Converts a join failure from the engine into a report for users. Returns `undefined` if the node dialled itself. */
 export function failedAddress(
   { target, reason, text }: JoinFailure,
   targets: readonly ResolvedTarget[],
@@ -46,7 +46,7 @@ export function failedAddress(
   const asked = targets.find((candidate) => isSame(candidate.target, target));
   const dialled = { ip: target.ip, port: target.port };
   const address = asked?.address ?? formatAddress(target);
-  // For a closed connection, `text` only names the missing part of the answer, so use a more helpful text.
+  // For a closed connection, the engine's `text` only names the missing part of the answer, so use a clearer one.
   const said = reason === 'closed' ? 'it closed the connection instead of answering' : text;
   return { address, dialled, reason, text: said, remedy: remedies[reason] };
 }

@@ -11,14 +11,14 @@ import { parseKey, refuseUnknown } from './option-values.ts';
 import type { KeyInput } from './option-values.ts';
 import { parseRelayFactor } from './query-options.ts';
 
-/** Maximum number of key operations that are running or waiting on one node. */
+/** Maximum number of operations on encryption keys that may be running or waiting on one node. */
 export const keyOperationsMax = 64;
 
 /** The options of the methods of `node.keys`. */
 export interface KeyOptions extends WaitOptions {
   /** How many other members relay a copy of each answer, from 0 to 255. Default 0. */
   readonly relayFactor?: number | undefined;
-  /** If `true`, a failure on some members resolves with the report instead of throwing `ERR_KEYS`. Default `false`. */
+  /** If `true`, the call returns its report even if some members failed, and throws no `ERR_KEYS`. Default `false`. */
   readonly allowPartial?: boolean | undefined;
 }
 
@@ -81,7 +81,7 @@ function demandSuccess(report: KeyReport): void {
   throw new FolkmootError('ERR_KEYS', message, { ...report });
 }
 
-/** Maximum number of member names in an error message. The report has all names. */
+/** Maximum number of member names in an error message. The error's `KeyReport` has all names. */
 const namesShownMax = 5;
 
 function reasons({ messages, truncated }: KeyReport): string {

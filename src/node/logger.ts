@@ -81,8 +81,8 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
 const pinoFields = ['level', 'time', 'pid', 'hostname', 'msg'] as const;
 
 /**
- * Wraps a logger so that no line has duplicate keys. pino allows duplicates, but Elasticsearch refuses such lines. If
- * the logger already uses the name of a field, that field gets the prefix `folkmoot_`.
+ * Wraps a logger so that no JSON line has duplicate keys. pino allows duplicates, but Elasticsearch refuses such lines.
+ * If the logger already adds a field with the same name, Folkmoot's field gets the prefix `folkmoot_`.
  */
 export function distinctFields(
   logger: NodeLogger,

@@ -1,4 +1,4 @@
-/** The parts of a running node. */
+/** The components of a running node, which the implementations of its methods share. */
 
 import type { Runtime } from '../workers/runtime.ts';
 import type { Inbox } from './inbox.ts';

@@ -9,7 +9,7 @@ import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, parseChoice } from './option-values.ts';
 import { defaultLimits, profiles } from './profiles.ts';
 
-/** Maximum value of durations that never set a timer: ten years. The limit of timers does not apply to them. */
+/** Maximum value (ten years) of the duration options that set no timer, and so may exceed a timer's longest delay. */
 const ageMsMax = 10 * 365 * 24 * 60 * 60 * 1_000;
 /** Maximum size of a packet: the size of the largest UDP datagram, minus room for headers. */
 export const packetBytesHardMax = 65_000;
@@ -18,7 +18,7 @@ const timerRule: NumberRule = { min: 1, max: timerMsMax };
 const ageRule: NumberRule = { min: 0, max: ageMsMax };
 const messageRule: NumberRule = { min: 1, max: packetBytesHardMax };
 
-/** The ranges of the fields of `profile`. */
+/** The allowed ranges of the fields of the option `profile`. */
 export const timingRules: Readonly<Record<keyof ProtocolTiming, NumberRule>> = {
   probeIntervalMs: timerRule,
   probeTimeoutMs: timerRule,
@@ -38,7 +38,7 @@ type NumericLimit = {
   [Name in keyof Limits]: Limits[Name] extends number ? Name : never;
 }[keyof Limits];
 
-/** The ranges of the numeric fields of `limits`. */
+/** The allowed ranges of the numeric fields of the option `limits`. */
 export const limitRules: Readonly<Record<NumericLimit, NumberRule>> = {
   awarenessMax: { min: 1, max: 64 },
   deadNodeReclaimMs: ageRule,
@@ -79,7 +79,7 @@ export function resolveLimits(input: unknown): Limits {
   return { ...resolveSettings('limits', input, defaults, limitRules), allowedCidrs, consults };
 }
 
-/** Validates an object of settings, and fills in its defaults. Settings without a numeric rule must be booleans. */
+/** Validates an object of settings, and fills in its defaults. A setting with no numeric range must be a boolean. */
 function resolveSettings<Settings extends object>(
   option: string,
   input: unknown,

@@ -25,7 +25,7 @@ const { labelBytesMax } = limits;
 /** Maximum length of a node name. Serf has the same limit if its name validation is on. */
 const nameBytesMax = 128;
 
-/** Maximum number of keys. A packet that matches no key costs one decryption attempt per key. */
+/** Maximum number of encryption keys. A packet that matches no key costs one decryption attempt per key. */
 const keysMax = 64;
 
 const keySizes: readonly number[] = [16, 24, 32];
@@ -57,7 +57,7 @@ export function parseName(name: unknown): string {
   throw optionError('name', name, `Give at most ${nameBytesMax} bytes of UTF-8, not ${bytes}.`);
 }
 
-/** Validates a label. An empty string means no label. */
+/** Validates the option `label`, which separates clusters on one network. An empty string means no label. */
 export function parseLabel(label: unknown): string {
   if (typeof label === 'string' && Buffer.byteLength(label) <= labelBytesMax) return label;
   throw optionError('label', label, `Give a string of at most ${labelBytesMax} bytes of UTF-8.`);

@@ -200,7 +200,7 @@ export interface ResolvedOptions {
   readonly journalEntriesMax: number;
   readonly logger: NodeLogger;
   readonly delegates: Delegates;
-  /** `undefined` unless the node is a member of a Consul pool. */
+  /** The settings for being a member of a Consul cluster. `undefined` without the option `consul`. */
   readonly consul: ConsulMembership | undefined;
   readonly seeding: SeedPlan;
   /** The main thread's access to DNS and the network interfaces. The simulator replaces it. */
@@ -291,7 +291,7 @@ function compressedBytesMinOf(compression: boolean | undefined): number {
   return parseBoolean('compression', compression) ? 0 : Infinity;
 }
 
-// The names are written as object keys, so that the compiler reports a missing name.
+// The names of all options. They are written as object keys, so that the compiler reports a missing name.
 const optionNames = Object.keys({
   name: 0,
   bind: 0,
@@ -322,7 +322,7 @@ const optionNames = Object.keys({
   logger: 0,
 } satisfies Record<keyof NodeOptions, 0>);
 
-/** The initial keys, and the file in which they are kept. */
+/** Returns the initial encryption keys, and the keyring file in which they are kept. */
 function resolveKeys({
   encryptKey,
   keys,

@@ -13,8 +13,8 @@ export interface PayloadCodec<In, Out = In> {
 
 /**
  * A validator that follows Standard Schema (https://standardschema.dev), such as a schema of Zod, Valibot or ArkType.
- * The validator's input is what gets sent, as JSON. The validator must be synchronous, because events are delivered in
- * their order of arrival.
+ * The value is sent as JSON in the form that the validator takes as input. The validator must be synchronous, because
+ * events are delivered in their order of arrival.
  */
 export interface StandardSchema<In = unknown, Out = In> {
   readonly '~standard': {
@@ -34,7 +34,7 @@ interface SchemaIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** The declaration of a payload: a codec or a schema. */
+/** Describes how the payloads of an event or query are encoded: by a codec, or as JSON that a schema validates. */
 export type Payloads<In, Out = In> = PayloadCodec<In, Out> | StandardSchema<In, Out>;
 
 /** A codec with all defaults filled in. */
@@ -45,7 +45,7 @@ export interface ResolvedCodec<In, Out = In> {
 
 const toUtf8 = new TextEncoder();
 
-/** A payload without a definition: bytes, a string that is sent as UTF-8, or `undefined` for an empty payload. */
+/** The payload of an event or query that is sent by plain name: bytes, a UTF-8 string, or `undefined` for none. */
 export type PayloadInput = Uint8Array | string | undefined;
 
 /** Converts a {@link PayloadInput} to bytes. Throws `ERR_OPTION` for any other value. */
@@ -59,10 +59,10 @@ export function payloadBytes(payload: unknown): Uint8Array {
   );
 }
 
-/** JSON in UTF-8. `undefined` is the empty payload. */
+/** The default codec: JSON in UTF-8. `undefined` is encoded as an empty payload. */
 export const jsonCodec: ResolvedCodec<unknown> = { encode: encodeJson, decode: decodeJson };
 
-/** Makes a complete codec from a declaration. */
+/** Converts a user's codec or schema into a codec that has both `encode` and `decode`. */
 export function resolveCodec<In, Out>(payloads: Payloads<In, Out>): ResolvedCodec<In, Out> {
   if ('~standard' in payloads) {
     const { validate } = payloads['~standard'];
@@ -78,8 +78,8 @@ export function resolveCodec<In, Out>(payloads: Payloads<In, Out>): ResolvedCode
 }
 
 /**
- * Encodes a value that this node is about to send, and decodes it again as a check. If the sender's own definition
- * cannot decode the payload, no receiver can.
+ * Encodes a payload that this node is about to send, and decodes it again as a test. If the sender's own codec cannot
+ * decode the payload, no receiver can.
  *
  * @throws FolkmootError `ERR_OPTION`, with the codec's error as its cause.
  */

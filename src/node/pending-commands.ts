@@ -8,7 +8,7 @@ import type { CommandListener, Runtime } from '../workers/runtime.ts';
 import { abortable, admitSignal } from './abort.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
-/** The methods by which the parts of a node run commands. */
+/** The methods by which the components of a node send commands to the engine. */
 export type Commander = Pick<PendingCommands, 'admit' | 'run'>;
 
 export class PendingCommands {
@@ -37,7 +37,7 @@ export class PendingCommands {
     lifecycle.demandAlive(what);
   }
 
-  /** Runs a command, which keeps the process alive until it is answered. */
+  /** Sends a command to the engine, and keeps the process alive until the engine has answered. */
   async run<K extends Command['kind']>(
     command: Extract<Command, { kind: K }> & { readonly kind: K },
     listener?: CommandListener,

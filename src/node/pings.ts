@@ -13,8 +13,8 @@ export interface PingOptions extends WaitOptions {
   /** The transport: `'udp'` (default), which gossip uses, or `'tcp'`, which push/pulls use. */
   readonly over?: 'udp' | 'tcp' | undefined;
   /**
-   * The size of the ping in bytes, from 1 to 65,000. A UDP ping is at most `limits.packetBytesMax` long. It is never
-   * shorter than an unpadded ping. Default: `limits.packetBytesMax` (1,400).
+   * The size of the ping in bytes, from 1 to 65,000. A UDP ping is at most `limits.packetBytesMax` long. A value below
+   * the size of an unpadded ping is raised to that size. Default: `limits.packetBytesMax` (1,400).
    */
   readonly bytes?: number | undefined;
   /** How long to wait for the ack, in milliseconds. Default 2,000. */

@@ -31,7 +31,7 @@ export interface ProjectionOptions {
   readonly log: NodeLogger;
   readonly inbox: Inbox;
   readonly delegates: Delegates;
-  /** Whether several processes share the node. If so, losing the engine is normal, and logs no warning. */
+  /** Whether several processes share the node. If so, it is normal to lose the engine, and no warning is logged. */
   readonly isShared: boolean;
 }
 
@@ -60,7 +60,7 @@ export class Projection implements RuntimeListener {
     this.feed = { ...this.#reports, members$, cause, runCheck: undefined };
   }
 
-  /** The last known record of this node, even after it was pruned. `undefined` until `arrival` resolves. */
+  /** The last known member record of this node, even after its removal. `undefined` until `arrival` resolves. */
   get local(): Member | undefined {
     return this.view.members.get(this.#options.name) ?? this.#local;
   }

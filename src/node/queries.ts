@@ -38,7 +38,7 @@ type AnyQuery<T> = QueryDefinition<never, unknown, never, T>;
 
 export function queriesOf(parts: NodeParts): QueryApi {
   const { commands, inbox } = parts;
-  // `T` is the definition's response type, or `Uint8Array` for a plain name. The overloads of `QueryApi` ensure this.
+  // `T` is a definition's response type, or `Uint8Array` for a plain name, as the overloads of `QueryApi` ensure.
   const query = <T>(
     target: AnyQuery<T> | string,
     request?: unknown,
@@ -67,7 +67,7 @@ interface QueryCall<T> {
   readonly options: QueryOptions;
 }
 
-/** Sends a query, and passes the answers to `asked` until the query ends. */
+/** Sends a query, and passes its answers to the object `asked` until the query ends. */
 async function send<T>(
   { commands, inbox }: NodeParts,
   asked: AskedQuery<T>,

@@ -1,4 +1,4 @@
-/** Tracks whether a node knows its cluster yet. The node is not ready while any component is still searching. */
+/** Tracks whether a node is ready, that is, has found its cluster. Any component can hold readiness back. */
 
 import { BehaviorSubject, filter, firstValueFrom } from 'rxjs';
 
@@ -9,7 +9,7 @@ export class Readiness {
     return this.#holds.value === 0;
   }
 
-  /** Keeps the node from being ready until the returned function is called. Further calls have no effect. */
+  /** Keeps the node from being ready until the returned function is called. That function is idempotent. */
   hold(): () => void {
     let isHeld = true;
     this.#holds.next(this.#holds.value + 1);

@@ -1,11 +1,11 @@
-/** The option that turns the flight recorder on. */
+/** Parses the option `recorder`. It turns on the flight recorder, which keeps the engine's inputs for a replay. */
 
 import { recorderDefaults } from '../diagnostics/recorder/bounds.ts';
 import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
-/** The type of the option `recorder`. With `true`, it keeps up to 100,000 inputs or 16 MiB. */
+/** The type of the option `recorder`. With `true`, the recorder keeps up to 100,000 protocol inputs or 16 MiB. */
 export type RecorderInput = boolean | Partial<RecorderBounds>;
 
 /** Minimum value of `bytesMax`. Recording a single push/pull may need this much. */

@@ -5,7 +5,7 @@ export class RequestTally {
   readonly http = new Map<string, number>();
   /** The number of DNS responses by response code. */
   readonly dns = new Map<string, number>();
-  /** One function for each open HTTP server. Each returns the number of that server's waiting blocking queries. */
+  /** One function per open HTTP server. It returns how many blocking queries (long polls) wait on that server. */
   readonly waiting = new Set<() => number>();
 
   answered(by: 'http' | 'dns', code: string): void {

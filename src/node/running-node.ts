@@ -60,7 +60,7 @@ type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 /** Timeout for a new node to appear in its own member list. It normally needs only a few milliseconds. */
 const arrivalTimeoutMs = 10_000;
 
-/** Extra time that disposal allows beyond the sum of the leave's timeouts. After that, the node is shut down. */
+/** Extra time for `await using` to leave the cluster, beyond the leave's own timeouts. Then the node is shut down. */
 const disposeSlackMs = 1_000;
 
 /** Starts a node on a runtime, and resolves when the node is in its own member view. */

@@ -5,7 +5,7 @@ import { Deferred } from '../model/deferred.ts';
 import { shownRecord } from '../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
-/** Maximum number of unread answers of one query. Acks have the same limit. Any excess is dropped. */
+/** Maximum number of unread answers of one query, and separately of its unread acks. Further ones are dropped. */
 export const answersWaitingMax = 16_384;
 
 /** One member's answer. */
@@ -20,7 +20,7 @@ export interface QueryAnswer<T = Uint8Array> {
 
 /** The summary of a query that has ended. */
 export interface QuerySummary extends QueryOutcome {
-  /** The members whose answers the definition could not decode. `invalid$` emits these answers. */
+  /** The members whose answers the query's codec or schema could not decode. `invalid$` emits these answers. */
   readonly invalid: readonly string[];
   /** The number of answers and acks that were dropped because too many were still unread. */
   readonly overflowed: number;
@@ -54,7 +54,7 @@ export interface AskedQueryOptions<T> {
     answer: { readonly from: string; readonly payload: Uint8Array },
     error: unknown,
   ): void;
-  /** Ends the query with this id in the engine. */
+  /** Tells the engine to end the query that has this id. */
   endQuery(id: number): void;
 }
 
@@ -91,10 +91,10 @@ export class AskedQuery<T> implements RunningQuery<T> {
     if (this.#id !== undefined) this.#options.endQuery(this.#id);
   }
 
-  /** Sets the id under which the engine runs the query. */
+  /** Stores the id that the engine has given to this query. */
   numbered(id: number): void {
     this.#id = id;
-    // If the caller has already ended the query, tell the engine, but only after the command that starts it.
+    // The caller has already ended the query. Tell the engine later, after the command that starts the query.
     if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 

@@ -41,7 +41,7 @@ export function withSharing(
       'Drop limits.tethers: others would take the end of one process for that of the node.',
     );
   }
-  // A random id, because process ids are reused, and are often equal in different containers.
+  // Identify the process by a random id, because PIDs are reused, and are often equal in different containers.
   const sharing = { path, process: randomBytes(4).toString('hex'), successors: [] };
   return { ...options, engine: { ...options.engine, tethers: false }, sharing };
 }

@@ -13,14 +13,14 @@ export interface ClusterSize {
 }
 
 export interface RestingCost {
-  /** Resident memory of a process that runs nothing else. */
+  /** The resident memory of a process that runs only a Folkmoot node. */
   readonly memoryMb: number;
   readonly cpuMsPerMinute: number;
   /** Bytes sent per second, without IP headers and compression. The node receives the same amount. */
   readonly bytesPerSecond: number;
 }
 
-/** The cost of one run of each periodic task, plus the cost of answering one such run by another member. */
+/** The cost of one run of each periodic protocol task. It includes answering the same task of another member once. */
 const probe = { bytes: 240, cpuMs: 1.9 };
 const gossipInterval = { bytes: 28, cpuMs: 0.15 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };

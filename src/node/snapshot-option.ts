@@ -7,7 +7,7 @@ import type { SnapshotSettings } from '../workers/snapshot-keeper.ts';
 import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
-/** The option `snapshot` in its long form. */
+/** The option `snapshot` as an object, which allows more settings than a plain path. */
 export interface SnapshotInput {
   /** The path of the file, which is created if it does not exist. Each node needs its own file. */
   readonly path: string;

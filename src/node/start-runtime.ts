@@ -9,7 +9,7 @@ import type { ResolvedOptions } from './options.ts';
 /** Starts a runtime, and resolves when its sockets are listening. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;
 
-/** Returns the start function of the runtime that the options select. `pool` holds a thread started in advance. */
+/** Returns the function that starts the runtime that the options select. `pool` holds a thread started in advance. */
 export function runtimeStarter(
   { runtimeKind, transport }: ResolvedOptions,
   pool?: ThreadPool,

@@ -12,10 +12,10 @@ export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
 /** The default of `timeoutMs`. Kubernetes kills a pod 30 s after SIGTERM. */
 export const stopTimeoutMsDefault = 25_000;
 
-/** Maximum time that is reserved for leaving the cluster, so that earlier steps cannot use the whole timeout. */
+/** Maximum part of a stop's timeout that is reserved for leaving the cluster, so that earlier steps cannot use it. */
 const leaveReserveMsMax = 1_000;
 
-/** Validates the options of a stop, and returns its timeout. Throws `ERR_OPTION`. */
+/** Validates the options of `stop`, and returns the timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
   // Refuse only typos, because `stop` may be a signal handler, which gets the signal's name as its argument.
   refuseMistyped(options, ['timeoutMs'], 'stop');
@@ -29,13 +29,13 @@ export interface StopSteps {
   readonly log: NodeLogger;
 }
 
-/** Runs the steps of a stop. Resolves within `timeoutMs`, when the node can be shut down. Never rejects. */
+/** Runs the `beforeLeave` tasks, then leaves the cluster. Resolves within `timeoutMs`, and never rejects. */
 export async function windDown(steps: StopSteps, timeoutMs: number): Promise<void> {
   const reserveMs = Math.min(leaveReserveMsMax, timeoutMs / 4);
   const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];
   const timers = [
     setTimeout(() => work.abort(timeUp()), timeoutMs - reserveMs),
-    // After its deadline, the work gets a little more time to close its connections and deregister.
+    // After their deadline, the `beforeLeave` tasks get a little more time to close connections and deregister.
     setTimeout(() => grace.abort(timeUp()), timeoutMs - reserveMs / 2),
     setTimeout(() => all.abort(timeUp()), timeoutMs),
   ];
@@ -49,7 +49,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const stopping = Array.from(steps.beforeLeave, (step) =>
     attempt(() => step(work.signal), 'a service did not stop cleanly', grace.signal),
   );
-  // With nothing to wait for, skip the `await`, so that the node is leaving as soon as `stop` returns.
+  // Skip the `await` if there are no tasks, so that the node's state is `leaving` as soon as `stop` returns.
   if (stopping.length > 0) await Promise.all(stopping);
   await attempt(steps.leave, 'shutting down without having left', all.signal);
   for (const timer of timers) clearTimeout(timer);

@@ -11,9 +11,9 @@ import { optionError } from './option-values.ts';
  * and `GossipVerifyOutgoing`.
  */
 export interface VerifyInput {
-  /** Whether to refuse messages that lack the key or the label. Default `true`. */
+  /** Whether to refuse incoming messages that are not encrypted, or that lack the label. Default `true`. */
   readonly incoming?: boolean | undefined;
-  /** Whether to use the key or the label for sending. Set `false` only with `incoming: false`. Default `true`. */
+  /** Whether outgoing messages are encrypted, or carry the label. `false` needs `incoming: false`. Default `true`. */
   readonly outgoing?: boolean | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The result of `node.why(name)`: the reasons as data, which can be converted to a string. */
+/** The result of `node.why(name)`: the reasons for a member's status, as data that can be converted to a string. */
 
 import { processNow } from '../system/process-now.ts';
 import { reasonsFor } from '../diagnostics/journal/explanation.ts';
@@ -38,7 +38,7 @@ export class Explanation implements Reasons {
   }
 }
 
-/** Explains the present status of a member, as `observer` sees it. */
+/** Explains the current status of the member `name`, as the node named `observer` sees it. */
 export function explain(journal: Journal, name: string, observer: string): Explanation {
   return new Explanation(reasonsFor(journal, name, observer));
 }

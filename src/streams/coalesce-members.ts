@@ -1,4 +1,4 @@
-/** Coalesces member events as Serf does: it keeps the last event of each member, and groups them by kind. */
+/** Coalesces member events as Serf does: keeps the last event of each member, and groups those events by kind. */
 
 import type { Member, Tags } from '../model/member.ts';
 import type { MemberEvent } from './member-events.ts';
@@ -8,7 +8,7 @@ export const emittedMembersMax = 100_000;
 
 type MemberEventKind = MemberEvent['kind'];
 
-/** The last event of one member. */
+/** The last event of one member, held back until the burst of events is over. */
 interface Held extends Pick<MemberEvent, 'kind' | 'at' | 'cause'> {
   readonly member: Member;
   /** For `member-update`: the member's tags before the update. */
@@ -38,7 +38,7 @@ export class MemberCoalescer {
     return true;
   }
 
-  /** Returns one combined event per kind. The kinds are ordered by their first held event. */
+  /** Returns one combined event per kind of event. The kinds are in the order of their first held-back event. */
   flush(): readonly MemberEvent[] {
     const groups = new Map<MemberEventKind, Held[]>();
     for (const held of this.#latest.values()) {

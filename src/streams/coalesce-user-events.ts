@@ -6,7 +6,7 @@ import type { LamportTime } from '../model/lamport.ts';
 export interface Coalescable {
   readonly name: string;
   readonly time: LamportTime;
-  /** Whether the sender allows coalescing. */
+  /** Whether the sender allows a newer event of the same name to replace this one. */
   readonly coalesce: boolean;
 }
 
@@ -33,7 +33,7 @@ export class EventCoalescer<T extends Coalescable> {
     return true;
   }
 
-  /** Returns all held events in order of Lamport time. Events with equal times are in order of arrival. */
+  /** Returns all held-back events in order of Lamport time. Events with equal times are in order of arrival. */
   flush(): readonly T[] {
     const events = [...this.#latest.values()].flat().sort((a, b) => a.time - b.time);
     this.#latest = new Map();

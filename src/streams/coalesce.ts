@@ -18,13 +18,13 @@ export interface CoalesceOptions {
   readonly scheduler?: SchedulerLike | undefined;
 }
 
-/** Holds events and combines them. */
+/** Holds back the events of a burst, and combines them into fewer events. */
 export interface Coalescer<T> {
-  /** The number of held events. */
+  /** The number of events that are being held back. */
   readonly size: number;
-  /** Offers an event to the coalescer. Returns `false` if the caller must emit the event immediately. */
+  /** Tries to hold an event back. Returns `false` if the caller must emit the event immediately. */
   hold(event: T): boolean;
-  /** Returns the combined events, and forgets those that were held. */
+  /** Returns the combined events, and empties the buffer of held-back events. */
   flush(): readonly T[];
 }
 
@@ -55,7 +55,7 @@ export function coalesceEvents<T extends Coalescable>(
   return coalesce(() => new EventCoalescer<T>(), options);
 }
 
-/** Runs one coalescer per subscriber, with the same two timers as Serf: `periodMs` and `quiescentMs`. */
+/** Builds the RxJS operator. Each subscriber gets its own event buffer, and the timers `periodMs` and `quiescentMs`. */
 function coalesce<T>(
   create: () => Coalescer<T>,
   { periodMs = 3_000, quiescentMs = 1_000, scheduler = asyncScheduler }: CoalesceOptions,

@@ -56,8 +56,9 @@ export interface MemberRefutedEvent extends EventAbout {
 export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**
- * Converts a fact to an event, or returns `undefined` if the fact has no event. `before` and `after` are the member's
- * records before and after the fact. Suspecting a node that is not a member, such as a pruned node, causes no event.
+ * Converts a fact (a recorded change) to an event, or returns `undefined` if there is no event for it. `before` and
+ * `after` are the member's records around the change. A suspicion of a node that is not a member, such as a pruned
+ * node, causes no event.
  */
 export function eventOf(
   fact: Fact,

@@ -27,7 +27,7 @@ import { StatusChanges } from './status-changes.ts';
 export const pendingUpdatesMax = 100_000;
 
 export interface MemberViewOptions {
-  /** Stores every fact that the view applies, in the same order. */
+  /** Stores every change that the view applies, in the same order. */
   readonly journal?: Journal;
 }
 
@@ -48,7 +48,7 @@ export class MemberView {
   /** Emits after each batch of updates in which `members` changed. */
   readonly #batchApplied = new Subject<void>();
   #hasChanged = false;
-  /** The current value of `members$`; `undefined` after a change, until it is read again. */
+  /** The cached value of `members$`. A change resets it to `undefined`, and the next read rebuilds it. */
   #snapshot: readonly Member[] | undefined;
   readonly #changed = new Subject<string>();
   readonly #pending: Update[] = [];
@@ -88,7 +88,7 @@ export class MemberView {
    */
   readonly changed$: Observable<string> = this.#changed.asObservable();
 
-  /** The cause of the change that `changed$` is emitting. */
+  /** Returns the cause of the member change that `changed$` is currently emitting. */
   readonly cause = (): Cause => this.#cause;
 
   constructor(options: MemberViewOptions = {}) {
@@ -100,14 +100,15 @@ export class MemberView {
     return this.#known;
   }
 
-  /** Applies facts one after the other, and emits their events. */
+  /** Applies facts (recorded changes) to the members one after the other, and emits the resulting events. */
   apply(facts: readonly Fact[]): void {
     this.#update(facts);
   }
 
   /**
-   * Catches up with a checkpoint (a copy of all members), by deriving and applying the missing facts. `member$` and the
-   * journal therefore miss only the intermediate states. Facts whose time is unknown get the time `at`.
+   * Brings the view up to date with a checkpoint (a copy of all members). It derives the changes that it has missed,
+   * and applies them. So `member$` and the journal miss only the intermediate states. A change whose time is unknown
+   * gets the time `at`.
    */
   reset(checkpoint: Pick<Checkpoint, 'members'>, at: number): void {
     this.#update([{ kind: 'checkpoint', members: checkpoint.members, at }]);
@@ -127,8 +128,8 @@ export class MemberView {
       throw new Error('The subscribers of member$ cause member events without end.');
     }
     for (const update of updates) this.#pending.push(update);
-    // A subscriber caused these updates while it was being called. Leave them queued, so that all subscribers get
-    // events in the same order.
+    // A subscriber caused these updates from inside its callback. Leave them queued, so that all subscribers get events
+    // in the same order.
     if (this.#isUpdating) return;
     this.#isUpdating = true;
     try {
@@ -178,7 +179,7 @@ export class MemberView {
     for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
     this.#cause = checkpointCause;
     for (const member of records) {
-      // The derived facts should have produced the checkpoint's record. If not, overwrite the record.
+      // Applying the derived changes should have produced the checkpoint's record. If not, overwrite the record.
       if (this.#knownAs(member) !== undefined) continue;
       this.#known.set(member.name, shownRecord(member));
       this.#list(member.name, member);

@@ -1,4 +1,4 @@
-/** Derives the changes of a member's status from the facts of SWIM and Serf. */
+/** Derives the changes of a member's status from the changes that SWIM and Serf record. */
 
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
@@ -8,12 +8,12 @@ import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 /** Converts facts (recorded changes) to changes of status. The facts must be passed in order. */
 export class StatusChanges {
   /**
-   * The previous status of each member that SWIM has just reported as gone. The status change is emitted only with
-   * Serf's next fact, because that fact says whether the member has left or failed.
+   * The previous status of each member that SWIM has just reported as gone. The status change waits for Serf's matching
+   * change, because only that says whether the member has left or failed.
    */
   readonly #unsettled = new Map<string, LifecycleState>();
 
-  /** Returns the status change that a fact causes, if any, given the member's records before and after the fact. */
+  /** Returns the status change that a fact (a recorded change) causes, if any, given the old and new record. */
   changeBy(
     fact: Fact,
     before: Member | undefined,

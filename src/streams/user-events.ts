@@ -1,4 +1,4 @@
-/** Defines user events as subscribers receive them: raw, or decoded by a definition. */
+/** Defines user events as subscribers receive them: with a raw payload, or decoded by the event's codec or schema. */
 
 import type { LamportTime } from '../model/lamport.ts';
 
@@ -8,7 +8,7 @@ export interface UserEvent<T = Uint8Array> {
   readonly payload: T;
   /** The Lamport time of the event. It is higher than the time of every event that the sender had received before. */
   readonly time: LamportTime;
-  /** Whether the sender allows coalescing. It is always `false` for events that arrive by push/pull. */
+  /** Whether a newer event of the same name may replace this one. Always `false` if it arrived by push/pull. */
   readonly coalesce: boolean;
   /** When this node received the event, in Unix milliseconds. */
   readonly at: number;

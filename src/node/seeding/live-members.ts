@@ -1,4 +1,4 @@
-/** Keeps the addresses of the live members, and notices when the node needs its seeds again. */
+/** Tracks the addresses of the live members, and notices when so many fail that the seeds are needed again. */
 
 import type { Observable, Subscription } from 'rxjs';
 
@@ -7,7 +7,7 @@ import type { Member } from '../../model/member.ts';
 import type { StatusChange } from '../../model/status-change.ts';
 import { isLive } from '../../model/status-change.ts';
 
-/** If this share of the members fails, the cause may be a network partition. */
+/** The fraction of failed members from which a network partition is assumed, so that the seeds are looked up sooner. */
 const lostShare = 0.25;
 
 export interface MemberSource {
@@ -22,7 +22,10 @@ export class LiveMembers {
   #failed = 0;
   #addresses: ReadonlySet<string> | undefined;
 
-  /** Calls `changed` when the number of live members changes. `isLoss`: many have failed, or this node is alone. */
+  /**
+   * Calls `changed` when the number of live members changes. Its argument `isLoss` is `true` if many members have
+   * failed, or if this node is left alone.
+   */
   constructor({ members, status$ }: MemberSource, changed: (isLoss: boolean) => void) {
     this.#members = members;
     this.#count = this.#live().length;

@@ -1,13 +1,13 @@
 /**
- * Dials seeds in waves (batches). Each wave is larger until a seed answers, so that a live seed is found quickly. After
- * an answer, the dialler pauses, because the join has probably made most other seeds known members.
+ * Dials seed addresses in waves (batches). The waves grow until a seed answers, so that a live seed is found quickly.
+ * After an answer, dialling pauses, because most other seeds are then probably known as members.
  */
 
 import { joinConcurrencyMax } from '../../core/join-pace.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { ResolvedTarget } from '../address-resolver.ts';
 
-/** `joined` means that a member answered. After `failed`, the next seed may be dialled at once. */
+/** The result of dialling a seed. `joined`: a member answered. After `failed`, the next seed may be dialled at once. */
 export type DialOutcome = 'joined' | 'failed';
 
 export interface Candidate extends ResolvedTarget {
@@ -20,7 +20,7 @@ export interface Candidate extends ResolvedTarget {
 }
 
 export interface DiallerSetting {
-  /** How long to wait for an answer before the next wave of seeds is dialled. */
+  /** How long to wait for an answer before the next wave (batch) of seeds is dialled. */
   readonly waveMs: number;
   /** Called when a dial has ended, or when waiting addresses were dropped. */
   readonly changed: () => void;
@@ -28,7 +28,7 @@ export interface DiallerSetting {
 
 const firstWave = 2;
 
-/** Each wave is this many times larger than the last. A high factor needs few waves, so each may wait longer. */
+/** The factor by which each batch of dials grows. A high factor needs few batches, so each batch may wait longer. */
 const growth = 4;
 
 export class SeedDialler {
@@ -82,7 +82,7 @@ export class SeedDialler {
     }, this.#setting.waveMs).unref();
   }
 
-  /** Dials up to `count` waiting candidates, in order. Candidates that are no longer wanted are dropped. */
+  /** Dials up to `count` of the waiting seed addresses, in order. Addresses that no longer need a dial are dropped. */
   #dial(count: number): void {
     const end = Math.min(this.#running.size + count, joinConcurrencyMax);
     for (const [address, candidate] of this.#waiting) {

@@ -12,9 +12,9 @@ import type { Resolution } from '../address-resolver.ts';
 
 export interface SeedFinder {
   readonly name: string;
-  /** Whether the node must check the member's name at an address before it joins. */
+  /** Whether a join must first verify that the member at the address has the expected name. */
   readonly isByName: boolean;
-  /** Runs one look-up. Yields the addresses as they become known, in the order in which to dial them. */
+  /** Looks up the seed addresses once. Yields them as they become known, in the order in which to dial them. */
   find(signal: AbortSignal): AsyncIterable<Resolution> | Iterable<Resolution>;
   close(): void;
 }
@@ -43,7 +43,7 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       const resolver = openResolver(signal);
       const [before, live] = [known, setting.liveAddresses()];
       known = new Map();
-      // Do not resolve an SRV target that is already a member. Otherwise each look-up costs a DNS query per member.
+      // Skip DNS for an SRV target that is a live member. Otherwise each look-up would cost one DNS query per member.
       const lookUpTarget = async (host: string, port: number): Promise<readonly string[]> => {
         const kept = before.get(host) ?? [];
         const isMember = kept.some((ip) => live.has(formatAddress({ ip, port })));
@@ -61,10 +61,10 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
   };
 }
 
-/** The name of the source that returns the members from the snapshot file. */
+/** The name of the source of seeds that returns the members from the snapshot file. */
 export const snapshotSource = 'snapshot';
 
-/** A source of the snapshot's members that the node does not know yet. After `forMs`, the source is empty. */
+/** Creates a source of seeds from the snapshot's members that are not known yet. After `forMs`, it returns nothing. */
 export function snapshotFinder(
   remembered: readonly JoinTarget[],
   { isKnown, forMs }: { readonly isKnown: (name: string) => boolean; readonly forMs: number },
@@ -89,7 +89,7 @@ export function snapshotFinder(
   };
 }
 
-/** Shortens and escapes a word for the log, because a command's output may be long or contain control characters. */
+/** Shortens and escapes an invalid seed for the log, because it may be long or contain control characters. */
 function clipped(text: string): string {
   return JSON.stringify(text.slice(0, 80));
 }

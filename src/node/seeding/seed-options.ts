@@ -24,12 +24,14 @@ export interface SeedOptions {
 
 export interface SeedPlan {
   readonly sources: readonly SeedSource[];
-  /** The time between two look-ups in a stable cluster. With 0, the node looks up seeds only while it is alone. */
+  /**
+   * The time between two look-ups of the seeds in a stable cluster. With 0, only a node that is alone looks them up.
+   */
   readonly intervalMs: number;
   readonly minMembers: number;
   /** Whether the node skips the user events that were sent before it joined its cluster. */
   readonly ignoreOld: boolean;
-  /** If `true`, the search does not start automatically. The caller starts it later, as the agent does. */
+  /** If `true`, the search for seeds does not start by itself. The caller starts it later, as the agent does. */
   readonly isDeferred: boolean;
 }
 
@@ -54,7 +56,10 @@ export function parseSeeds(options: SeedOptions): SeedPlan {
   };
 }
 
-/** Groups all IP addresses into one source. Each other seed is its own source, so that a slow one delays no others. */
+/**
+ * Converts the option `seeds` to sources of addresses. All plain IP addresses form one source. Every other entry is a
+ * source of its own, so that a slow entry delays no others.
+ */
 function sourcesOf(seeds: readonly unknown[]): readonly SeedSource[] {
   const addresses: string[] = [];
   const sources: SeedSource[] = [];

@@ -6,12 +6,12 @@ import type { FailedAddress, SeedStats } from '../api.ts';
 import { describeFailure, unknownAddress } from '../join.ts';
 import type { NodeLogger } from '../logger.ts';
 
-/** Maximum number of addresses, and of failures, that `stats()` and the log show for one source. */
+/** Maximum number of addresses, and of failures, that `stats()` and the log show for one source of seeds. */
 export const seedsShownMax = 16;
 
 type Reason = FailedAddress['reason'];
 
-/** The failures in which a cluster refused this node. They prove that this node is not the first member. */
+/** The join failures that mean that a cluster refused this node. They prove that this node is not the first member. */
 const refusals: ReadonlySet<Reason> = new Set([
   'name-taken',
   'undecryptable',
@@ -21,7 +21,7 @@ const refusals: ReadonlySet<Reason> = new Set([
   'vetoed',
 ]);
 
-/** The failures that do not show whether a cluster exists, because a proxy without a backend causes them too. */
+/** The join failures that leave open whether a cluster exists, because a proxy without a backend causes them too. */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
 export class SeedRecord {
@@ -32,7 +32,7 @@ export class SeedRecord {
   #unknown: readonly FailedAddress[] = [];
   #error: string | undefined;
   #isAnswerInDoubt = false;
-  /** The latest failure at each address that the source still returns. */
+  /** The latest join failure at each seed address that the source still returns. */
   readonly #failures = new Map<string, FailedAddress>();
   #logged: string | undefined;
 
@@ -41,7 +41,7 @@ export class SeedRecord {
     this.#log = log;
   }
 
-  /** The addresses that the last look-up returned. */
+  /** The seed addresses that the last look-up returned. */
   get found(): ReadonlySet<string> {
     return this.#found;
   }
@@ -100,7 +100,7 @@ export class SeedRecord {
     this.#counts.joinFailures += 1;
     this.#failures.set(address, failure);
     if (!isNew) return;
-    // Warn only of refusals, because unreachable seeds are normal while servers come and go.
+    // Warn only if a cluster refused this node. Unreachable seeds are normal while servers come and go.
     const level = refusals.has(failure.reason) ? 'warn' : 'info';
     const fields = { source: this.#source, failure: describeFailure(failure) };
     this.#log[level](fields, 'a seed could not be joined');

@@ -1,4 +1,4 @@
-/** Looks up one source of seeds repeatedly. Addresses that do not belong to live members go to the dialler. */
+/** Looks up one source of seeds repeatedly, and has each address dialled that does not belong to a live member. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -14,7 +14,7 @@ import type { SeedFinder } from './seed-finder.ts';
 import { aliasesPerLookUpMax, dialsPerLookUpMax, mayRetry, nextLookUpMs } from './seed-pace.ts';
 import { SeedRecord } from './seed-record.ts';
 
-/** Maximum time of one look-up. A slower look-up is aborted, and counts as failed. */
+/** Maximum time of one look-up of seed addresses. A slower look-up is aborted, and counts as failed. */
 export const lookUpMsMax = 30_000;
 
 export interface SearchSetting {
@@ -28,9 +28,9 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether several processes share this node, and another of them does the look-ups. */
+  /** Whether several processes share this node, and another process looks up the seeds. */
   readonly isLeftToOthers: () => boolean;
-  /** Called when a member has answered at an address of this source. */
+  /** Called when a member has answered at one of the addresses of this source of seeds. */
   readonly joined: (source: string, target: JoinTarget) => void;
   /** Called when a look-up has ended. */
   readonly answered: () => void;
@@ -40,7 +40,7 @@ export interface SearchSetting {
 
 export class SeedSearch {
   readonly record: SeedRecord;
-  /** Whether the source has returned this node's own address. */
+  /** Whether the source of seeds has returned this node's own address. */
   isListed = false;
   hasAnswered = false;
   readonly #finder: SeedFinder;
@@ -60,10 +60,10 @@ export class SeedSearch {
     this.record = new SeedRecord(finder.name, setting.log);
   }
 
-  /** Whether a cluster at one of this source's addresses has refused this node. */
+  /** Whether a cluster at one of these seed addresses has refused to let this node join. */
   get isRefused(): boolean {
-    // An address from the snapshot may now belong to another cluster. So ignore a refusal because of another name or
-    // key.
+    // An address from the snapshot may belong to another cluster by now, so a wrong member name or key means nothing.
+    // For such an address, only `name-taken` counts as a refusal.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 
@@ -75,7 +75,7 @@ export class SeedSearch {
     void this.#ask(); // Never rejects.
   }
 
-  /** Schedules the next look-up sooner, because the node has lost members. */
+  /** Brings the next look-up of the seeds forward. It is called when the node has lost members. */
   hurry(): void {
     this.#lookUps = 1;
     this.#tried.clear();

@@ -31,10 +31,10 @@ export class Seeder implements NodeSeeder {
   readonly #joined = new Subject<string>();
   #searches: readonly SeedSearch[] = [];
   #setting: SearchSetting | undefined;
-  /** Marks the node as ready. The field is `undefined` after the call. */
+  /** The function that marks the node as ready. The field becomes `undefined` once the function has been called. */
   #release: (() => void) | undefined;
   #startedAt = 0;
-  /** The time of the latest progress: a seed was dialled for the first time, or the first join succeeded. */
+  /** When the search last made progress: a seed was dialled for the first time, or the first join succeeded. */
   #progressedAt = 0;
   #hasJoined = false;
   #timer: NodeJS.Timeout | undefined;
@@ -121,7 +121,7 @@ export class Seeder implements NodeSeeder {
       dialler: new SeedDialler({ waveMs, changed: () => this.#consider() }),
       log: options.logger,
       ownAddresses: () => ownAddresses(runtime, options.host.interfaces),
-      // This bypasses `commands`, because the search must not keep the process alive after `node.unref()`.
+      // Call the runtime directly. `commands` would keep the process alive, even after `node.unref()`.
       join: async (target, isByName) => {
         // After a restart from a snapshot, do not ignore old events. The node needs those that it has missed.
         const ignoreOld = options.seeding.ignoreOld && !isByName && this.#stage.value !== 'met';
@@ -152,7 +152,7 @@ export class Seeder implements NodeSeeder {
     this.#joined.next(source);
   }
 
-  /** Updates the stage of the search. The node becomes ready when it has joined a cluster, or is its first member. */
+  /** Updates the stage of the search. Marks the node ready once it has joined a cluster, or is the first member. */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;
     const { live, dialler } = this.#setting;
@@ -185,7 +185,7 @@ export class Seeder implements NodeSeeder {
     const { runtime, consul, logger } = this.#parts.options;
     const dynamic = sources.filter(({ isDynamic }) => isDynamic).map(({ name }) => name);
     if (dynamic.length === 0 || runtime.label !== '' || runtime.keys.length > 0) return;
-    // Do not warn a member of a Consul pool. It needs no label, because it refuses nodes of other datacenters.
+    // A member of a Consul pool needs no label and so no warning, because it refuses nodes of other datacenters.
     if (consul !== undefined) return;
     logger.warn(
       { sources: dynamic },
