@@ -1,4 +1,7 @@
-/** Finds a port that is free for both UDP and TCP. A node whose name contains its port must know it in advance. */
+/**
+ * Finds a port that is free for both UDP and TCP. If a node's name contains its port number, the port must be chosen
+ * before the node starts.
+ */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

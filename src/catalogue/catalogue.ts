@@ -282,7 +282,10 @@ export class Catalogue {
     );
   }
 
-  /** Whether a delta has no new version, but brings omitted services that now fit within the limits. */
+  /**
+   * Whether a delta repeats the known version, but lets this node add services that it left out earlier. Those services
+   * exceeded the limits then, and fit now.
+   */
   #isRefill(log: OwnerLog, delta: OwnerDelta): boolean {
     const { epoch, version } = log.head;
     if (log.leftOut === 0 || delta.from !== 0) return false;

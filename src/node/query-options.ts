@@ -74,7 +74,7 @@ function nodeFilter(nodes: unknown): readonly QueryFilter[] {
 async function tagFilters(tags: TagsInput | undefined): Promise<readonly QueryFilter[]> {
   if (tags === undefined) return [];
   const expressions = parseTagTexts(tags);
-  // Import lazily, because this module loads RE2, which most nodes never need on the main thread.
+  // Import `filters.ts` lazily, because it loads RE2. Most nodes never need RE2 on the main thread.
   const { isUsableExpression } = await import('../wire/filters.ts');
   return Array.from(expressions, ([tag, expression]) => {
     if (isUsableExpression(expression)) return { kind: 'tag', tag, expression };

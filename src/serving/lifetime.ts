@@ -97,7 +97,10 @@ export class Lifetime {
     void this.#stopFollowers(); // Never rejects.
   }
 
-  /** Stops the servers, and then the calls of `follow`, because a running request may still need their data. */
+  /**
+   * Stops the servers first, and then everything that `follow` started. The order matters, because a running request
+   * may still need data from a followed peer.
+   */
   readonly #windUp = async (deadline: AbortSignal): Promise<void> => {
     this.#isStopping = true;
     await Promise.all(Array.from(this.#servers, (server) => server.stopBy(deadline)));

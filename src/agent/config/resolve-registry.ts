@@ -50,9 +50,9 @@ export function resolveRegistry(
 }
 
 /**
- * Chooses the file that stores the clients' registrations. Its name must not end in `.json`, because its folder may
- * also be a `-config-dir`. Without `data_dir`, it is named after the snapshot file, because several agents may share
- * that file's folder.
+ * Chooses the file that stores the clients' registrations. The file name must not end in `.json`, because the folder
+ * may also be a `-config-dir`. Without `data_dir`, the file goes into the snapshot's folder. Several agents may share
+ * that folder, so the file name is derived from the snapshot's name.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
   const { dataDir, snapshotPath } = config;
