@@ -163,12 +163,12 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     const args = [script, ...line.split(' '), '-ttl=4s'];
     const start = (): Child => crew.add(new Child({ command: process.execPath, args, env }));
     const first = start();
-    await waitFor(() => first.text().includes('Copies: 1'));
+    await waitFor(async () => first.text().includes('Copies: 1') && (await copies()) === 1);
     const second = start();
     await waitFor(() => second.text().includes('stands by'));
     await first.kill();
     let least = Infinity;
-    // Until the copy of the first one has expired.
+    // Wait until the first mirror's copy has expired.
     await waitFor(async () => {
       const count = await copies();
       least = Math.min(least, count);

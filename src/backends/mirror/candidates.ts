@@ -20,7 +20,9 @@ const noPort = 1;
 
 export function candidateInput({ name, group, since }: MirrorCandidate): ServiceInput {
   const meta = { group, since: `${since}` };
-  return { service: mirrorService, id: `${mirrorService}/${name}`, port: noPort, meta };
+  // Each mirror needs its own dummy address, because a registration removes older instances at its address and port.
+  const address = `${name}.invalid`;
+  return { service: mirrorService, id: `${mirrorService}/${name}`, address, port: noPort, meta };
 }
 
 /** Returns the name of the group's active mirror, or `undefined` if the target lists no mirror yet. */

@@ -33,15 +33,16 @@ export function wantedCopies(
   );
 }
 
-/** Returns the ids of the services that this mirror has copied and that another mirror has copied too. */
+/** Returns the ids of this mirror's copies that are redundant, because the `active` mirror has the same copies. */
 export function replacedCopies(
   target: readonly ServiceInstance[],
   mirror: string,
+  active: string | undefined,
 ): ReadonlySet<string> {
-  const isMine = ({ id }: ServiceInstance): boolean => id.startsWith(`${idPrefix}${mirror}/`);
-  const copies = target.filter(isCopy);
-  const others = byEndpoint(copies.filter((copy) => !isMine(copy)));
-  const replaced = copies.filter((copy) => isMine(copy) && others.has(endpointKey(copy)));
+  const copiesOf = (name: string): readonly ServiceInstance[] =>
+    target.filter((copy) => isCopy(copy) && copy.id.startsWith(`${idPrefix}${name}/`));
+  const replacements = byEndpoint(active === undefined ? [] : copiesOf(active));
+  const replaced = copiesOf(mirror).filter((copy) => replacements.has(endpointKey(copy)));
   return new Set(replaced.map(({ id }) => id));
 }
 

@@ -5,6 +5,7 @@ import {
   filter,
   firstValueFrom,
   interval,
+  map,
   startWith,
   takeUntil,
   tap,
@@ -64,7 +65,7 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
               wantedCopies(source.instances, target.instances, name),
               orphanedCopies(target.instances),
             )
-          : copier.drop(replacedCopies(target.instances, name));
+          : copier.drop(replacedCopies(target.instances, name, working));
       void kept.then(() => copied({ working, copies: copier.size })); // Never rejects.
     });
   }
@@ -74,12 +75,10 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
 /** Waits until the next mirror, if there is one, has copied the services too, so that no service is ever missing. */
 async function handOver(to: Side, copier: Copier, { name, group, ttlMs }: MirrorOptions) {
   const left$ = to.snapshot$.pipe(
-    filter(({ instances }) => chosenMirror(instances, group) !== name),
-    tap(({ instances }) => void copier.drop(replacedCopies(instances, name))), // Never rejects.
-    filter(({ instances }) => {
-      const next = chosenMirror(instances, group);
-      return next === undefined || copier.size === 0;
-    }),
+    map(({ instances }) => ({ instances, next: chosenMirror(instances, group) })),
+    filter(({ next }) => next !== name),
+    tap(({ instances, next }) => void copier.drop(replacedCopies(instances, name, next))), // Never rejects.
+    filter(({ next }) => next === undefined || copier.size === 0),
     takeUntil(timer(ttlMs)),
   );
   await firstValueFrom(left$, { defaultValue: undefined });

@@ -1,5 +1,5 @@
 import { Subject } from 'rxjs';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, assert, beforeEach, describe, expect, it } from 'vitest';
 
 import { runMirror } from '../../../src/backends/mirror/run-mirror.ts';
 import type { MirrorState } from '../../../src/backends/mirror/run-mirror.ts';
@@ -9,6 +9,7 @@ import { FakeServer } from '../backends/fake-backend.ts';
 import { openOn, sideOn } from './side-by-side.ts';
 
 const ttlMs = 3_000;
+const copied = { 'mirrored-from': 'a' };
 
 class Mirror implements AsyncDisposable {
   state: MirrorState | undefined;
@@ -137,6 +138,27 @@ describe('a mirror', () => {
     expect(all(b, 'api')).toMatchObject([{ id: 'mirror-second/a/api' }]);
     expect(least).toBe(1);
     watching.unsubscribe();
+  });
+
+  it('removes nothing of the active mirror when it starts on the same machine', async () => {
+    await a.register({ service: 'api', port: 1 });
+    await using first = new Mirror('first', left, right, 1);
+    await waitFor(() => first.state?.copies === 1);
+    await using second = new Mirror('second', left, right, 2);
+    await waitFor(() => second.state?.working === 'first');
+    expect(right.log.filter((request) => request.startsWith('remove'))).toEqual([]);
+  });
+
+  it('keeps its copy beside the copy of a dead mirror while no mirror is elected', async () => {
+    await a.register({ service: 'api', port: 1 });
+    await b.register({ service: 'api', id: 'mirror-dead/a/api', port: 1, meta: copied });
+    await using mirror = new Mirror('m', left, right);
+    await waitFor(() => mirror.state?.copies === 1);
+    const candidate = right.entries.get('m-candidate/folkmoot-mirror/m');
+    assert(candidate !== undefined);
+    right.set({ ...candidate, isAlive: false });
+    await waitFor(() => mirror.state?.working === undefined);
+    expect(mirror.state?.copies).toBe(1);
   });
 
   it('says once what the other side refuses, and copies the rest', async () => {
