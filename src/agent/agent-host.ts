@@ -1,4 +1,4 @@
-/** What a running agent needs from its host process. Tests replace it. */
+/** The process functions that a running agent uses, such as output, signals and timers. Tests pass in fakes. */
 
 import { hostname } from 'node:os';
 import { setTimeout as pauseFor } from 'node:timers/promises';
@@ -28,7 +28,7 @@ export interface AgentHost {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly network: HostNetwork;
   readonly parts: AgentParts;
-  /** The worker thread that will run the gossip node, if the thread was started ahead of the agent. */
+  /** A worker thread for the gossip node. It is set only if that thread was started before the agent. */
   readonly pool?: ThreadPool;
 }
 
@@ -48,8 +48,8 @@ export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'po
 const signals: readonly AgentSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'];
 
 /**
- * Emits the signals that the process receives, and listens only while it has subscribers. Listening for SIGUSR1 also
- * prevents that signal from opening the Node.js debugger.
+ * Emits the process's signals. Its signal listeners are installed only while it has subscribers. The listener for
+ * SIGUSR1 also stops Node.js from opening its debugger on that signal.
  */
 const processSignals = new Observable<AgentSignal>((subscriber) => {
   const listeners = signals.map((signal) => {

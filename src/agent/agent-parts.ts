@@ -19,7 +19,7 @@ export type LogFormat = (typeof logFormats)[number];
 /** The log of an agent. The `component` field of an entry names its source, such as `agent.ipc` or `serf`. */
 export interface AgentLog {
   readonly logger: NodeLogger;
-  /** Emits the recent and all future log lines that have at least this level, in Serf's format. */
+  /** Emits the recent log lines and then all new ones, in Serf's format. Skips lines below `level`. */
   monitor(level: LogLevel): Observable<string>;
   setLevel(level: LogLevel): void;
   /** Prints the log lines that were buffered while the start-up banner was printed. Idempotent. */
@@ -49,8 +49,8 @@ export interface EventHandlers {
   /** Maps each event filter (`*:`, `user:deploy`, `query:`) to its script. The `stats` command shows this. */
   byEvent(): ReadonlyMap<string, string>;
   /**
-   * Stops accepting events, and waits briefly for running scripts. After that wait, it kills the remaining scripts only
-   * if a script timeout is configured. Never rejects.
+   * Stops accepting events, and waits briefly for running scripts. Scripts that still run after that are killed if a
+   * script timeout is configured, and otherwise left running. Never rejects.
    */
   close(): Promise<void>;
 }

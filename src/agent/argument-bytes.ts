@@ -10,7 +10,7 @@ export function argumentBytes(argument: string): Uint8Array {
   return argument.includes(replacement) ? (asGiven(argument) ?? asRead) : asRead;
 }
 
-/** Returns an argument's original bytes (Linux only). The last match wins, because a payload is the last argument. */
+/** Reads an argument's original bytes (Linux only). Searches from the end, because a payload is the last argument. */
 function asGiven(argument: string): Uint8Array | undefined {
   let all: string;
   try {

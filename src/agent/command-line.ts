@@ -117,7 +117,8 @@ export class CommandLine {
     }
     return command.action(async () => {
       const flags = command.opts<RemoteFlags>();
-      const run = subcommand.run as (context: CommandContext, given: object) => Promise<number>; // `flags` are those of this subcommand.
+      // The cast is safe: `flags` were parsed with this subcommand's own options.
+      const run = subcommand.run as (context: CommandContext, given: object) => Promise<number>;
       const positionals = command.args;
       if (positionals.length > 0 && !takesArguments(subcommand)) {
         this.#host.err(`Ignored: ${positionals.join(' ')}. ${subcommand.name} takes flags only.\n`);
@@ -128,7 +129,7 @@ export class CommandLine {
 
   #context({ rpcAddr, rpcAuth }: RemoteFlags, { isRemote }: Subcommand): CommandContext {
     const { environment, connect, out, err, terminal, isErrTerminal } = this.#host;
-    // Catch Ctrl-C only for subcommands that connect to an agent. The others end quickly or catch it themselves.
+    // Catch Ctrl-C only for subcommands that connect to an agent. The rest end quickly or have their own handler.
     const signal = isRemote ? this.#host.interrupts() : new AbortController().signal;
     const address = rpcAddr ?? firstSet(environment, ['FOLKMOOT_RPC_ADDR', 'SERF_RPC_ADDR']);
     const authKey = rpcAuth ?? firstSet(environment, ['FOLKMOOT_RPC_AUTH', 'SERF_RPC_AUTH']);
@@ -154,7 +155,7 @@ export class CommandLine {
   }
 }
 
-/** Timeout for an RPC response. It is long, because joining through many unresponsive addresses is slow. */
+/** Timeout for an RPC response. It is long, because a `join` with many unresponsive addresses takes a long time. */
 const responseTimeoutMs = 600_000;
 
 interface RemoteFlags {

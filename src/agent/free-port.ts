@@ -1,13 +1,12 @@
 /**
- * Finds a port that is free for both UDP and TCP. If a node's name contains its port number, the port must be chosen
- * before the node starts.
+ * Finds a port that is free for both UDP and TCP. Binding to port 0 is not enough if the node's name contains the port,
+ * because the name must be known before the node starts.
  */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Maximum number of ports to try. */
 const attemptsMax = 10;
 
 /**

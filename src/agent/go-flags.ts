@@ -25,7 +25,7 @@ export function goFlags(args: readonly string[], options: readonly Option[]): st
     if (name === undefined || (option === undefined && positionals.length > 0 && !isHelp)) {
       positionals.push(arg);
     } else if (isHelp) flags.push('--help');
-    // Pass an unknown flag with two dashes, so that commander suggests similar flags.
+    // Give an unknown flag two dashes, so that the `commander` library suggests similar flags in its error.
     else if (option === undefined) flags.push(`--${name}`);
     else if (isSwitch(option)) flags.push(switched(option, name, value));
     else flags.push(...valued(name, value ?? rest.shift()));
@@ -33,7 +33,7 @@ export function goFlags(args: readonly string[], options: readonly Option[]): st
   return positionals.length === 0 ? flags : [...flags, '--', ...positionals];
 }
 
-/** Formats a flag that takes a value. If the value is missing, returns the bare flag, so that commander reports it. */
+/** Formats a flag with its value. If the value is missing, returns only the flag, and commander reports the error. */
 function valued(name: string, value: string | undefined): string[] {
   return value === undefined ? [`--${name}`] : [`--${name}=${value}`];
 }
@@ -48,7 +48,7 @@ function switched(option: Option, name: string, value = 'true'): string {
   throw new FolkmootError('ERR_OPTION', text, { option: name, value });
 }
 
-/** Whether an option takes no value. Commander's `isBoolean` is not used, because it excludes `no-…` options. */
+/** Whether an option takes no value. Unlike commander's `isBoolean`, this is also true for `--no-…` options. */
 export function isSwitch({ required, optional }: Option): boolean {
   return !required && !optional;
 }

@@ -10,7 +10,7 @@ export function howToJoin(node: { readonly address: Address }, flags: StartFlags
   const address = formatAddress(node.address);
   const ours = ['npm start --', `--join ${address}`];
   const serfs = ['serf agent', `-join ${address}`];
-  // Add `-bind`. Otherwise Serf would use the machine's private address, which a node on loopback cannot reach.
+  // If this node is on loopback, Serf must bind to loopback too. This node could not reach Serf's default address.
   if (isLoopback(node.address.ip))
     serfs.push(`-bind ${formatAddress({ ip: unmapIp(node.address.ip), port: gossipPort })}`);
   else ours.push(`--bind 0.0.0.0:${gossipPort}`);

@@ -12,7 +12,7 @@ import { StandardStream } from './standard-stream.ts';
 
 const { version } = JSON.parse(
   readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
-) as { version: string }; // Our own file.
+) as { version: string }; // The cast is safe: this is Folkmoot's own package.json.
 
 const stdout = new StandardStream(process.stdout);
 const stderr = new StandardStream(process.stderr);
@@ -21,10 +21,10 @@ const { write: out } = stdout;
 const { write: err } = stderr;
 
 const calledAs = basename(process.argv[1] ?? '');
-/** The process name. It is `serf` if started through a symlink named `serf`, because operators' scripts expect that. */
+/** The process name: `folkmoot`, or the name of a symlink such as `serf`, which operators' scripts may search for. */
 const commandName = calledAs.endsWith('.js') ? 'folkmoot' : calledAs;
 
-/** Sets the name by which `ps -C`, `pgrep` and `pkill` find the process. The name would otherwise be `node`. */
+/** Sets the process name that `ps -C`, `pgrep` and `pkill` search for. The default name is `node`. */
 function nameProcess(): void {
   try {
     writeFileSync('/proc/self/comm', commandName);
@@ -34,14 +34,14 @@ function nameProcess(): void {
 }
 
 /**
- * Lets `pidof serf` find an agent that was started through a symlink named `serf`. Normally `pidof` compares `argv[0]`,
- * which is `node`. It compares the process name only if `argv[0]` contains a space, so this function puts the whole
- * command line into `argv[0]`.
+ * Lets `pidof serf` find an agent that was started through a symlink named `serf`. `pidof` normally looks at `argv[0]`,
+ * which is `node`. But if `argv[0]` contains a space, `pidof` looks at the process name. So this function puts the
+ * whole command line, with its spaces, into `argv[0]`.
  */
 function nameService(): void {
   if (commandName === 'folkmoot') return;
   process.title = [commandName, ...process.argv.slice(2)].join(' ');
-  nameProcess(); // Setting the title has changed the name.
+  nameProcess(); // Setting `process.title` has overwritten the process name, so set the name again.
 }
 
 /** Prepares this process for running a long-lived cluster node. */
@@ -76,7 +76,7 @@ const host: Omit<ProgramHost, 'terminal'> = {
   interrupts,
   connect: async (options) =>
     (await import('../ports/rpc/client/rpc-client.ts')).connectRpc(options),
-  // Import the gossip node's code on demand, because loading it takes longer than running most subcommands.
+  // Import the gossip node's code only when needed, because it is slow to load and most subcommands do not use it.
   start: async (flags) => {
     becomeService();
     const [{ start }, { processSignals }] = await Promise.all([

@@ -1,4 +1,4 @@
-/** What the command-line program needs from its host process. Tests replace it. */
+/** The process functions that the command-line program uses, such as output and Ctrl-C. Tests pass in fakes. */
 
 import type { RpcClient } from '../ports/rpc/client/rpc-client.ts';
 import type { RpcClientOptions } from '../ports/rpc/client/rpc-options.ts';
@@ -15,7 +15,7 @@ export interface ProgramHost {
   /** The original bytes of an argument, which may be invalid UTF-8. */
   readonly argumentBytes: (argument: string) => Uint8Array;
   readonly version: string;
-  /** Returns an `AbortSignal` for Ctrl-C. After this call, Ctrl-C aborts it instead of ending the process. */
+  /** Returns an `AbortSignal`. After this call, Ctrl-C aborts that signal instead of ending the process. */
   readonly interrupts: () => AbortSignal;
   readonly connect: (options: RpcClientOptions) => Promise<RpcClient>;
   readonly start: (flags: StartFlags) => Promise<number>;

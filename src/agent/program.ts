@@ -1,4 +1,4 @@
-/** Selects the subcommand of `folkmoot` and loads only its code, because loading code dominates the run time. */
+/** Selects the subcommand of `folkmoot`. Loads only that subcommand's code, to keep the start-up fast. */
 
 import { FolkmootError } from '../model/error.ts';
 import { versionText } from './commands/version.ts';

@@ -181,8 +181,8 @@ class RunningAgent {
         const { reason } = end;
         if (reason.kind === 'shutdown') return 0;
         console.complain(reason.error.message);
-        // As in Serf, exit with 0 if another member has won this node's name. Otherwise a supervisor would restart the
-        // node, and it would compete for the name again.
+        // As in Serf, exit with 0 after losing a name conflict. With an error code, a supervisor would restart the
+        // agent, and the conflict would start again.
         return reason.error.code === 'ERR_NAME_CONFLICT' ? 0 : 1;
       }
       default:
@@ -206,7 +206,7 @@ class RunningAgent {
       () => 'late' as const,
       () => 'again' as const,
     );
-    // Print this message last, because a script that sees it may immediately send a second signal.
+    // Print this only once the signal listener is ready: a script may react to the message with a second signal.
     console.announce('Gracefully shutting down agent...');
     stop.abort();
     componentLogger(agent.log.logger, 'agent').info({}, 'requesting graceful leave from Serf');

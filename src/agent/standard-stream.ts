@@ -9,7 +9,7 @@ export class StandardStream {
   readonly #stream: Stream;
   #isAllThatCounts = true;
   #isTerminalGone = false;
-  /** Whether the last line was written only in part, because the disk was nearly full. */
+  /** Whether the last write stopped in the middle of a line, because the disk was nearly full. */
   #endsInLine = false;
 
   constructor(stream: Stream) {
@@ -24,8 +24,8 @@ export class StandardStream {
 
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
-    // Write to files directly, because a Node.js stream stays broken after a write error, even once the disk has space
-    // again.
+    // If the output is a file, bypass the Node.js stream. A stream stays broken after one write error, even when the
+    // disk has space again.
     if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));
   };
@@ -35,12 +35,12 @@ export class StandardStream {
     try {
       this.#endsInLine = writeSync(this.#stream.fd, bytes) < bytes.length;
     } catch (error) {
-      this.#fail(error as NodeJS.ErrnoException); // From a system call.
+      this.#fail(error as NodeJS.ErrnoException); // The cast is safe: `writeSync` throws system errors.
     }
   }
 
   #fail({ code, message }: NodeJS.ErrnoException): void {
-    // The reader has closed the pipe, as `| head` does. Exit, as other programs do on SIGPIPE.
+    // The reading process (such as `head`) has closed the pipe. Exit, as other programs do on SIGPIPE.
     if (code === 'EPIPE') process.exit(1);
     if (this.#isAllThatCounts) {
       process.stderr.write(`The output cannot be written: ${message}\n`);
@@ -52,7 +52,7 @@ export class StandardStream {
   }
 }
 
-/** Closes a disconnected terminal. Otherwise Node.js would crash at exit, when it resets the terminal. */
+/** Closes a disconnected terminal. Otherwise Node.js would try to reset that terminal at exit, and crash. */
 function letGoOfTerminal(): void {
   for (const fd of [0, 1, 2]) {
     try {

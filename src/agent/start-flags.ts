@@ -21,7 +21,7 @@ export interface StartFlags {
 
 export type StartLogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
-/** Defines the `start` subcommand, which calls the `start` callback when it is run. */
+/** Defines the `start` subcommand. Running the subcommand calls the given callback. */
 export function startSubcommand(
   start: (flags: StartFlags) => Promise<number>,
 ): SubcommandSpec<StartFlags> {

@@ -28,7 +28,7 @@ import { howToJoin } from './how-to-join.ts';
 import type { StartFlags } from './start-flags.ts';
 import type { Signals } from '../system/signals.ts';
 
-/** What `folkmoot start` needs from its process. Tests replace it. */
+/** The process functions that `folkmoot start` uses, such as output and signals. Tests pass in fakes. */
 export interface Surroundings {
   readonly out: (line: string) => void;
   readonly err: (line: string) => void;
@@ -173,9 +173,9 @@ async function stopOnSignal(node: FolkmootNode, { signals, err }: Surroundings):
     if (signal === 'SIGINT' && !isLeaving) {
       isLeaving = true;
       err('Leaving the cluster; interrupt again to stop at once.');
-      void node[Symbol.asyncDispose](); // Never rejects; `closed` reports the end.
+      void node[Symbol.asyncDispose](); // Never rejects. `node.closed` reports the outcome.
     } else {
-      void node.shutdown(); // Never rejects either.
+      void node.shutdown(); // Never rejects.
     }
   });
   const reason = await node.closed;

@@ -16,15 +16,15 @@ export interface Entry {
   /** The service record. Its address is never empty. */
   readonly record: ServiceRecord;
   /**
-   * When the registry that wrote this entry was opened, in milliseconds since the Unix epoch. 0 means that other
-   * software wrote the entry.
+   * When the registry that wrote this entry was opened, in milliseconds since the Unix epoch. The value is 0 if the
+   * entry comes from software other than Folkmoot.
    */
   readonly epoch: number;
   /** A number that orders the changes of this entry. */
   readonly version: number;
   /**
-   * Whether the owning process is alive, according to its lease, session or TTL. Always true on servers that delete the
-   * entries of a dead process.
+   * Whether the process that wrote the entry is alive, according to its lease, session or TTL. Always true if the
+   * server deletes the entries of dead processes.
    */
   readonly isAlive: boolean;
   /** How long the entry lasts without a renewal. Missing if the owner did not store its TTL. */
@@ -47,8 +47,8 @@ export interface Sink {
   /** Replaces one entry; `undefined` removes it. */
   entry(key: string, entry: Entry | undefined): void;
   /**
-   * Reports that the first complete read has finished. Each call of `Backend.follow` must call this method once. After
-   * a lost connection, the cached entries count as stale until this method is called.
+   * Reports that the backend has read all entries. `Backend.follow` must call this method once per run. After a lost
+   * connection, the cached entries count as stale until this call.
    */
   current(): void;
   /**
@@ -56,7 +56,7 @@ export interface Sink {
    * entries. The registry then keeps those entries for a while, so that their owners can register them again.
    */
   restarted(): void;
-  /** Reports an entry that is skipped because it cannot be read. */
+  /** Reports that the backend has skipped an entry that it cannot read. */
   unreadable(key: string, reason: string): void;
 }
 
@@ -77,7 +77,7 @@ export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
  * called again after a delay. If `put` or `remove` fails temporarily, that call is retried at the next renewal.
  */
 export interface Backend {
-  /** The server's product name, such as `Consul`, for messages. */
+  /** The server's product name, such as `Consul`. It is used in messages. */
   readonly product: string;
   /** Maximum interval between calls of `renew`, and between calls of `audit`: a third of the lease time or TTL. */
   readonly renewMs: number;
@@ -90,7 +90,7 @@ export interface Backend {
   follow(sink: Sink, signal: AbortSignal): Promise<void>;
   /** Creates or replaces an entry of this registry. If renewals stop, the entry must expire or be marked as dead. */
   put(entry: Entry, signal: AbortSignal): Promise<void>;
-  /** Deletes an entry that this registry or an earlier process wrote. A missing entry is not an error. */
+  /** Deletes an entry written by this registry or by an earlier process. A missing entry is not an error. */
   remove(entry: Entry, signal: AbortSignal): Promise<void>;
   /**
    * Renews the lease of entries that were written before. Returns the entries that the server has lost, so that the
@@ -99,9 +99,9 @@ export interface Backend {
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /**
    * Compares this registry's entries on the server with `wanted`, and deletes unwanted entries. Returns the entries
-   * that are missing or differ, so that the caller writes them again. The comparison covers all storage formats, and is
-   * not limited by the `services` option. Entries written by a newer process with the same name are ignored. This
-   * method may run concurrently with `put` and `remove`.
+   * that are missing or differ, so that the caller writes them again. It checks every format in which an entry is
+   * stored, even for services that the `services` option excludes. It ignores entries from a newer process with the
+   * same name. It may run concurrently with `put` and `remove`.
    */
   audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]>;
   /** Releases sockets and the lease. */

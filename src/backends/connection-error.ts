@@ -17,7 +17,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 /** Builds the error. `cause` is the last connection attempt's error, or `undefined` if no attempt has ended yet. */
 export function connectionError(server: string, timeoutMs: number, cause: unknown): FolkmootError {
   const reason = reasonOf(cause ?? 'no answer');
-  // If no pattern matches, the error text comes from the server itself, so the user needs no further advice.
+  // If no pattern matches, the server itself has explained the problem, so add no advice.
   const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? '';
   const message = `No connection to ${server} within ${timeoutMs} ms: ${reason}. ${remedy}`.trim();
   return new FolkmootError('ERR_BACKEND_CONNECTION', message, { server, reason }, { cause });

@@ -30,7 +30,10 @@ export interface StoredEntry extends Omit<
   readonly node: string;
   readonly epoch: number;
   readonly ttlMs?: number;
-  /** The port, or `null` if there is none. Folkmoot before 0.3.0 skips `null`, but would try to connect to port 0. */
+  /**
+   * The port, or `null` if the service has none. Versions of Folkmoot before 0.3.0 skip an entry with `null`, but they
+   * would try to connect to port 0.
+   */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
   readonly checks: readonly (CheckSummary & CheckOutput)[];
@@ -96,13 +99,13 @@ export function ttlOf(ttlMs: unknown): Pick<Entry, 'ttlMs'> {
 /** The reason to log when {@link fromStored} returns `undefined`. */
 export const noInstanceReason = 'it is not JSON with a service, an address and a port';
 
-/** Whether `text` was written by a process that has the same name as the entry's owner, but started later. */
+/** Whether the JSON in `text` comes from a newer process that has the same name as the owner of the given entry. */
 export function isOfNewerProcess(text: string, { node, epoch }: Entry): boolean {
   const stored = fromStored(parseJson(text), 0);
   return stored?.node === node && stored.epoch > epoch;
 }
 
-/** Reads the optional fields that were added in 0.3.0. */
+/** Reads the optional fields of a stored service. Entries written before Folkmoot 0.3.0 do not have them. */
 export function laterFields(stored: Json): Partial<ServiceRecord> {
   const { warningWeight, restartGraceMs, enableTagOverride } = stored;
   const { maintenanceReason, nodeMaintenanceReason } = stored;

@@ -14,20 +14,23 @@ export interface Stored {
   readonly known: KnownService;
   /** Whether the server has lost this entry. The store keeps such an entry until `release` is called. */
   readonly isHeld: boolean;
-  /** The dead or outdated version that the server has, if any, while the store keeps this entry (see `isHeld`). */
+  /** The server's own version of the entry (dead or outdated), if it has one. Set only while `isHeld` is true. */
   readonly instead?: Entry | undefined;
 }
 
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
-  /** The keys of each service's entries. {@link nameKey} normalises the service names, because Consul ignores case. */
+  /** Maps each service name to its entries' keys. Names go through {@link nameKey}, because Consul ignores case. */
   readonly #byService = new Map<string, Set<string>>();
-  /** The keys of the entries, grouped by the TTL that their owners have stored. */
+  /** Maps each TTL in milliseconds to the keys of the entries that have this TTL. */
   readonly #byTtl = new Map<number, Set<string>>();
   readonly #isHolding: () => boolean;
 
-  /** Creates an empty store. While `isHolding` returns true, vanished or dead entries are kept until `release`. */
+  /**
+   * Creates an empty store. While `isHolding()` returns true, the store keeps entries that the server has deleted or
+   * marked as dead. Call `release` to stop keeping them.
+   */
   constructor(isHolding: () => boolean) {
     this.#isHolding = isHolding;
   }
@@ -117,8 +120,8 @@ export class EntryStore {
   }
 
   /**
-   * Keeps an entry that the server has lost, if that is allowed. Returns whether the entry was kept. Entries of other
-   * software are never kept, because only Folkmoot is known to write lost entries again.
+   * Keeps an entry that the server has lost, but only while `isHolding()` is true. Returns whether the entry was kept.
+   * Entries from other software (epoch 0) are never kept, because that software may not write them again.
    */
   #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
     const { key, entry, isHeld } = stored;
@@ -141,13 +144,13 @@ export class EntryStore {
 }
 
 /**
- * Whether `entry` would make an instance unavailable although its owner did not ask for that. This happens if the entry
- * is marked as dead or comes from a backup.
+ * Whether the new `entry` from the server would wrongly make an instance unavailable. That is the case if the server
+ * has marked the entry as dead, or has restored an unhealthy version of it from a backup.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // After a restore from a backup, the server counts on from its older version numbers. So only the first entry with a
-  // lower version is treated as coming from the backup. Any later change is treated as made by the owner.
+  // A lower version means that the server was restored from a backup. But the owner's next writes can have low versions
+  // too. So only the first lower version counts as the backup's, and any later version counts as the owner's change.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

@@ -1,14 +1,14 @@
 /**
- * Decides when a registry keeps entries that have vanished from the server. After a server was down or paused, it
- * expires leases even though their owners are alive. So there is a "hold window" during and shortly after an outage.
- * Entries that vanish in this window are kept until their owners have had time to write them again.
+ * Decides when a registry keeps entries that have vanished from the server. A server that was down or paused expires
+ * leases even though their owners are alive. So entries that vanish during or shortly after an outage are kept for a
+ * grace period (the "hold window"), which gives their owners time to write them again.
  */
 
 import type { Clock } from '../registry/clock.ts';
 
 export interface HoldWindowOptions {
   readonly clock: Clock;
-  /** How long vanished entries are kept, so that their owners can write them to the server again. */
+  /** How long the registry keeps entries that vanished from the server. Their owners can rewrite them meanwhile. */
   readonly holdMs: number;
   /** Called when the grace period (hold window) ends. Entries that the server still lacks then count as deleted. */
   closed(this: void): void;
@@ -32,16 +32,16 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // Treat the server as unresponsive after 1.5 renewal intervals, because two missed renewals can expire a lease.
+    // Treat 1.5 renewal intervals without an answer as an outage, because a lease can expire after two missed renewals.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
-  /** Records a lost connection. Vanished entries are then kept until `holdMs` after the call of {@link back}. */
+  /** Records a lost connection. From now until `holdMs` after the reconnect, vanished entries are kept. */
   lost(): void {
     this.#isLost = true;
   }
 
-  /** Records that a lost connection is back. */
+  /** Records that the connection to the server works again, and starts the grace period. */
   back(): void {
     this.#isLost = false;
     this.open();
@@ -53,7 +53,7 @@ export class HoldWindow {
     this.end();
     this.#cancel = clock.after(holdMs, () => {
       this.#cancel = undefined;
-      // While the server is unavailable, vanished entries are still kept. The server's next answer restarts the timer.
+      // If the server is unavailable, keep the vanished entries longer. The server's next answer restarts this timer.
       if (!this.#isAway) closed();
     });
   }
@@ -64,8 +64,8 @@ export class HoldWindow {
   }
 
   /**
-   * Whether the server is unavailable. This reads the clock instead of using a timer, because a server that resumes may
-   * report deletions before a timer would fire.
+   * Whether the server is unavailable. This getter reads the clock, because a timer could fire too late: a server that
+   * resumes after a pause may report deletions first.
    */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;

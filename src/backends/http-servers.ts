@@ -47,7 +47,7 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** The connection pools for blocking requests. They are separate, so that these requests cannot delay others. */
+  /** Separate connection pools for blocking requests, so that those requests cannot delay ordinary requests. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
   readonly #streams = new Set<IncomingMessage>();
@@ -62,10 +62,10 @@ export class HttpServers {
 
   /** The URL of the server that currently gets the requests. */
   get url(): URL {
-    return this.#options.urls[this.#at] as URL; // `#at` is always within the list, which is not empty.
+    return this.#options.urls[this.#at] as URL; // The cast is safe: `#at` is always a valid index.
   }
 
-  /** Sends a request. If `isServed` rejects the response, this method switches to the next server and throws. */
+  /** Sends a request. If `isServed` returns false for the response, switches to the next server and throws. */
   async send(
     request: HttpRequest,
     signal: AbortSignal,
@@ -89,7 +89,7 @@ export class HttpServers {
     refused: (answer: ServerAnswer) => Error,
   ): AsyncGenerator<string> {
     const response = await this.#orNext(signal, async (url) => {
-      const begun = { ...request, waitMs: 1 }; // With `waitMs`, the stream gets its own connection.
+      const begun = { ...request, waitMs: 1 }; // Any `waitMs` above 0 gives the stream its own connection.
       return this.#exchange(url, begun, signal, async (begins) => begins);
     });
     const end = (): void => void response.destroy(signal.reason as Error);
@@ -118,7 +118,7 @@ export class HttpServers {
     try {
       return await ask(url);
     } catch (error) {
-      // If several requests fail together, only the first one switches servers. Otherwise a server would be skipped.
+      // If several requests fail together, only the first failure switches servers, so that no server is skipped.
       const isFailure = !signal.aborted && !(error instanceof TooLargeError);
       if (isFailure && url === this.url) this.#useNext(error as Error);
       throw error;
@@ -128,7 +128,7 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close the previous server's streams. That server gets no more requests, so a hang there would go unnoticed.
+    // Close the previous server's streams. Without further requests to that server, nothing would detect a hang.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 
@@ -139,7 +139,7 @@ export class HttpServers {
     take: Take<T>,
   ): Promise<T> {
     const timeoutMs = (this.#options.timeoutMs ?? requestTimeoutMs) + (request.waitMs ?? 0);
-    // Do not use `AbortSignal.any`. It would leak memory on each request, because `signal` is long-lived.
+    // Forward the abort by hand. `AbortSignal.any` would leak memory on each request, because `signal` is long-lived.
     const ended = new AbortController();
     const end = (): void => ended.abort(signal.reason);
     signal.throwIfAborted();
@@ -201,7 +201,7 @@ function agentsOf(maxSockets: number): Agents {
   return { http: new HttpAgent(options), https: new HttpsAgent(options) };
 }
 
-/** A reused keep-alive connection was lost before the response arrived. */
+/** Thrown if a reused keep-alive connection is lost before the response arrives. */
 class ReusedError extends Error {}
 
 function targetOf(url: URL, { path, query = {} }: HttpRequest): URL {
@@ -251,7 +251,7 @@ export class TooLargeError extends Error {
   }
 }
 
-/** Parses a JSON response body. For other text, such as a proxy's error page, throws an error with the first line. */
+/** Parses a JSON response body. If it is not JSON, throws an error that quotes the body's first line. */
 export function jsonOf(text: string): unknown {
   const value = parseJson(text);
   if (value === undefined) throw new Error(`an answer is not JSON: ${firstLine(text)}`);

@@ -1,4 +1,4 @@
-/** Lays out text in columns as Serf does: with two spaces between columns, and no padding after the last. */
+/** Lays out text in columns as Serf does: two spaces separate the columns, and the last column is not padded. */
 
 const gap = '  ';
 

@@ -6,7 +6,7 @@ import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { RpcClientOptions } from '../../ports/rpc/client/rpc-options.ts';
 
 export interface Terminal {
-  /** Returns the window's current height in rows. It is a function, because the window can be resized. */
+  /** Returns the current height of the terminal window in rows. */
   readonly rows: () => number;
   readonly columns: () => number;
   readonly colour: boolean;
@@ -21,7 +21,7 @@ export interface CommandContext {
   readonly out: (text: string | Uint8Array) => void;
   /** Writes errors, warnings and progress. */
   readonly err: (text: string) => void;
-  /** The terminal of standard output; `undefined` for a file or a pipe, where the output is identical to Serf's. */
+  /** Set if standard output is a terminal. If it is a file or a pipe, subcommands print exactly what Serf prints. */
   readonly terminal: Terminal | undefined;
   /** Whether standard error is a terminal. */
   readonly isErrTerminal: boolean;

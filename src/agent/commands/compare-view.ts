@@ -7,10 +7,10 @@ import { endpointOf } from '../../model/endpoint.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 
-/** Formats the differences between two registries. `names` holds their names as the user typed them. */
+/** Formats the differences between two registries. `names` holds the registries' names as the user typed them. */
 export function compareText(report: Report, names: Both<string>, now: number): string {
   const { differences, instances } = report;
-  // Do not report that the registries agree if neither has the service, because its name may be mistyped.
+  // If neither registry has any instance, do not report that they agree. The user may have mistyped a service name.
   if (instances.from + instances.to === 0) {
     return `Neither ${names.from} nor ${names.to} has any of these services.`;
   }

@@ -22,7 +22,7 @@ export const deregisterSubcommand: SubcommandSpec<object> = {
     if (id === undefined) return misuse(context, 'deregister', 'An id must be given.');
     if (more.length > 0) return misuse(context, 'deregister', 'One id at a time.');
     return askOwn(context, ['folkmoot-deregister', { id }], (answer) => {
-      const { service } = answer as RegisteredAnswer; // Folkmoot agents send this type.
+      const { service } = answer as RegisteredAnswer; // The cast is safe: the agent sends this type.
       context.out(`${printable(`Deregistered '${id}' of service '${service}'.`)}\n`);
       return 0;
     });

@@ -40,7 +40,7 @@ export const doctorSubcommand: SubcommandSpec<DoctorFlags> = {
     const body = { peers: wholeNumber('peers', flags.peers) };
     using progress = showProgress(context, 'asking members to dial back');
     return await askOwn(context, ['folkmoot-doctor', body], (answer) => {
-      const examination = answer as Examination; // Folkmoot agents send this type.
+      const examination = answer as Examination; // The cast is safe: the agent sends this type.
       const { verdict, findings } = examination;
       const text = findings.map((finding) => lines(context, finding)).join('');
       progress.print(format === 'json' ? json(examination) : text);
@@ -50,7 +50,7 @@ export const doctorSubcommand: SubcommandSpec<DoctorFlags> = {
 };
 
 const styles = { ok: 'green', warn: 'yellow', fail: 'red' } as const;
-/** The width of the column that names the diagnostic checks. It fits the longest name. */
+/** The width of the column with the names of the diagnostic checks. `receive-buffer` is the longest name. */
 const checkWidth = 'receive-buffer'.length;
 
 function lines({ terminal }: CommandContext, { check, verdict, text, remedy }: Finding): string {

@@ -8,10 +8,7 @@ import { goValue } from './go-value.ts';
 import type { GoValue } from './go-value.ts';
 import { printable } from './printable.ts';
 
-/**
- * Formats the event exactly as Serf's Go client prints it. The only difference is that the order of the fields is fixed
- * here, and random in Go.
- */
+/** Formats the event as Serf's Go client prints it, but with a fixed order of fields. Go's order is random. */
 export function goEventText(event: StreamEvent): string {
   const fields = Object.entries(goFields(event)).map(
     ([name, value]) => `${name}: ${goValue(value)}`,

@@ -44,7 +44,7 @@ export const eventSubcommand: SubcommandSpec<{ readonly coalesce: boolean }> = {
 export const tooMany =
   'Too many command line arguments. Only a name and payload must be specified.';
 
-/** Converts an argument to a payload. A missing argument gives `undefined`, which differs from an empty payload. */
+/** Converts an argument to a payload. Returns `undefined` (no payload at all) if the argument is missing. */
 export function payloadOf(
   { argumentBytes }: CommandContext,
   argument: string | undefined,

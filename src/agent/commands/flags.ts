@@ -65,7 +65,7 @@ export function tagsOf(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(entries);
 }
 
-/** Throws `ERR_OPTION` for an invalid regular expression. If it were sent, the agent would just disconnect. */
+/** Throws `ERR_OPTION` for an invalid regular expression. The agent would only disconnect, without an error text. */
 export function checkExpressions(expressions: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, expression = ''] of Object.entries(expressions)) {
     if (expression === '') continue;
@@ -90,13 +90,13 @@ export function tagFilters(pairs: readonly string[]): Record<string, string> {
   return tags;
 }
 
-/** Whether the regular expression, which must be valid, matches the whole of any string in `texts`. */
+/** Whether the regular expression fully matches at least one of `texts`. The expression must be valid. */
 export function matchesAny(expression: string, texts: readonly string[]): boolean {
   const compiled = compile(expression);
   return texts.some((text) => compiled.matches(text));
 }
 
-/** Compiles a regular expression. Loads RE2 on demand, because loading it takes longer than most subcommands. */
+/** Compiles a regular expression. Loads the RE2 library only when needed, because it is slow to load. */
 function compile(expression: string): Re2.RE2JS {
   const { RE2JS } = load('re2js') as typeof Re2;
   return RE2JS.compile(expression);
@@ -107,7 +107,7 @@ export function badFlag(text: string, value: string): FolkmootError {
   return new FolkmootError('ERR_OPTION', text, { value });
 }
 
-/** Creates an error for an invalid flag value. The message is Go's, followed by the values that are expected. */
+/** Creates an error for an invalid flag value. The message has Go's wording, followed by the `wanted` text. */
 export function badValue(flag: string, value: string, wanted: string): FolkmootError {
   return badFlag(`invalid value "${value}" for flag -${flag}: give ${wanted}`, value);
 }

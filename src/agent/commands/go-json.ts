@@ -10,7 +10,7 @@ import { unicodeEscape } from './printable.ts';
 export type GoJson =
   string | number | boolean | null | Uint8Array | readonly GoJson[] | ReadonlyMap<string, GoJson>;
 
-/** Returns JSON without a final newline. Keys are not sorted, so callers must sort them wherever Go has a map. */
+/** Returns JSON without a final newline. Does not sort keys. To match a Go map, the caller must sort them first. */
 export function goJson(value: GoJson, indent = ''): string {
   const inner = `${indent}  `;
   if (typeof value === 'string') return quoted(value);
@@ -24,7 +24,7 @@ export function goJson(value: GoJson, indent = ''): string {
     return entries.length === 0 ? '{}' : `{\n${entries.join(',\n')}\n${indent}}`;
   }
   const items = Array.from(
-    value as readonly GoJson[], // The only type that remains.
+    value as readonly GoJson[], // All other types are handled above.
     (item) => inner + goJson(item, inner),
   );
   return items.length === 0 ? '[]' : `[\n${items.join(',\n')}\n${indent}]`;

@@ -26,19 +26,19 @@ export function goValue(value: GoValue, isInner = false): string {
     );
     return `map[interface {}]interface {}{${entries.join(', ')}}`;
   }
-  const items = value as readonly GoValue[]; // The only type that remains.
+  const items = value as readonly GoValue[]; // All other types are handled above.
   return `[]interface {}{${items.map((item) => goValue(item, true)).join(', ')}}`;
 }
 
 /**
- * Formats a MessagePack number as Go does: in decimal below 128 (decoded as signed), and in hexadecimal from 128 on
- * (decoded as unsigned).
+ * Formats a number as Serf's Go client prints it: in decimal below 128, and otherwise in hexadecimal. The reason is
+ * that Go decodes MessagePack numbers from 128 on as unsigned, and `%#v` prints those in hexadecimal.
  */
 function goNumber(value: number | bigint): string {
   return value < 128 ? String(value) : `0x${value.toString(16)}`;
 }
 
-/** Formats a payload as Go does. An empty payload is sent as nil, so it is printed as `<nil>`. */
+/** Formats bytes as Go does. Serf sends an empty payload as nil, so an empty array is printed as `<nil>`. */
 function goBytes(bytes: Uint8Array, isInner: boolean): string {
   if (bytes.length === 0) return '<nil>';
   const digits = Array.from(bytes, (byte) => `0x${byte.toString(16)}`);

@@ -23,7 +23,7 @@ export interface MembersShown {
 
 /** The events that change the member list. */
 const memberEvents = 'member-join,member-leave,member-failed,member-update,member-reap';
-/** How often the member list is polled. Polling is needed because no event reports that a member starts to leave. */
+/** How often the member list is polled. Events are not enough, because no event reports the status `leaving`. */
 const pollMs = 2_000;
 /** Minimum time between two requests for the member list. It limits the load in a large, busy cluster. */
 const askEveryMs = 200;

@@ -1,4 +1,4 @@
-/** Shared code of the subcommands that need a Folkmoot agent, and do not work with Serf's Go agent. */
+/** Shared code for the subcommands that work only with a Folkmoot agent, not with Serf's Go agent. */
 
 import { Option } from 'commander';
 
@@ -42,8 +42,8 @@ export async function ownFailure(context: CommandContext, error: unknown): Promi
 }
 
 /**
- * Whether the agent is Serf's Go agent, judged by the runtime version in its stats. Opens a new connection, because the
- * Go agent disconnects after an unknown command.
+ * Whether the agent is Serf's Go agent, according to the runtime version in its stats. This function opens a new
+ * connection, because the Go agent closes the connection after an unknown command.
  */
 async function isGoAgent(context: CommandContext): Promise<boolean> {
   try {

@@ -66,7 +66,7 @@ export class QueryText implements QueryView {
     this.#progress[Symbol.dispose]();
   }
 
-  /** Returns the payload with exactly one final newline. On a terminal, also removes control characters. */
+  /** Adds a final newline to the payload if it has none. On a terminal, also removes control characters. */
   #payload(payload: Uint8Array): Uint8Array {
     const bytes = Buffer.from(payload);
     const body = bytes.at(-1) === newline ? bytes.subarray(0, -1) : bytes;
@@ -91,7 +91,7 @@ export class QueryJson implements QueryView {
   }
 
   dispatched(): void {
-    // Print nothing here, because the JSON is printed at the end.
+    // The JSON is printed only at the end.
   }
 
   show(answer: RpcAnswer): void {

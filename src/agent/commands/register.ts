@@ -77,7 +77,7 @@ export const registerSubcommand: SubcommandSpec<RegisterFlags> = {
     if (service === undefined) return misuse(context, 'register', 'A -service must be given.');
     const body = { service, ...optional(flags), checks: checks(flags) };
     return askOwn(context, ['folkmoot-register', body], (answer) => {
-      const { id } = answer as RegisteredAnswer; // Folkmoot agents send this type.
+      const { id } = answer as RegisteredAnswer; // The cast is safe: the agent sends this type.
       context.out(`${printable(`Registered service '${service}' with the id '${id}'.`)}\n`);
       return 0;
     });
@@ -121,7 +121,7 @@ function split(flag: string, pair: string, form: string): readonly [string, stri
   return [pair.slice(0, equals), pair.slice(equals + 1)];
 }
 
-/** The flag value that points a health check at the address of the service being registered. */
+/** A special value for `-tcp` and `-grpc`. It makes the health check connect to the service's own address. */
 const self = 'self';
 
 function checks({ http = [], tcp = [], grpc = [], ttl, interval }: RegisterFlags): object[] {

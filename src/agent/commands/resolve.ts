@@ -61,7 +61,7 @@ export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
       ...(strategy !== undefined && { strategy }),
     };
     return askOwn(context, ['folkmoot-resolve', body], (answer) => {
-      const instances = answer as readonly ServiceInstance[]; // Folkmoot agents send this type.
+      const instances = answer as readonly ServiceInstance[]; // The cast is safe: the agent sends this type.
       if (format === 'json') context.out(json(instances));
       else for (const instance of instances) context.out(`${endpointOf(instance)}\n`);
       if (instances.length > 0) return 0;

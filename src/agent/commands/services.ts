@@ -26,7 +26,7 @@ export const servicesSubcommand: SubcommandSpec<{ readonly format: string }> = {
   run: async (context, { flags }) => {
     const format = demandFormat(flags.format);
     return askOwn(context, ['folkmoot-services', null], (answer) => {
-      const unordered = answer as readonly ServiceSummary[]; // Folkmoot agents send this type.
+      const unordered = answer as readonly ServiceSummary[]; // The cast is safe: the agent sends this type.
       const services = unordered.toSorted((a, b) => byBytes(a.service, b.service));
       if (format === 'json') context.out(json(services));
       else if (services.length > 0) context.out(`${servicesText(context, services)}\n`);

@@ -17,10 +17,7 @@ export interface SubcommandSpec<Flags> {
   readonly summary: string;
   /** The usage text after the subcommand's name, such as `[flags] <name> [payload]`. */
   readonly usage: string;
-  /**
-   * When the subcommand fails, worded to complete the help's sentence `Exit code 1 if …`. Do not mention usage errors
-   * or an unreachable agent.
-   */
+  /** The text that completes the help's sentence `Exit code 1 if …`. Omit usage errors and an unreachable agent. */
   readonly failure?: string;
   /** Additional lines for the subcommand's help. */
   readonly details?: string;
@@ -36,7 +33,7 @@ export interface SubcommandSpec<Flags> {
 /** Any subcommand, whatever the type of its flags. That type is checked where the subcommand is defined. */
 export type Subcommand = SubcommandSpec<never>;
 
-/** Reports wrong usage, and returns the exit code. */
+/** A subcommand with flags of any type. Each subcommand's flags are type-checked where it is defined. */
 export function misuse(context: CommandContext, subcommand: string, text: string): number {
   context.err(`${text}\n`);
   context.err(`For flags and examples, run: folkmoot ${subcommand} --help\n`);

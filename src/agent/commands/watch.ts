@@ -76,7 +76,7 @@ async function follow(
   const { signal, out } = context;
   let before: readonly ServiceInstance[] = [];
   const print = (value: unknown): void => {
-    const record = value as WatchRecord; // Folkmoot agents send this type.
+    const record = value as WatchRecord; // The cast is safe: the agent sends this type.
     const { instances } = record;
     out(show({ ...record, ...changesBetween(before, instances) }));
     before = instances;

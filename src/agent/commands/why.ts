@@ -25,7 +25,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
     if (more.length > 0) return misuse(context, 'why', 'One member at a time.');
     const format = demandFormat(flags.format);
     return askOwn(context, ['folkmoot-why', { name }], (answer) => {
-      const { text, ...reasons } = answer as WhyAnswer; // Folkmoot agents send this type.
+      const { text, ...reasons } = answer as WhyAnswer; // The cast is safe: the agent sends this type.
       const lines = printableText(text, reasons);
       const isUnknown = reasons.status === 'unknown';
       if (format === 'json') context.out(json(reasons));
@@ -35,7 +35,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   },
 };
 
-/** Removes control characters from the explanation. Keeps line breaks, except inside a member name or a step's text. */
+/** Removes control characters from the explanation. Keeps its line breaks, but not those within names or steps. */
 function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
   const parts = [...chain.map((step) => step.text), name, observer];
   const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);

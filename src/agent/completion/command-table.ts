@@ -1,4 +1,4 @@
-/** Describes subcommands and flags for the shell completion scripts, from the definitions that the parser uses. */
+/** Describes subcommands and flags for the shell completion scripts. It uses the same definitions as the parser. */
 
 import type { Command } from 'commander';
 

@@ -10,7 +10,7 @@ import type { CompletedSubcommand } from './command-table.ts';
 import { fishCompletion } from './fish.ts';
 import { zshCompletion } from './zsh.ts';
 
-/** Creates the `completion` subcommand. `commands` is a function, because its result includes this subcommand. */
+/** Creates the `completion` subcommand. `commands` is a callback, because the list includes `completion` itself. */
 export function completionSubcommand(commands: () => readonly Command[]): SubcommandSpec<object> {
   return {
     name: 'completion',

@@ -21,8 +21,8 @@ export function fishCompletion(subcommands: readonly CompletedSubcommand[]): str
 }
 
 /**
- * A fish function that tests whether the given subcommand was typed. Without an argument, it tests whether no
- * subcommand was typed yet.
+ * A fish function that tests whether the user has typed the given subcommand. Without an argument, it succeeds if the
+ * command line has no subcommand yet.
  */
 const isSubcommand = [
   'function __folkmoot_subcommand',

@@ -52,13 +52,13 @@ function next(rest: string[], where: string): string {
   throw configError(where, `it needs a value: ${where}=…`);
 }
 
-/** Returns the path, or throws if it is empty. That typically comes from `-flag=$VAR` with an unset variable. */
+/** Returns the path, or throws if it is empty. An empty path usually comes from `-flag=$VAR` with `VAR` unset. */
 function pathOf(text: string, where: string): string {
   if (text !== '') return text;
   throw configError(where, `it has no path. Write ${where}=/etc/folkmoot, or leave it out.`);
 }
 
-/** Parses a flag's value. For a list, the value is one item: it is not split, because items may contain commas. */
+/** Parses a flag's value. For a list, each flag gives one item. The value is not split at commas. */
 function parseFlag(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   if (kind === 'texts') return [text];

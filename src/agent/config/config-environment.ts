@@ -10,7 +10,7 @@ import { parseTag } from './parse-tag.ts';
 import { valueOf, withoutEffect } from './variables.ts';
 import type { Variables } from './variables.ts';
 
-/** Returns one configuration source per variable. Throws `ERR_OPTION` with the name of an invalid variable. */
+/** Returns one configuration source per variable. Throws `ERR_OPTION` if a variable has an invalid value. */
 export function readEnvironment(environment: Variables): readonly ConfigSource[] {
   const sources: ConfigSource[] = [];
   for (const name of Object.keys(configKeys) as ConfigName[]) {
@@ -63,10 +63,10 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   switch (kind) {
     case 'texts': {
-      // No address starts with `["` or `[]`, so this must be a JSON array.
+      // Text that starts with `["` or `[]` is a JSON array. It cannot be an IPv6 address in brackets.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
       if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
-      // Split event handlers at line breaks, because a handler uses commas between its filters.
+      // Split event handlers at line breaks only, because one handler can contain commas between its filters.
       const separator = name === 'eventHandlers' ? '\n' : ',';
       return partsOf(text, separator);
     }

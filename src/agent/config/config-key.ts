@@ -6,7 +6,7 @@ import { formatGoDuration } from '../../model/go-duration.ts';
 export type KeyKind =
   /** A string. The last value wins, unless it is empty. */
   | 'text'
-  /** A boolean. As in Serf, a file cannot reset an earlier `true`. Environment variables and flags can. */
+  /** A boolean. As in Serf, a later file cannot turn `true` off again. Only a variable or a flag can do that. */
   | 'bool'
   /** An integer. The last value wins, unless it is 0. */
   | 'integer'

@@ -1,4 +1,4 @@
-/** The table of an agent's configuration keys. Keys marked `own` are Folkmoot's. The others behave as in Serf. */
+/** All configuration keys of the agent. Keys marked `own` exist only in Folkmoot. The others behave as in Serf. */
 
 import { gossipPort, rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';
@@ -9,7 +9,7 @@ import { consulKeys } from './consul-keys.ts';
 import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
 import { ownKeys } from './own-keys.ts';
 
-/** The range for durations of at least one second. A shorter value is raised to one second, as in Serf. */
+/** The range of durations with a minimum of one second. As in Serf, a shorter value is raised to that minimum. */
 const secondOrMore: Range = { min: 1_000, max: timerMsMax };
 
 export const configKeys = {

@@ -48,7 +48,7 @@ export function mergeSources(
 }
 
 function fileName(name: string): string {
-  return configKeys[name as ConfigName].name; // A configuration has no other keys.
+  return configKeys[name as ConfigName].name; // The cast is safe: `name` is always a configuration key.
 }
 
 function waysOf(name: ConfigName): string {

@@ -11,7 +11,7 @@ import { configError } from './config-error.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Parsing rules that allow script checks. This adds no risk, because event handlers can already run commands. */
+/** Allows script checks in configuration files. This adds no risk: those files can already run event handlers. */
 const rules = { scriptChecks: true };
 
 /** Reads a service in Folkmoot's format if it has a `service` field, and in Consul's format otherwise. */
@@ -22,7 +22,7 @@ export function declaredService(fields: Fields, where: string): ServiceInput {
 }
 
 export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
-  // In Consul's configuration files, a check that has an id needs no name. Consul's HTTP API does require a name.
+  // Use the id as the default name. Consul's configuration files allow that, but the HTTP API's parser needs a name.
   const hasName = Object.keys(fields).some((key) => key.toLowerCase() === 'name');
   const named = hasName ? fields : { ...fields, name: fields['id'] ?? '' };
   return converted(named, where, (value) => checkOfDefinition(value, rules));
@@ -32,7 +32,7 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
   try {
     return convert(withoutBlockLists(fields));
   } catch (cause) {
-    // The parsers word their errors for Consul's HTTP API, so reword them for a configuration file.
+    // The parser's error messages are written for Consul's HTTP API. Reword them to suit a configuration file.
     const reason = errorMessage(cause)
       .replace(/^Request decode failed: (?:json: )?/, '')
       .replace(

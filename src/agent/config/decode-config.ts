@@ -12,7 +12,7 @@ import { parseGoDuration } from '../../model/go-duration.ts';
 import { declaredCheck, declaredService } from './consul-definitions.ts';
 import { meantKey } from './meant-key.ts';
 
-/** The keys that declare services and checks. As in Consul, one file may use both the singular and the plural. */
+/** The top-level keys for services and checks. As in Consul, one file may have both `service` and `services`. */
 const lists: ReadonlyMap<string, ConfigName> = new Map([
   ['service', 'services'],
   ['services', 'services'],
@@ -53,7 +53,7 @@ function parseObject(text: string, file: string): Readonly<Record<string, unknow
   throw configError(file, 'a configuration is one JSON object: { "node_name": … }');
 }
 
-/** Parses JSON. With `mayHaveMore` (for files), text after the first value is allowed. Throws `ERR_OPTION`. */
+/** Parses JSON. If `mayHaveMore` is true, ignores any text after the first JSON value. Throws `ERR_OPTION`. */
 export function parseText(text: string, where: string, mayHaveMore = true): unknown {
   try {
     return parseJson(text, { mayHaveMore });
@@ -80,7 +80,7 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      // Hide values that contain `=` in the error, because a seed provider or an event handler may contain a secret.
+      // If the value contains `=`, leave it out of the error. It may be a seed provider or handler with a secret.
       if (isTexts(value) || !JSON.stringify(value).includes('=')) {
         return demand(where, 'an array of strings', value, isTexts);
       }
@@ -106,7 +106,7 @@ export function decodeDuration(text: string, where: string): number | undefined 
   throw configError(where, `"${text}" is not a duration. Write it as 30s, 1m30s or 250ms.`);
 }
 
-/** Decodes one service or check, or an array of them. Errors omit the value, because it may contain credentials. */
+/** Decodes one service or check, or an array of them. Error messages omit the value, which may hold credentials. */
 function definitions(
   value: unknown,
   where: string,

@@ -30,7 +30,7 @@ const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>
   ).map((name) => [name, name] as const),
 ]);
 
-/** Matches an API option's name as a whole word, except next to a quote or a slash, where the word is user input. */
+/** Matches an API option's name as a whole word. Skips names next to a quote or a slash, which are user input. */
 const optionWord = new RegExp(
   String.raw`(?<=^|[ (])(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$))`,
   'g',
@@ -41,7 +41,7 @@ export function inKeys(text: string): string {
   return text.replaceAll(optionWord, (_, option: string) => keyName(option));
 }
 
-/** Like {@link inKeys}, for the fields `limit`, `limits` and `reason` of a log entry. */
+/** Replaces API option names with configuration keys in a log entry's fields `limit`, `limits` and `reason`. */
 export function fieldsInKeys(fields: object): object {
   const entries = Object.entries(fields).map(([name, value]: [string, unknown]) => {
     if (name === 'limits' && typeof value === 'object' && value !== null) {

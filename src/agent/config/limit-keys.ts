@@ -12,7 +12,7 @@ export interface LimitKey extends ConfigKey {
   readonly range: Range;
 }
 
-/** Help texts for those limits of the node that have no configuration key in Serf's agent. */
+/** Help texts for the node's limits. Limits that already have a configuration key in Serf are not listed here. */
 const nodeHelp = {
   membersMax: 'maximum number of known members',
   packetBytesMax: 'maximum size of a UDP packet, in bytes',
@@ -67,7 +67,7 @@ export const registryLimitKeys = Object.fromEntries(
   }),
 ) as Readonly<Record<RegistryLimitName, LimitKey>>;
 
-/** Prefixes a registry limit's name with `registry`, because the node has similar limits for tags and tombstones. */
+/** Adds the prefix `registry` to a limit's name, to tell it apart from the node's limits with similar names. */
 export function registryLimitName(limit: RegistryLimit): RegistryLimitName {
   return `registry${limit.replace(/^./, (first) => first.toUpperCase())}` as RegistryLimitName;
 }

@@ -5,26 +5,26 @@ import type { ConfigKey, KeyKind } from './config-key.ts';
 import { configKeys } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 
-/** Merges files as Serf does: empty, zero and false values count as not set. */
+/** Merges configuration files as Serf does: `''`, 0 and `false` do not override an earlier value. */
 export function mergeConfig(...configs: readonly AgentConfig[]): AgentConfig {
   return configs.reduce<AgentConfig>((base, over) => merge(base, over, mergeBoolean), {});
 }
 
-/** Like {@link mergeConfig}, but `false` overrides `true`. This is the rule for flags and variables. */
+/** Like {@link mergeConfig}, but a later `false` overrides `true`. Used for flags and environment variables. */
 export function overlayConfig(base: AgentConfig, over: AgentConfig): AgentConfig {
   return merge(base, over, (_, value) => value);
 }
 
 type MergeBoolean = (before: unknown, value: unknown) => unknown;
 
-/** Merges two booleans with OR. The result is never `undefined`, because `false` differs from "not set". */
+/** Merges two booleans with OR. An explicit `false` stays `false`, and does not become "not set". */
 const mergeBoolean: MergeBoolean = (before, value) => before === true || value === true;
 
 function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): AgentConfig {
   const merged = new Map<string, unknown>(Object.entries(base));
   for (const [name, value] of Object.entries(over)) {
     if (value === undefined || saysNothing(name as ConfigName, value)) continue;
-    const { kind } = configKeys[name as ConfigName]; // A configuration has no other keys.
+    const { kind } = configKeys[name as ConfigName]; // The cast is safe: `name` is always a configuration key.
     merged.set(name, mergeValue(kind, merged.get(name), value, boolean));
   }
   return Object.fromEntries(merged);

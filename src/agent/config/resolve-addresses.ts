@@ -40,7 +40,7 @@ export interface AgentAddresses {
   readonly notices: readonly string[];
 }
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value. */
+/** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
 export async function resolveAddresses(
   merged: MergedConfig,
   network: HostNetwork,
@@ -101,12 +101,12 @@ async function addressOf({
   }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
-  // Prefer an address of this machine, except for `advertise`: that address may be external, as behind NAT.
+  // Prefer an address of this machine. `advertise` is the exception, because it may be an external address (NAT).
   const own = name === 'advertise' ? undefined : ownAddress(ips, interfacesOf(network, where));
   return { ip: own ?? (ips[0] as string), port };
 }
 
-/** Looks up a host's addresses. Puts IPv4 first, as Serf does, because the system's order depends on its settings. */
+/** Looks up a host's addresses. Puts IPv4 first, as Serf does, because the resolver's own order varies by system. */
 async function lookedUp(
   host: string,
   where: string,
@@ -124,7 +124,7 @@ async function lookedUp(
   throw configError(where, `the host '${host}' has no IP address. Give an IP.`);
 }
 
-/** Returns the first of `ips` that this machine can listen on. The machine may lack IPv4 or IPv6, for example. */
+/** Returns the first of `ips` that belongs to this machine, so that the agent can listen on it. */
 function ownAddress(ips: readonly string[], interfaces: Interfaces): string | undefined {
   const own = Object.values(interfaces).flatMap((list) => list ?? []);
   const loopbacks = new Set(own.filter(({ internal }) => internal).map(({ family }) => family));
@@ -161,7 +161,7 @@ function bindToInterface(
 }
 
 /**
- * Finds the network interface that has the bind address. If the node binds to all addresses, uses the advertised
+ * Finds the network interface that has the bind address. If the bind address is a wildcard, looks for the advertised
  * address instead. Returns `undefined` for loopback, or if no interface matches.
  */
 export function interfaceOf(
@@ -176,7 +176,7 @@ export function interfaceOf(
   return named?.[0];
 }
 
-/** Lists the network interfaces. Listing fails if no file descriptor is free, which must not crash a reload. */
+/** Lists the network interfaces. Turns a failure (no free file descriptor) into an error that a reload can report. */
 function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
   try {
     return interfaces();

@@ -34,10 +34,10 @@ export interface ResolveSetting {
   readonly network?: HostNetwork;
 }
 
-/** The complete, validated settings of an agent. The type is inferred, so that settings are listed only once. */
+/** The complete, validated settings of an agent. See {@link resolveConfig} for the fields. */
 export type ResolvedAgent = Awaited<ReturnType<typeof resolveConfig>>;
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value and a remedy. */
+/** @throws FolkmootError `ERR_OPTION`, which says where the invalid value was set and how to fix it. */
 export async function resolveConfig(
   merged: MergedConfig,
   { hostName, network = systemNetwork }: ResolveSetting,
@@ -55,7 +55,7 @@ export async function resolveConfig(
   const addresses = await resolveAddresses(merged, network);
   const name = named(merged, 'nodeName', () => parseName(config.nodeName ?? hostName));
   return {
-    /** The options of the node. They do not include the logger, or tags that come from a tags file. */
+    /** The node's options, without the logger and without the tags from a tags file. */
     node: {
       name,
       ...nodeAddresses(addresses),
@@ -146,8 +146,8 @@ const oldestProtocol = 2;
 const newestProtocol = configKeys.protocol.initial;
 
 /**
- * Validates the node name by the rule of Serf's library if `validate_node_names` is set. Serf's agent ignores that
- * configuration key.
+ * Rejects a node name with unusual characters. It runs only if `validate_node_names` is set. The rule comes from Serf's
+ * library. Serf's agent ignores that configuration key.
  */
 function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   if (/^[A-Za-z0-9.-]+$/.test(name)) return;

@@ -13,7 +13,7 @@ export interface DnsPlan {
   readonly zone: ZoneOptions;
 }
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value. */
+/** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
 export function resolveDns(merged: MergedConfig, listen: Address | undefined): DnsPlan | undefined {
   const { dnsDomain: domains, datacenter } = merged.config;
   const ttlMs = whole(merged, 'dnsTtlMs');

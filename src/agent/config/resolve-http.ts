@@ -18,7 +18,7 @@ export interface HttpPlan {
   readonly consul: ConsulApiOptions;
 }
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value. */
+/** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
 export function resolveHttp(
   merged: MergedConfig,
   listen: Address | undefined,

@@ -1,4 +1,4 @@
-/** Validates the settings for joining a cluster: seeds, mDNS, and the staged rollout of encryption or a label. */
+/** Validates the settings for joining a cluster: seeds, mDNS, and the gradual rollout of encryption or a label. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { isJoinable } from '../../node/address-resolver.ts';
@@ -12,7 +12,7 @@ export interface JoinPlan {
   readonly start: readonly string[];
   /** The usable seeds (addresses to join, or providers of addresses) in `retry_join`. */
   readonly retry: readonly string[];
-  /** One error message for each unusable seed provider in `retry_join`. The agent logs them and continues. */
+  /** One error message for each unusable seed provider in `retry_join`. The agent logs these errors and continues. */
   readonly refused: readonly string[];
   /** Whether `retry_join` has any entry, usable or not. */
   readonly hasRetry: boolean;
@@ -25,7 +25,7 @@ export interface JoinPlan {
   readonly replay: boolean;
 }
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value. */
+/** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
 export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan {
   const { startJoin = [], retryJoin = [], retryMaxAttempts = 0, replayOnJoin } = merged.config;
   const retryIntervalMs = atLeast(merged, 'retryIntervalMs', warnings);
@@ -72,7 +72,7 @@ function providerFault(seed: string): string | undefined {
   }
 }
 
-/** Validates the `…_verify_…` settings, which roll out encryption or a cluster label in stages. Throws `ERR_OPTION`. */
+/** Validates the `…_verify_…` keys, which enable encryption or a cluster label step by step. Throws `ERR_OPTION`. */
 export function resolveVerify(
   { config, origin }: MergedConfig,
   what: 'encrypt' | 'label',
@@ -91,7 +91,7 @@ export interface DiscoveryPlan {
   readonly ipv6: boolean;
 }
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value. */
+/** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
 export function resolveDiscovery(
   { config, origin }: MergedConfig,
   boundInterface: () => string | undefined,

@@ -29,7 +29,7 @@ export function whole(
   );
 }
 
-/** Like {@link whole}, for several configuration keys. Returns the values by API option name, without unset keys. */
+/** Calls {@link whole} for several configuration keys. Returns the values that are set, keyed by API option name. */
 export function wholes(
   merged: MergedConfig,
   keys: readonly (readonly [option: string, name: RangedName])[],

@@ -15,7 +15,7 @@ import { wholes } from './resolve-numbers.ts';
 /** The location of the file in which an agent stores the services that clients have registered. */
 export interface StatePlace {
   readonly path: string;
-  /** The file, variable or flag that set `data_dir`; `undefined` if `path` is derived from the snapshot file's path. */
+  /** The file, variable or flag that set `data_dir`. `undefined` if the file is stored next to the snapshot instead. */
   readonly dataDirOrigin: string | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface RegistryPlan extends Declarations {
   readonly state: StatePlace | undefined;
 }
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value. */
+/** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
 export function resolveRegistry(
   merged: MergedConfig,
   warnings: string[],
@@ -50,9 +50,9 @@ export function resolveRegistry(
 }
 
 /**
- * Chooses the file that stores the clients' registrations. The file name must not end in `.json`, because the folder
- * may also be a `-config-dir`. Without `data_dir`, the file goes into the snapshot's folder. Several agents may share
- * that folder, so the file name is derived from the snapshot's name.
+ * Chooses the file that stores the clients' registrations. Its name must not end in `.json`, or `-config-dir` could
+ * load it as configuration. Without `data_dir`, the file lies next to the snapshot and is named after the snapshot, so
+ * that several agents can share one folder.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
   const { dataDir, snapshotPath } = config;

@@ -12,7 +12,7 @@ export interface KnownVariables {
   /** The prefix of Folkmoot's variables. */
   readonly prefix: string;
   readonly known: readonly string[];
-  /** Guesses which variable was meant, from the text after the prefix. */
+  /** Guesses the correct name of a misspelt variable. `rest` is the misspelt name without the prefix. */
   readonly meant: (rest: string) => string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Prints an agent's status messages in Serf's format. Prints none if the log format is `json` or `journald`. */
+/** Prints an agent's status messages in Serf's format. The log formats `json` and `journald` turn these off. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';

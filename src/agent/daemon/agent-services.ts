@@ -23,7 +23,7 @@ import { Saver } from './saver.ts';
 
 export { RegistrationsFile };
 
-/** How long other members keep this agent's services after it stops without leaving, so that it can restart. */
+/** How long other members keep this agent's services if the agent stops without leaving, as during a restart. */
 const restartGraceMs = 5_000;
 
 export interface ServicesSetting {
@@ -50,7 +50,7 @@ export class AgentServices {
   static async open(setting: ServicesSetting): Promise<AgentServices> {
     const { node, plan, file } = setting;
     const registry = await createRegistry(node, { zone: plan.zone, limits: plan.limits });
-    const services = new AgentServices(registry as ServiceRegistry, setting); // Every registry has this class.
+    const services = new AgentServices(registry as ServiceRegistry, setting); // `createRegistry` returns this class.
     if (file === undefined) {
       await services.declared.follow(plan);
       services.#warnOfForgetting();
@@ -68,8 +68,8 @@ export class AgentServices {
   }
 
   /**
-   * Registers a service for an RPC client. The new service may replace a restored one, because existing client scripts
-   * register their services again after each restart of the agent.
+   * Registers a service for an RPC client. If a service with this id was restored from disk, replaces it instead of
+   * failing. Many client scripts register their services again after each restart of the agent.
    */
   async register(input: ServiceInput): Promise<Registration> {
     const { registry } = this;
@@ -95,7 +95,7 @@ export class AgentServices {
     const first = await this.#resume(declared);
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // Register the configured services first, so that clients' services cannot fill the registry before them.
+    // Register the configured services first, so that clients' services cannot use up the registry's limits.
     await this.declared.follow(plan);
     const others = await this.#resume(registered);
     for (const registration of others) this.#restored.add(registration);
@@ -124,8 +124,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // While the node is leaving, its checks lose their status. So during a leave, keep the previously stored state
-      // and only remove deregistered services.
+      // While the node is leaving, its checks lose their status, and that must not be saved. So during a leave, save
+      // the previous state again, minus any deregistered services.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
@@ -135,8 +135,8 @@ export class AgentServices {
     this.registry.own.onChange = async (isRenewal) => (isRenewal ? saver.soon() : saver.now());
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
-      .subscribe(() => void saver.now()); // Never rejects.
-    // Rewrite the registrations file, so that services that were not restored do not return at the next start.
+      .subscribe(() => void saver.now()); // `now()` never rejects.
+    // Rewrite the file at start-up. Otherwise a service that was not restored could come back at the next start.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();
@@ -159,7 +159,7 @@ export class AgentServices {
   }
 }
 
-/** Whether any health check on this node has a new status in these changes. */
+/** Whether the changes include a new status for any health check of the node named `self`. */
 function hasNewVerdict(services: ServiceChanges, self: string): boolean {
   const statuses = ({ checks }: ServiceInstance): string =>
     checks.map(({ status }) => status).join();

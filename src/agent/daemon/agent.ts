@@ -194,7 +194,7 @@ async function openDiscovery(
 const withoutRegistry =
   'The registry of this agent is off. Turn it on: folkmoot agent -registry, FOLKMOOT_REGISTRY=true, or "registry": true in its configuration.';
 
-/** Signals that a client has made the agent leave the cluster. */
+/** Holds a promise that resolves when a client has made the agent leave the cluster. */
 class Leaving {
   finish = (): void => undefined;
   readonly done = new Promise<void>((resolve) => {
@@ -219,8 +219,7 @@ async function openRpc(
     signal,
     ...(tagsFile !== undefined && {
       beforeTags: (tags) => {
-        // Validate the tags before writing them. Serf writes them first, so tags that are too long prevent its next
-        // start.
+        // Validate the tags before saving them, because a file with oversized tags would stop the next start.
         saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),
@@ -229,7 +228,7 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // Scripts also run when this node itself leaves, because `event$` emits its buffered events before it completes.
+  // `event$` emits its buffered events before it completes, so scripts also run for this node's own leave.
   backend.event$.subscribe((event) => {
     own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);

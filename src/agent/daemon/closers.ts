@@ -8,7 +8,7 @@ export class Closers {
     this.#closers.push(close);
   }
 
-  /** Closes all resources. Idempotent. Never rejects, because the caller could not act on an error during shutdown. */
+  /** Closes all resources. Idempotent. Ignores errors, so it never rejects. */
   close(): Promise<void> {
     this.#closed ??= this.#closeAll();
     return this.#closed;

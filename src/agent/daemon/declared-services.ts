@@ -37,7 +37,6 @@ export class DeclaredServices {
   /** The configured services and checks that {@link follow} is applying at the moment. */
   #next: Declarations | undefined;
 
-  /** `zone` is the default zone of the registry. */
   constructor(registry: DeclaringRegistry, zone: string) {
     this.#registry = registry;
     this.#zone = zone;
@@ -50,7 +49,7 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include services that are still being registered, because the registrations file is saved during `register`.
+    // Include services whose registration is in progress, because `register` saves the file before it returns.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],
@@ -68,8 +67,8 @@ export class DeclaredServices {
   }
 
   /**
-   * Registers, updates and deregisters services and checks until they match the configuration. A client's service is
-   * replaced only if a configured service has the same id. If one change is refused, the others are still applied.
+   * Registers, updates and deregisters services and checks to match the configuration. Services that clients registered
+   * are left alone, unless a configured service has the same id. A refused change does not stop the other changes.
    *
    * @throws FolkmootError `ERR_OPTION`, naming the first service or check that was refused, and why.
    */
@@ -143,7 +142,7 @@ export class DeclaredServices {
     const registry = this.#registry;
     const registration = registry.registrations.get(id);
     const known = this.#services.get(id);
-    // The service may have been deregistered by a client or a failing check. A client may also have reused its id.
+    // Register the service if it is new, or if a client or a failing check has removed or replaced it.
     if (known === undefined || known.registration !== registration) {
       this.#services.set(id, { registration: await replace(registry, input, this.#zone), input });
       return 'added';
@@ -152,8 +151,8 @@ export class DeclaredServices {
     const saved = registry.own.saved().find((one) => one.input.id === id);
     await known.registration.update({
       ...changeTo(saved === undefined ? input : withAddedChecks(input, saved), this.#zone),
-      // Set the service's mode only if its configured mode changed. Otherwise a reload would end maintenance that an
-      // operator enabled by hand.
+      // Change the mode only if the configuration changed it. Otherwise a reload would take the service out of a
+      // maintenance mode that an operator had turned on.
       ...(input.mode !== known.input.mode && { mode: input.mode ?? 'serving' }),
     });
     this.#services.set(id, { ...known, input });
@@ -163,7 +162,7 @@ export class DeclaredServices {
 
 type Change = 'added' | 'changed' | undefined;
 
-/** Registers a service, replacing any service with the same id. If the name matches too, updates it in place. */
+/** Registers a service. An existing service with the same id is updated, or replaced if its name differs. */
 export async function replace(
   registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,
   input: ServiceInput,

@@ -40,7 +40,7 @@ export async function joinOnce(
   return joined.length;
 }
 
-/** Adds the agent's seeds (addresses to join) to the node's options. They are unused until {@link startSeeding}. */
+/** Adds the seeds (addresses to join) to the node's options. The node contacts them only after {@link startSeeding}. */
 export function withSeeds(options: ResolvedOptions, plan: JoinPlan): ResolvedOptions {
   const { retry: seeds, seedIntervalMs, minMembers, replay } = plan;
   const seeding = parseSeeds({ seeds, seedIntervalMs, minMembers });
@@ -55,8 +55,8 @@ export interface SeedingSetting {
 }
 
 /**
- * Starts looking for members through `retry_join`, mDNS and the snapshot file. The node does not report itself as ready
- * until `startJoin` has finished.
+ * Starts looking for members through `retry_join`, mDNS and the snapshot file. Then runs the `startJoin` callback. The
+ * node does not report itself as ready before that callback has finished.
  */
 export async function startSeeding(
   { node, log, plan, mdns }: SeedingSetting,
@@ -86,9 +86,9 @@ export interface RetrySetting {
 }
 
 /**
- * Waits until another member is known, and logs a failed attempt after each `retry_interval`. If no attempts are left,
- * resolves to `false`, and the agent must exit. An agent that is among its own seed addresses continues alone instead,
- * because it may be the cluster's first member. Rejects only when aborted.
+ * Waits until the agent knows another member, and logs a failed attempt after each `retry_interval`. Resolves to
+ * `false` (the agent must exit) when no attempts are left. Exception: if the agent's own address is a seed, the agent
+ * may be the cluster's first member, so the result is `true`. Rejects only when aborted.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
   const { seeder, log, plan, pause, signal } = setting;
@@ -109,7 +109,7 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // `joins` can still be 0 if the join is not counted yet, or if the other member started it. So log at least 1.
+    // Log at least 1. `joins` is 0 if the join has not been counted yet, or if the other member started the join.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

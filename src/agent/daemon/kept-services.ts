@@ -10,13 +10,16 @@ import type { Declarations } from '../config/judge-services.ts';
 
 export interface KeptService extends SavedService {
   /**
-   * The mode (such as `serving`) that the configuration sets. Only configured services and the record of the node's own
-   * checks have this field. For those, `input` holds only the checks that clients added.
+   * The mode (such as `serving`) that the configuration sets. Absent if a client registered the service. If this field
+   * is present, `input` holds only the checks that clients added.
    */
   readonly declaredMode?: ServiceMode;
 }
 
-/** Returns the services as they are stored. Omits configured fields, because each start reads the configuration. */
+/**
+ * Converts services to the form that is saved on disk. Fields from the configuration are not saved, because the agent
+ * reads the configuration again at each start.
+ */
 export function keptServices(
   saved: readonly SavedService[],
   declarations: Declarations,
@@ -47,7 +50,7 @@ export interface RestoreRules {
 }
 
 export interface Restoration {
-  /** The configured services and the record of the node's own checks, each with its stored state. */
+  /** The configured services with their stored state. One extra pseudo-service holds the node's own checks. */
   readonly declared: readonly SavedService[];
   /** The services that clients had registered. */
   readonly registered: readonly SavedService[];
@@ -69,7 +72,7 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
       ? []
       : checks.filter((check) => 'script' in check);
     scripts.push(...refused.map(({ name = 'script' }) => name));
-    // If the configured mode has changed, maintenance mode ends, as it does at a reload.
+    // Restore maintenance mode only if the configured mode is unchanged. A reload follows the same rule.
     const hasOtherMode = (input?.mode ?? 'serving') !== (declaredMode ?? 'serving');
     const saved = {
       ...one,

@@ -12,7 +12,7 @@ import type { AgentFlags } from '../config/agent-flags.ts';
 import { resolveConfig } from '../config/resolve-config.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 
-/** @throws FolkmootError `ERR_OPTION`, naming the source of the wrong value and a remedy. */
+/** @throws FolkmootError `ERR_OPTION`, which says where the invalid value was set and how to fix it. */
 export async function loadConfig(
   { files, flags }: Pick<AgentFlags, 'files' | 'flags'>,
   { environment, hostName, network }: Pick<AgentHost, 'environment' | 'hostName' | 'network'>,

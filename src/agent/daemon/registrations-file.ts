@@ -45,7 +45,7 @@ export class RegistrationsFile {
   /** Whether a usable registrations file existed when the agent started. */
   readonly exists: boolean;
   readonly #log: NodeLogger;
-  /** Caches the JSON of each service. Encoding takes longer than writing, and most services do not change. */
+  /** Caches each service's JSON. Encoding is the slowest part of a save, and most services do not change. */
   readonly #lines = new WeakMap<KeptService, string>();
   #kept: Kept;
 
@@ -68,7 +68,7 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // Only warn, so that an agent whose snapshot file is in a read-only folder still starts.
+      // `data_dir` is not set, so only warn. An agent must still start if the snapshot's folder is read-only.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }
@@ -81,7 +81,7 @@ export class RegistrationsFile {
     this.#log = log;
   }
 
-  /** Returns the registrations that were read at start-up, and forgets them. Later calls return no services. */
+  /** Returns the registrations that were read at start-up. Works only once: later calls return no services. */
   take(): Kept {
     const kept = this.#kept;
     this.#kept = nothing;
@@ -121,7 +121,7 @@ function read(path: string, log: NodeLogger): Kept {
   if (!stats.isFile()) throw new Error('it is not a regular file');
   try {
     const kept = parseKept(readTextFile(path, registrationsFileBytesMax));
-    // Tighten the file's permissions, as checks may hold credentials. Kubernetes or a backup tool may loosen them.
+    // Make the file private, because checks may hold credentials. Kubernetes or a backup tool can widen permissions.
     if ((stats.mode & 0o077) !== 0) closeToOthers(path, log);
     return kept;
   } catch (error) {
@@ -167,7 +167,7 @@ function isListOf<T>(value: unknown, is: (item: unknown) => item is T): value is
   return Array.isArray(value) && value.every(is);
 }
 
-/** Whether a value has the shape of a stored service. The registry validates its `input` later, as for a client. */
+/** Whether a value has the shape of a stored service. The registry validates the `input` field later. */
 function isKeptService(value: unknown): value is KeptService {
   if (!isObject(value) || !isObject(value['input'])) return false;
   const { id, checks = [] } = value['input'];

@@ -1,6 +1,6 @@
 /**
- * Reloads these settings after SIGHUP: log level, event handlers, tags, leaving on signals, the HTTP API's
- * certificates, and configured services. As in Serf, other settings need a restart.
+ * Applies a new configuration after SIGHUP. It covers the log level, event handlers, tags, whether signals cause a
+ * leave, the HTTP API's certificates, and configured services. As in Serf, other settings need a restart.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -12,10 +12,10 @@ import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';
 import { withoutRegistry } from './tags-file.ts';
 
-/** The settings that the rest of the agent reads again after a reload. */
+/** The settings that a reload hands back to its caller. They decide whether a signal makes the agent leave. */
 export type Reloaded = Pick<ResolvedAgent, 'leaveOnTerminate' | 'skipLeaveOnInterrupt'>;
 
-/** Applies each reloaded setting independently. A refused setting keeps its old value, and `complain` is told why. */
+/** Applies the reloaded settings one by one. If one is refused, keeps its old value and calls `complain`. */
 export async function reload(
   agent: Agent,
   resolved: ResolvedAgent,
@@ -41,7 +41,7 @@ export async function reload(
   return resolved;
 }
 
-/** Applies the reloaded tags. Does nothing if a tags file is used. Serf would empty that file at a reload. */
+/** Applies the reloaded tags, unless a tags file is used. (Serf differs: a reload empties its tags file.) */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,

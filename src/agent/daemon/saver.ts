@@ -1,6 +1,6 @@
 /**
- * Schedules the writes of a file. Changes are written at once, but renewals of TTL checks and retries of failed writes
- * wait up to a second.
+ * Schedules the writes of a file. `now` writes at once. `soon` waits up to a second, and is meant for frequent changes
+ * such as renewals of TTL checks. A failed write is retried after a second.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -15,13 +15,13 @@ export class Saver {
   readonly #write: () => void;
   readonly #log: NodeLogger;
   #next: Promise<void> | undefined;
-  /** A timer that runs for one second after each write. While it runs, {@link soon} postpones its write. */
+  /** A timer that runs for one second after each write. {@link soon} delays its write until this timer fires. */
   #rest: NodeJS.Timeout | undefined;
   #isDirty = false;
   #isClosed = false;
   #failures = 0;
 
-  /** `write` writes the present state to the file at `path`, and throws if it cannot. */
+  /** The `write` callback must save the current state to the file at `path`, and throw if that fails. */
   constructor(path: string, write: () => void, log: NodeLogger) {
     this.#path = path;
     this.#write = write;

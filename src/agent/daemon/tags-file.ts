@@ -70,7 +70,7 @@ export function tagsFileWarning(path: string): string | undefined {
   }
 }
 
-/** Removes the tag that the service registry adds. It must not be stored, because it expires when the node stops. */
+/** Removes the tag that the service registry adds. That tag is valid only while the node runs, so it is not saved. */
 export function withoutRegistry(tags: Tags): Tags {
   const kept = new Map(tags);
   kept.delete(registryTag);

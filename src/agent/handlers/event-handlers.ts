@@ -80,7 +80,7 @@ class ScriptHandlers implements EventHandlers {
       if (this.#options.timeoutMs > 0) {
         running.kill();
       } else {
-        // As in Serf, let the script keep running, so that restarting the agent does not interrupt a deployment, say.
+        // As in Serf, let the script keep running. A restart of the agent must not interrupt work such as a deployment.
         this.#log('warn', `Script '${script}' is still running, and goes on without the agent`);
         running.abandon();
       }
@@ -183,7 +183,7 @@ class ScriptHandlers implements EventHandlers {
   }
 }
 
-/** Explains why a script cannot be run, because the shell itself only reports "not found". */
+/** Explains why a script could not be run. The shell's own message, "not found", does not give the reason. */
 function hint(script: string, failure: string): string {
   const [path = ''] = /^[\w./-]+/.exec(script) ?? [];
   const fault = failure === 'exit status 127' ? scriptFault(path) : undefined;

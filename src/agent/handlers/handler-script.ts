@@ -11,9 +11,9 @@ export interface HandlerScript {
 }
 
 /**
- * Parses the definitions of event handlers. As in Serf, each filter becomes a separate handler, so a script runs twice
- * if two of its filters match one event. The first `=` ends the list of filters, so a script that contains `=` needs a
- * filter in front.
+ * Parses the definitions of event handlers. As in Serf, each filter becomes a separate handler. So a script runs twice
+ * if two of its filters match one event. Everything before the first `=` counts as filters, so a script that contains
+ * `=` must be written as `filter=script`.
  *
  * @throws FolkmootError `ERR_OPTION` for an unknown filter.
  */
@@ -41,7 +41,7 @@ function parseFilter(text: string, script: string): EventFilter {
   );
 }
 
-/** Formats an event filter as the `stats` command shows it: `user:deploy`, or `*:` if the filter has no name. */
+/** Formats an event filter as the `stats` command shows it: `kind:name`, such as `user:deploy` or `*:`. */
 export function filterText({ kind, name }: EventFilter): string {
   return `${kind}:${name ?? ''}`;
 }

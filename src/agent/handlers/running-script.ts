@@ -30,8 +30,8 @@ export interface ScriptResult {
 }
 
 /**
- * The command of an outer shell, which starts the inner shell that runs the script as Serf's agent does. The outer
- * shell only redirects standard error to standard output, so that both share one pipe and keep their order.
+ * The command for a wrapper shell, which runs the script with `/bin/sh -c` as Serf does. The wrapper only redirects
+ * standard error to standard output, so that the lines of both streams stay in order.
  */
 const outerScript = 'exec /bin/sh -c "$0" 2>&1';
 

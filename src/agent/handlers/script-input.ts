@@ -36,14 +36,11 @@ export function scriptEnvironment(
   return environment;
 }
 
-/**
- * Converts a tag name to an upper-case variable name. As in Go, any character except ASCII letters and digits becomes
- * one `_`.
- */
+/** Converts a tag name to an upper-case variable name. As in Serf, characters other than A-Z and 0-9 become `_`. */
 function variableName(tag: string): string {
   return Array.from(tag, (character) => {
     const upper = character.toUpperCase();
-    // Go maps each character to exactly one upper-case character, so `ß` must not become `SS`.
+    // Any result of several characters becomes `_` too. For example, `ß` must not become `SS`, to match Go.
     return /^[A-Z0-9_]$/.test(upper) ? upper : '_';
   }).join('');
 }

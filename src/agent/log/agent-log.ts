@@ -35,7 +35,7 @@ const levels = {
   error: 'ERR',
 } as const satisfies Record<NodeLevel, LogLevel>;
 
-/** The indent of log lines on the console. As in Serf, it sets them apart from the agent's status messages. */
+/** The indent of log lines on the console. As in Serf, only the agent's status messages start at the left edge. */
 const indent = '    ';
 
 class RunningLog implements AgentLog {
@@ -58,7 +58,7 @@ class RunningLog implements AgentLog {
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
         this.#write(level, fields, text);
-    // Warnings and errors of Folkmoot's API mention option names. Replace those with the agent's configuration keys.
+    // Warnings and errors from Folkmoot's API name API options. Show the agent's configuration keys instead.
     const withKeys =
       (level: NodeLevel) =>
       (fields: object, text: string): void =>

@@ -14,13 +14,10 @@ export interface LogRecord {
   readonly text: string;
 }
 
-/** The component name for log entries that have none. Such entries come from the gossip node. */
+/** The default component name. Log entries without a component come from the gossip node. */
 const componentDefault = 'serf';
 
-/**
- * Makes a record from the arguments of a logger. Fields other than the component are appended to
- * the text.
- */
+/** Builds a log record from the arguments of a log call. All fields except `component` are appended to the text. */
 export function logRecord(
   level: LogLevel,
   at: number,
@@ -73,7 +70,7 @@ const journalPriorities: Readonly<Record<LogLevel, number>> = {
   ERR: 3,
 };
 
-/** The syslog severities that Serf's agent uses. `DEBUG` and `INFO` are one step more severe than usual. */
+/** The syslog severity of each log level, as in Serf. Serf sends `DEBUG` as info (6) and `INFO` as notice (5). */
 export const syslogPriorities: Readonly<Record<LogLevel, number>> = {
   TRACE: 7,
   DEBUG: 6,

@@ -15,7 +15,7 @@ import { FolkmootError } from '../../model/error.ts';
 export interface SyslogOptions {
   /** The syslog facility, such as `LOCAL0` or `DAEMON`. It is case-insensitive. */
   readonly facility: string;
-  /** Called with a warning whenever a problem with syslog begins. */
+  /** Called with a warning when writing to syslog starts to fail. */
   readonly complain: (text: string) => void;
 }
 
@@ -41,7 +41,7 @@ export const syslogSystem: SyslogSystem = {
 };
 
 export const syslogLimits = {
-  /** Maximum number of characters that wait for `logger` to read them. Beyond this limit, new lines are dropped. */
+  /** Maximum number of characters in the pipe to the `logger` process. Beyond this limit, new lines are dropped. */
   syslogUnreadMax: 256 * 1024,
   /** Maximum number of lines that are queued while `logger` restarts. The oldest are dropped first. */
   syslogWaitingMax: 512,
@@ -129,10 +129,10 @@ export class Syslog {
     this.#startedAt = performance.now();
     const child = spawn(file, args, {
       stdio: ['pipe', 'ignore', 'ignore'],
-      detached: true, // Otherwise Ctrl-C would kill `logger` before the agent's last lines.
+      detached: true, // Keeps Ctrl-C from killing `logger` before it has sent the agent's last lines.
     });
     const started = once(child, 'spawn');
-    // Ignore write errors, because the `exit` event reports a dead `logger`. A child without a pid may have no stdin.
+    // Ignore write errors: the `exit` event already reports when `logger` dies. A failed spawn may have no stdin.
     if (child.pid !== undefined) child.stdin.on('error', () => undefined);
     await started;
     child.unref();

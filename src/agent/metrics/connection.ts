@@ -67,7 +67,7 @@ export const openStatsite: OpenConnection = async ({ host, port }, failed) => {
     reason = error;
   });
   socket.once('close', () => failed(reason));
-  // Read and discard incoming data. A socket that is not read would not notice that the server closed it.
+  // Read and discard incoming data. Otherwise the socket would not notice when the server closes the connection.
   socket.resume();
   return {
     send: (lines) => {

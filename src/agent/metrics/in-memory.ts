@@ -27,7 +27,7 @@ export class InMemory {
   /** The aggregated metrics of each stored time interval, oldest first. */
   readonly #intervals: Interval[] = [];
 
-  /** `fullName` is called only by {@link dump}, because building a name for every recorded value would be slow. */
+  /** `fullName` builds a metric's display name. For speed, only {@link dump} calls it. */
   constructor(now: () => number, fullName: FullName = (_, name) => name) {
     this.#now = now;
     this.#fullName = fullName;

@@ -5,11 +5,10 @@ export const metricLimits = {
   linesWaitingMax: 4096,
   /** Maximum size of a packet to statsd. */
   packetBytesMax: 1400,
-  /** Maximum number of bytes that wait for statsite to read them. Beyond this limit, new lines are dropped. */
+  /** Maximum number of unsent bytes on the connection to statsite. Beyond this limit, new lines are dropped. */
   statsiteUnsentBytesMax: 1024 * 1024,
   /**
-   * Maximum number of distinct metric names per time interval. It is needed because a metric name can contain the name
-   * of any user event.
+   * Maximum number of metric names per time interval. Each user event's name creates a metric, so a limit is needed.
    */
   metricNamesMax: 4096,
   /** Maximum number of time intervals whose metrics are kept in memory for printing. */
@@ -22,9 +21,9 @@ export const metricTimes = {
   flushMs: 100,
   /** Delay before reconnecting to a metrics server. */
   retryMs: 5_000,
-  /** A repeated connection failure is logged only if the connection had worked for at least this long. */
+  /** After the first logged failure, another is logged only if the connection has worked for at least this long. */
   complainAgainMs: 60_000,
-  /** Timeouts for connecting, and for sending the last lines at shutdown. */
+  /** `connectMs` is the timeout for connecting. `closeMs` is the timeout for sending the last lines at shutdown. */
   connectMs: 5_000,
   closeMs: 500,
 } as const;

@@ -11,7 +11,7 @@ export function metricLine(kind: MetricKind, name: string, value: number): strin
 
 /**
  * Replaces spaces and colons in a metric name with `_`, as Serf does. Also replaces `|` and control characters, which
- * would corrupt the line. They can occur in `agent.invoke.…` names, which contain a script's text.
+ * would corrupt the line. A name can contain any of these, because `agent.invoke.…` names include a script's text.
  */
 function cleanName(name: string): string {
   // oxlint-disable-next-line no-control-regex -- Control characters are what is looked for.

@@ -29,7 +29,7 @@ export class MetricSink {
 
   /** Queues a line without blocking. Drops the line if the queue is full. */
   push(line: string): void {
-    // Drop lines while the server is unreachable, because they would be outdated by the time it is back.
+    // Also drop lines while the server is unreachable. They would be outdated when the server returns.
     if (this.#retry !== undefined || this.#lines.length >= metricLimits.linesWaitingMax) return;
     this.#lines.push(line);
   }
@@ -75,7 +75,7 @@ export class MetricSink {
     // `close` never rejects.
     if (connection !== undefined && !this.#isClosed) void connection.close();
     if (this.#isClosed) return;
-    // Do not log every failure, because with UDP each reconnect seems to succeed and then fails at the first packet.
+    // Do not log repeated failures. With UDP, every reconnect succeeds and then fails at the first packet.
     const isNew = performance.now() - this.#openedAt > metricTimes.complainAgainMs;
     if (isNew || !this.#hasComplained) this.#options.complain(error);
     this.#hasComplained = true;

@@ -19,7 +19,7 @@ export function pollStats(node: Polled, metrics: Metrics, everyMs: number): () =
   return () => clearInterval(timer);
 }
 
-/** The counters whose values only rise. The metric is the increase since the last reading. */
+/** The cumulative counters. Each is reported as its increase since the last reading. */
 const counters: Readonly<Record<string, (stats: NodeStats) => number>> = {
   'memberlist.udp.sent': ({ bytesSent, measures }) => bytesSent - measures.streamBytesSent,
   'memberlist.udp.received': ({ bytesReceived, measures }) =>

@@ -21,8 +21,8 @@ export async function agentAddress(client: ConsulClient, signal: AbortSignal): P
   const self = await client.send(request, signal);
   if (self.status < 300) return (jsonOf(self.text) as { readonly Member: Member }).Member.Addr;
   if (self.status !== 403) throw refusal(request, self);
-  // Fall back to the member list, because it needs only the permission `node:read`, not `agent:read`. In that list, the
-  // agent is the member with an address of this machine.
+  // The token lacks `agent:read`. Fall back to the member list, which needs only `node:read`. To find the local agent
+  // in that list, look for a member whose address belongs to this machine.
   const members = await client.read({ path: ['agent', 'members'] }, signal);
   const own = new Set(
     Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)),

@@ -1,6 +1,6 @@
 /**
- * Watches a Consul endpoint with blocking queries (long polling), as Consul's documentation prescribes. The watch
- * restarts if Consul's index decreases, and never blocks with index 0. Constantly changing data is rate-limited.
+ * Watches a Consul endpoint with blocking queries (long polling). As Consul's documentation prescribes, the watch
+ * starts over if Consul's index decreases, sends an index of at least 1 when it waits, and limits its request rate.
  */
 
 import type { ConsulAnswer } from './consul-client.ts';
@@ -22,7 +22,7 @@ export interface BlockingQuery {
 export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
   let last = 0;
-  /** The rate limiter's state. Each response moves this time forward by `pacedMs`. */
+  /** Limits the request rate. Each response adds `pacedMs`, and the loop pauses if this time is too far ahead. */
   let dueAt = now();
   for (;;) {
     const answer = await ask(index);

@@ -21,10 +21,14 @@ export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
   /**
-   * Services from a registry opened before this time are leftovers of a dead process. 0 if processes share the member.
+   * The start time of this process. Services that were registered earlier belong to a dead process, and are removed.
+   * The value is 0 (remove nothing) if several processes share this member.
    */
   readonly ownedSince: number;
-  /** Whether the member is still in the gossip pool. Once it has left, a write would add it to the catalog again. */
+  /**
+   * Whether the member is still in the gossip pool. Do not write once this is false, because a write would add the
+   * member to the catalog again.
+   */
   isAlive(this: void): boolean;
 }
 
@@ -38,8 +42,8 @@ export class CatalogBackend implements Backend {
   readonly #reader: ConsulBackend;
   readonly #owner: CatalogOwner;
   /**
-   * Resolves when the current deregistration of unwanted services is done. New registrations wait for this promise,
-   * because Consul has no conditional deregistration and could remove the new services too.
+   * Resolves when `audit` has finished deregistering unwanted services. `put` waits for this promise. Otherwise a late
+   * deregistration could remove a new service that has the same id.
    */
   #sweep: Promise<unknown> = Promise.resolve();
 
@@ -85,8 +89,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * Compares Consul's catalog with `wanted`. This is needed because no Consul agent repairs these services
-   * (anti-entropy). The catalog also drops the services if Consul briefly believes that the node has left.
+   * Compares Consul's catalog with `wanted`. The catalog can lose services, for example if Consul briefly believes that
+   * the node has left. A Consul agent would repair that (anti-entropy), but these services have no agent.
    */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     const { name, isAlive } = this.#owner;
@@ -97,7 +101,7 @@ export class CatalogBackend implements Backend {
       services: Object.values(objectOf(objectOf(node)['Services'])),
       checks,
     } as Found;
-    // Remove the services of earlier processes too: restoring a snapshot can bring them back, and they have no TTL.
+    // Also remove services of earlier processes. A Consul snapshot can bring them back, and they have no TTL to expire.
     const sweep = straysOf(found, wanted, this.#owner.ownedSince).map((ServiceID) =>
       this.#write('deregister', { ServiceID }, signal),
     );
@@ -107,8 +111,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * Builds an entry's registration for the catalog. It has no TTL check for the process, because the node's
-   * `serfHealth` check does that job. The service id needs no escaping, because it never appears in a URL path.
+   * Builds an entry's registration for the catalog. The usual TTL check is left out, because Consul's `serfHealth`
+   * check already shows whether the node is alive. The service id is not escaped, because it never appears in a URL.
    */
   #registrationOf(entry: Entry): ConsulRegistration {
     const { id, body, results } = toConsul(entry, this.renewMs, plainServiceId(entry));
@@ -117,8 +121,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * Returns the checks of the member and its services. Waits briefly until Consul's leader has added the member to the
-   * catalog. Registering a service before that would create a catalog node that is never removed.
+   * Returns the checks of this node and its services. First waits briefly until the node appears in Consul's catalog.
+   * If a service were registered earlier, Consul would create a catalog node that is never removed.
    */
   async #checksOfNode(signal: AbortSignal): Promise<readonly ServiceCheck[]> {
     const { name, isAlive } = this.#owner;

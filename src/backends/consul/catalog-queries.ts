@@ -10,10 +10,10 @@ import type { ConsulAnswer, ConsulClient, ConsulRequest } from './consul-client.
 import { fromConsul, keyOf } from './consul-layout.ts';
 import type { ConsulInstance } from './consul-layout.ts';
 
-/** Maximum time that Consul may hold a blocking query. It is below the one-minute timeout of many proxies. */
+/** Maximum wait time of a blocking query. It is below one minute, because many proxies time out after a minute. */
 export const waitMs = 50_000;
 
-/** The HTTP statuses that blame the service name in the request path, rather than the agent or the token. */
+/** The HTTP statuses that mean that Consul rejects the service name in the request path. */
 const aboutName: ReadonlySet<number> = new Set([301, 307, 308, 400, 404, 414, 431]);
 
 export interface CatalogQueryOptions {
@@ -26,7 +26,7 @@ export interface CatalogQueryOptions {
 
 type Query = Pick<ConsulRequest, 'path' | 'query'>;
 
-/** Signals that Consul has rejected the name of one service. Other services may still be readable. */
+/** Thrown if Consul rejects the name of one service. Other services may still be readable. */
 class NameError extends Error {}
 
 export class CatalogQueries {
@@ -36,7 +36,7 @@ export class CatalogQueries {
     this.#options = options;
   }
 
-  /** Runs a blocking query until a request fails. Calls `take` with the first parsed response and with each change. */
+  /** Repeats a blocking query until a request fails. Passes the first result and each changed result to `take`. */
   follow(query: Query, signal: AbortSignal, take: (value: unknown) => void): Promise<never> {
     const { sink, now, pause } = this.#options;
     return followQuery({
@@ -51,7 +51,7 @@ export class CatalogQueries {
     });
   }
 
-  /** Reports the instances of a service after each change, until a request fails. Calls `read` after each report. */
+  /** Watches a service, and reports its instances to the sink until a request fails. Calls `read` after each report. */
   async followService(name: string, signal: AbortSignal, read: () => void): Promise<never> {
     for (;;) {
       await this.follow(serviceQuery(name), signal, (instances) => {
@@ -63,7 +63,10 @@ export class CatalogQueries {
     }
   }
 
-  /** Reads a service once, and reports its instances if `isWanted` is still true. Returns the nodes that run them. */
+  /**
+   * Reads a service once. Reports its instances to the sink, unless `isWanted()` has become false during the request.
+   * Returns the names of the nodes that run the instances.
+   */
   async readService(
     name: string,
     signal: AbortSignal,
@@ -81,8 +84,8 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // Consul adds up to 1/16 of the wait time as jitter. A non-blocking read sets a wait of 1 ms, so that it goes to
-    // the connection pool for blocking queries. There it cannot delay the renewals of TTL checks.
+    // `longestMs` extends the timeout, and allows for Consul's jitter of up to 1/16. A non-blocking read passes 1 ms
+    // only to select the connection pool for blocking queries, so that the read cannot delay TTL renewals.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

@@ -20,8 +20,8 @@ export interface Found {
 }
 
 /**
- * Returns Consul's ids of the services that this registry has registered but no longer offers. The result includes
- * leftovers from any registry with the same name that was opened before `ownedSince`.
+ * Returns the Consul ids of the services that this registry registered but no longer offers. It also finds services
+ * left behind by earlier registries: those that had the same name and were opened before the time `ownedSince`.
  */
 export function straysOf(
   { services }: Found,
@@ -56,7 +56,7 @@ export function wrongEntries(
   });
 }
 
-/** Returns when the registry that wrote this service was opened, or 0 if that registry is not named `node`. */
+/** Returns the start time of the registry that wrote this service, or 0 if that registry's name is not `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;
@@ -79,7 +79,7 @@ function isSameService({ body }: ConsulRegistration, found: Service): boolean {
   );
 }
 
-/** Whether Consul has the expected checks. Checks that an operator added, as with `consul maint`, are ignored. */
+/** Whether Consul has the expected checks. Ignores checks that an operator added, for example with `consul maint`. */
 function areSameChecks({ id, body }: ConsulRegistration, found: readonly ServiceCheck[]): boolean {
   const wanted = new Map(body.Checks.map((check) => [check.CheckID, check]));
   const isWritten = ({ CheckID, Type }: ServiceCheck): boolean =>
@@ -91,7 +91,7 @@ function areSameChecks({ id, body }: ConsulRegistration, found: readonly Service
     written.length === wanted.size &&
     written.every(({ CheckID, Status, Notes }) => {
       const check = wanted.get(CheckID);
-      // The status of the process's TTL check depends on the renewals, so it is not compared.
+      // Skip the TTL check that shows whether the process is alive. Its status depends only on the renewals.
       if (CheckID === aliveCheckId(id)) return true;
       return check?.Status === Status && (check.Notes ?? '') === Notes;
     })

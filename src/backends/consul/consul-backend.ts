@@ -37,8 +37,8 @@ export class ConsulBackend implements Backend {
   /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
   #hasWritten = false;
   /**
-   * Resolves when the current deregistration of unwanted services is done. New registrations wait for this promise,
-   * because Consul has no conditional deregistration and could remove the new services too.
+   * Resolves when `audit` has finished deregistering unwanted services. `put` waits for this promise. Otherwise a late
+   * deregistration could remove a new service that has the same id.
    */
   #sweep: Promise<unknown> = Promise.resolve();
 
@@ -49,8 +49,8 @@ export class ConsulBackend implements Backend {
   }
 
   /**
-   * Returns this machine's address. If the agent is local, that is the agent's advertised address. Otherwise it is the
-   * local address of the connection to the agent.
+   * Returns this machine's address. If the Consul agent runs on this machine, returns the agent's advertised address.
+   * Otherwise returns the local address of the connection to the agent.
    */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
@@ -84,12 +84,12 @@ export class ConsulBackend implements Backend {
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
-      // Remove the cached registration first, because the agent's state is unknown if the request fails.
+      // Drop the cached registration first. If the request fails, it is unknown what the Consul agent has stored.
       this.#registered.delete(id);
       const query = { 'replace-existing-checks': 'true' };
       const path = ['agent', 'service', 'register'];
       await this.#client.ask({ method: 'PUT', path, query, body }, signal);
-      // Send all check results again, because the agent restores the old status of any check that it already knew.
+      // Send all check results again. When a known check is registered again, the Consul agent keeps its old status.
       await this.#report(registration, undefined, signal);
     }
     this.#registered.set(id, registration);
@@ -120,11 +120,11 @@ export class ConsulBackend implements Backend {
     return gone.flat();
   }
 
-  /** Compares `wanted` with the Consul agent's services. Consul itself syncs the catalog with the agent. */
+  /** Compares `wanted` with the local Consul agent's services. That agent keeps the catalog in sync by itself. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // Filter by the last part of the registry's name, which needs no escaping. A loose filter is fine, because it only
-    // serves to make the response smaller.
+    // Ask Consul only for ids that contain the last word of the registry's name. That word needs no escaping. Extra
+    // matches are harmless, because the filter only makes the response smaller.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };
@@ -134,7 +134,7 @@ export class ConsulBackend implements Backend {
     };
     const services = await read('services', 'ID');
     const found = { services, checks: await read('checks', 'ServiceID') } as Found;
-    // Pass 0 to ignore the services of earlier processes, because those expire by their TTL.
+    // Pass 0 as `ownedSince` to leave the services of earlier processes alone. They expire when their TTL runs out.
     const sweep = straysOf(found, wanted, 0).map((id) => this.#deregister(id, signal));
     this.#sweep = Promise.allSettled(sweep);
     await Promise.all(sweep);

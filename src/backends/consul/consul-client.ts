@@ -14,13 +14,11 @@ export interface ConsulClientOptions {
 
 export interface ConsulRequest {
   readonly method?: 'GET' | 'PUT';
-  /**
-   * The path segments, not yet URL-encoded. Each must pass {@link isRoutable}, because encoding does not make it safe.
-   */
+  /** The path segments, before URL encoding. Each must pass {@link isRoutable}, or Consul may misroute the request. */
   readonly path: readonly string[];
   readonly query?: Readonly<Record<string, string | undefined>>;
   readonly body?: object;
-  /** How long Consul may hold a blocking query. */
+  /** The maximum time that Consul may wait for a change before it answers a blocking query. */
   readonly waitMs?: number;
 }
 
@@ -64,7 +62,7 @@ export class ConsulClient {
 
   /**
    * Sends a request and returns the response, even if Consul refuses the request. Throws if the agent is temporarily
-   * unavailable: on status 429 (too many requests or connections) and 5xx (no reachable leader).
+   * unavailable, which means status 429 (too many requests or connections) or 5xx (no reachable leader).
    */
   async send(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
     const { method = 'GET', path, query, body, waitMs } = request;

@@ -16,10 +16,7 @@ export function isRoutable(text: string): boolean {
   return !/^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|\p{C}|(?! )\p{Z}/u.test(text);
 }
 
-/**
- * The id of a service in the catalog. It starts with the registry's name, because several registries may share a Consul
- * node.
- */
+/** A service's id in the catalog. The registry's name comes first, as registries may share one Consul node. */
 export function plainServiceId({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `${node}/${record.id}`;
 }
@@ -32,7 +29,8 @@ export function serviceId(entry: Pick<Entry, 'node' | 'record'>): string {
 }
 
 /**
- * Recovers the original service id from a Consul id. Returns `undefined` if the Consul id does not belong to `owner`.
+ * Extracts Folkmoot's service id from a Consul id. Returns `undefined` if the Consul id does not start with `owner`,
+ * which is the name of a registry.
  */
 export function idIn(consulId: string, owner: string): string | undefined {
   const start = `${escaped(owner)}/`;

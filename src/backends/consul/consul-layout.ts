@@ -61,7 +61,7 @@ interface CheckDefinition {
   readonly DeregisterCriticalServiceAfter?: string;
 }
 
-/** The request that registers a service in Consul, plus the results of the service's checks, keyed by check id. */
+/** The request that registers a service in Consul. `results` holds each check's latest result, by check id. */
 export interface ConsulRegistration {
   readonly id: string;
   readonly body: Omit<ConsulInstance['Service'], 'Service' | 'ModifyIndex'> & {
@@ -71,7 +71,7 @@ export interface ConsulRegistration {
   readonly results: ReadonlyMap<string, { readonly Status: CheckStatus; readonly Output: string }>;
 }
 
-/** The TTL of the Consul checks that mirror Folkmoot's health checks: ten years, so they never need a renewal. */
+/** The TTL of the Consul checks that mirror Folkmoot's health checks. It is ten years, so they never expire. */
 const verdictTtl = '87600h';
 
 /** The shortest delay that Consul allows for deregistering a critical service. */
@@ -214,8 +214,8 @@ function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Serv
 }
 
 /**
- * Reads the reasons for maintenance from the notes of the maintenance checks. In Folkmoot's notes, the reasons follow
- * the service's mode. If other software wrote the check, the whole text is the reason.
+ * Reads the reasons for maintenance from the `Notes` of Consul's maintenance checks. Folkmoot writes the service's mode
+ * first, and then the reasons. If other software wrote the check, the whole text is the reason.
  */
 function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
   const reasons = checks
@@ -242,8 +242,8 @@ function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
 }
 
 /**
- * Gives each check a unique name, because Consul allows duplicate names. `ownId` is the service's id in Consul. It is
- * set only if Folkmoot registered the service.
+ * Gives each check a unique name, because Consul allows duplicate names. `ownId` is the service's id in Consul if
+ * Folkmoot registered the service, and `undefined` otherwise.
  */
 function named(
   checks: readonly ConsulCheck[],

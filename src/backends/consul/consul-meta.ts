@@ -14,7 +14,10 @@ const plainKey = /^(?!consul-|folkmoot-)[A-Za-z0-9_-]{1,128}$/;
 const valueBytesMax = 512;
 const pairsMax = 64;
 
-/** Builds Consul's metadata from the user's pairs and Folkmoot's `own` pairs, which get the prefix `folkmoot-`. */
+/**
+ * Combines the user's `meta` and Folkmoot's `own` pairs into Consul metadata. Prefixes the keys of `own` with
+ * `folkmoot-`.
+ */
 export function writeMeta(
   meta: ReadonlyMap<string, string>,
   own: Readonly<Record<string, string>>,

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the `Notes` field of a Consul check. The field holds the user's text, followed by one line of JSON
- * with the properties that Consul lacks.
+ * Reads and writes the `Notes` field of a Consul check. The field holds the user's text, followed by one line of JSON.
+ * The JSON holds the check's properties for which Consul has no field.
  */
 
 import { objectOf, parseJson } from '../entry-json.ts';

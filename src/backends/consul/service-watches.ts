@@ -38,13 +38,12 @@ export class ServiceWatches {
     const { services, connectionsMax, signal, failed } = this.#options;
     signal.addEventListener('abort', () => this.#stopBut(new Set()));
     if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // Watch Consul's list of services even if the `services` option names them. The list's Consul index changes with
-    // every registration, and `SharedWatch` needs that notification.
+    // Watch Consul's service list even if the user has named the services. This query returns after every registration,
+    // which tells `SharedWatch` to read the services again.
     const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
     this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }
 
-  /** Replaces the set of followed services. */
   #follow(all: readonly string[]): void {
     const { sink, connectionsMax } = this.#options;
     const names = this.#readable(all);
@@ -61,7 +60,7 @@ export class ServiceWatches {
     this.#read([...this.#unread].filter((name) => !names.has(name)));
   }
 
-  /** Returns the names that Consul can look up. Reports every other name as unreadable, but only once. */
+  /** Returns the service names that Consul can look up. Reports each other name once as unreadable. */
   #readable(all: readonly string[]): ReadonlySet<string> {
     const skipped = new Set(all.filter((name) => !isRoutable(name)));
     for (const name of skipped) {
@@ -94,7 +93,7 @@ export class ServiceWatches {
     return new SharedWatch({
       ...this.#options,
       queries: this.#queries,
-      // Subtract one connection, which is needed for the blocking query that watches the health checks.
+      // Reserve one connection for the blocking query that watches the health checks.
       readsMax: Math.max(1, this.#options.connectionsMax - 1),
       read: (name) => this.#read([name]),
     });

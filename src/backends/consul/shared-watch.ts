@@ -1,7 +1,7 @@
 /**
- * Watches services when there are too many to give each a connection. One blocking query watches all checks. A service
- * is read as soon as one of its checks changes. For other changes, such as a new port, Consul does not say which
- * service changed. So after any registration, all services are read one by one, at a limited rate.
+ * Watches services when there are more services than connections. One blocking query watches all health checks, and a
+ * service is read again as soon as one of its checks changes. For other changes, such as a new port, Consul does not
+ * say which service changed. So each registration makes this class read all services, at a limited rate.
  */
 
 import { TooLargeError } from '../http-servers.ts';
@@ -35,7 +35,7 @@ interface Check {
   readonly ModifyIndex: number;
 }
 
-/** A fingerprint for each service and each node. It is a string that changes when any of their checks changes. */
+/** A fingerprint for each service and each node. A fingerprint is a string that changes when a check changes. */
 type Fingerprints = Readonly<Record<'services' | 'nodes', ReadonlyMap<string, string>>>;
 
 export class SharedWatch {
@@ -52,11 +52,11 @@ export class SharedWatch {
   constructor(options: SharedWatchOptions) {
     this.#options = options;
     this.#followChecks().catch(options.failed);
-    // Also read everything periodically, because some changes, such as a node's new address, wake no blocking query.
+    // Also read all services periodically. Blocking queries do not report some changes, such as a node's new address.
     this.#sweepEvery(waitMs).catch(options.failed);
   }
 
-  /** Replaces the set of followed services. Call it whenever any registration in the catalog has changed. */
+  /** Replaces the set of watched services, and reads them again. Call it after every change in Consul's catalog. */
   follow(names: ReadonlySet<string>): void {
     const before = this.#nodes;
     this.#nodes = new Map(Array.from(names, (name) => [name, before.get(name)]));
@@ -100,7 +100,7 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // Wait until the health checks have been read. If a service were read first, a change in between would be missed.
+    // Wait for the first response about health checks. Reading a service before that could miss a change.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;
@@ -131,7 +131,7 @@ export class SharedWatch {
       this.#waiting.delete(name);
       this.#due.add(name);
       this.#run();
-      // Queue one service at a time, so that services with a known change do not wait behind a long queue.
+      // Wait before queueing the next service. A long queue would delay the services whose checks have changed.
       do await pause(turnMs, signal);
       while (this.#due.has(name));
     }
@@ -140,8 +140,8 @@ export class SharedWatch {
 }
 
 /**
- * Builds a filter that matches the checks of these services and all node checks (which have an empty service name).
- * Returns `undefined` if a name would need escaping.
+ * Builds a Consul filter for the checks of these services, plus all node checks (their service name is empty). Returns
+ * `undefined` (no filter) if the list is missing or too long, or if a name would need escaping.
  */
 function filterOf(services: readonly string[] | undefined): string | undefined {
   const names = services?.join('|') ?? '';

@@ -17,14 +17,14 @@ export interface EtcdOptions extends ServerRegistryOptions {
   /** The client URL of an etcd member, or an array of URLs. Default `'http://127.0.0.1:2379'`. */
   readonly url?: string | readonly string[];
   /**
-   * The user name. It requires `password`. The user must be allowed to read and write all keys under `prefix` and
-   * `grpcPrefix`.
+   * The user name. If you set it, also set `password`. The user needs permission to read and write all keys under
+   * `prefix` and `grpcPrefix`.
    */
   readonly user?: string;
   readonly password?: string;
   /** The key prefix of the full service records. Default `'folkmoot/services/'`. */
   readonly prefix?: string;
-  /** The key prefix of the endpoints for gRPC clients. Default `'folkmoot/grpc/'`. */
+  /** The key prefix under which gRPC clients find the endpoints. Default `'folkmoot/grpc/'`. */
   readonly grpcPrefix?: string;
 }
 

@@ -21,9 +21,9 @@ export interface EtcdBackendOptions extends EtcdReaderOptions {
   readonly ttlMs: number;
 }
 
-/** The keys that etcd may have for one of this registry's services. */
+/** What this registry has written, or tried to write, to etcd for one service. */
 interface Written {
-  /** The current key, and any keys under earlier names of the service that may still exist. */
+  /** The service's current key. If the service was renamed, also its old keys until they are deleted. */
   readonly keys: ReadonlySet<string>;
   readonly lease: string;
 }
@@ -57,8 +57,8 @@ export class EtcdBackend implements Backend {
   }
 
   /**
-   * Returns this machine's address. If the etcd member is local, that is the host in the member's peer URL. Otherwise
-   * it is the local address of the connection to etcd.
+   * Returns this machine's address. If etcd runs on this machine, returns the host in etcd's peer URL. Otherwise
+   * returns the local address of the connection to etcd.
    */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
@@ -99,7 +99,7 @@ export class EtcdBackend implements Backend {
     this.#written.set(id, { keys: keys.add(key), lease });
     const answer = await this.#client.send('kv/txn', { success }, signal);
     if (isUnknownLease(answer)) {
-      // This registry's other entries have expired too, because they shared the lease. The next renewal reports them.
+      // The lease has expired, and with it all entries of this registry. The next `renew` reports them as lost.
       if (this.#lease === pending) this.#lease = undefined;
       return false;
     }
@@ -108,7 +108,7 @@ export class EtcdBackend implements Backend {
     return true;
   }
 
-  /** Deletes the entry, but only if no other process has replaced it since this registry wrote or read it. */
+  /** Deletes the entry, unless another process has overwritten it in the meantime. */
   async remove(entry: Entry, signal: AbortSignal): Promise<void> {
     const key = serviceKey(this.#options.prefixes, entry);
     const written = this.#written.get(entry.record.id);
@@ -131,7 +131,7 @@ export class EtcdBackend implements Backend {
     }
     const lease = await pending;
     const answer = await this.#client.ask('lease/keepalive', { ID: lease }, signal);
-    // `keepalive` is a streaming method, so its single message is wrapped in `result`.
+    // `keepalive` is a streaming method, so etcd wraps the response in a `result` object.
     const { result } = answer as { readonly result?: { readonly TTL?: string } };
     const isGone = Number(result?.TTL ?? 0) <= 0;
     if (isGone && this.#lease === pending) this.#lease = undefined;
@@ -188,7 +188,7 @@ export class EtcdBackend implements Backend {
     return found;
   }
 
-  /** Deletes the keys on this registry's lease that belong to no service. Skips keys that changed since the read. */
+  /** Deletes unused keys that are attached to this registry's lease. Skips keys that changed after they were read. */
   async #deleteStrays(leased: readonly KeyValue[], signal: AbortSignal): Promise<void> {
     const written = [...this.#written.values()].flatMap(({ keys }) => [...keys]);
     const wanted = new Set(written.flatMap((key) => this.#bothKeys(key)));

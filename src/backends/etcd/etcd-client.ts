@@ -55,9 +55,9 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, which concurrent requests share. The token is dropped when the connection is lost, because etcd
-   * may have lost its data. In that case, etcd would block requests that use the old token until its data reached the
-   * revision at which the token was issued.
+   * The login token, shared by concurrent requests. It is dropped when the connection is lost, because etcd may have
+   * lost its data. The token would then refer to a revision that etcd has not reached yet, and etcd would block every
+   * request that uses the token.
    */
   #token: Promise<string> | undefined;
 
@@ -92,14 +92,14 @@ export class EtcdClient {
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
-    // etcd's user list has changed again since this client logged in. That is a temporary error, not a refusal.
+    // Even the new token is outdated, because etcd's users have changed again. Throw a temporary error, not a refusal.
     if (isOldToken(again)) throw new Error(`${method}: ${reasonIn(again)}`);
     return again;
   }
 
   /**
-   * Yields the messages of a watch until the signal is aborted or the server loses its leader. Each watch needs its own
-   * request, because Go's HTTP server discards the rest of a request body once it starts to respond.
+   * Yields the messages of a watch until the signal is aborted or the server loses its leader. Watches cannot share a
+   * request, because etcd's HTTP gateway stops reading a request body once it starts to respond.
    *
    * @throws the same errors as `ask`.
    */
@@ -145,12 +145,12 @@ export class EtcdClient {
   }
 
   async #authenticate(signal: AbortSignal): Promise<string> {
-    const { user: name, password } = this.#login as Login; // Only called if a login is set.
+    const { user: name, password } = this.#login as Login; // The cast is safe: only called if `#login` is set.
     const method = 'auth/authenticate';
     const request = requestOf(method, JSON.stringify({ name, password }), {}, undefined);
     const answer = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);
-    // Continue without a token, as etcd's own clients do, so that access control can be turned on and off while
-    // programs run.
+    // etcd has authentication turned off, so continue without a token, as etcd's own clients do. Operators can then
+    // turn authentication on or off without restarting programs.
     if (answer.text.includes('authentication is not enabled')) return '';
     if (answer.status >= 300) throw refusal(method, answer);
     return String(objectOf(parseJson(answer.text))['token']);
@@ -175,10 +175,7 @@ interface Fault {
   readonly message: string;
 }
 
-/**
- * Returns the first message of a streaming response, which has one message per line. Other responses are returned
- * whole.
- */
+/** Returns the first message (line) of a streaming response, or the whole text of any other response. */
 function firstMessage(text: string): string {
   return /^\{"(?:result|error)":.*\}(?=\n)/.exec(text)?.[0] ?? text;
 }
@@ -208,7 +205,7 @@ function isServed(answer: Answer): boolean {
  */
 const outdatedLogin = /revision in header is old|revision of auth store is old|user name is empty/;
 
-/** Whether etcd rejected the token. That happens if it expires, its server restarts, or users or roles change. */
+/** Whether etcd rejected the token. Tokens become invalid on expiry, a server restart, or a user or role change. */
 function isOldToken(answer: Answer): boolean {
   const { code, message = '' } = faultOf(answer) ?? {};
   return code === codes.unauthenticated || outdatedLogin.test(message);

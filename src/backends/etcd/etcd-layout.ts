@@ -1,6 +1,6 @@
 /**
- * Defines how services are stored in etcd. There are two layouts (formats). Every instance has a key with its full
- * record. Instances that accept requests have a second key for gRPC clients. docs/BACKENDS.md describes both.
+ * Defines how services are stored in etcd. Every instance has one key with its full record. An instance that accepts
+ * requests has a second key, which is for gRPC clients. docs/BACKENDS.md describes both formats.
  */
 
 import type { Entry } from '../backend.ts';
@@ -22,7 +22,7 @@ export interface EtcdPrefixes {
   readonly grpc: string;
 }
 
-/** Marks the gRPC endpoints that Folkmoot wrote. Folkmoot skips them when reading, and uses the full record. */
+/** Marks the gRPC endpoints that Folkmoot wrote. Folkmoot's reader skips them and uses the full records instead. */
 const mark = 'folkmoot';
 
 export function serviceKey(
@@ -45,8 +45,8 @@ export function serviceValue(entry: Entry): string {
 }
 
 /**
- * Returns the etcd value that lists an instance for gRPC clients, or `undefined` if the instance should get no
- * requests. Such an instance must not be listed, because gRPC clients cannot see its health.
+ * Returns the etcd value that lists an instance for gRPC clients. Returns `undefined` if the instance should get no
+ * requests. gRPC clients cannot see health, so they would use any listed instance.
  */
 export function endpointValue({ record }: Entry): string | undefined {
   if (!isOffered(record)) return undefined;
@@ -56,8 +56,8 @@ export function endpointValue({ record }: Entry): string | undefined {
 }
 
 /**
- * Reads a full record or a gRPC endpoint. Returns `undefined` if the value is not a service. Returns `null` for an
- * endpoint that Folkmoot wrote, because its full record exists too.
+ * Reads a full service record or a gRPC endpoint. Returns `undefined` if the value is not a service. Returns `null`
+ * (skip) for an endpoint that Folkmoot wrote, because that endpoint duplicates a full record.
  */
 export function readEntry(
   prefixes: EtcdPrefixes,

@@ -15,8 +15,8 @@ import type { EtcdPrefixes } from './etcd-layout.ts';
 const pageKeysMax = 500;
 
 /**
- * Maximum number of etcd watches, because each needs a connection. Above this number, only two watches are used: one
- * for all service records, and one for all gRPC endpoints.
+ * Maximum number of etcd watches. Each watch needs its own connection. If more would be needed, two broad watches
+ * replace them: one for service records, and one for gRPC endpoints.
  */
 const watchesMax = 8;
 
@@ -35,7 +35,6 @@ interface RangeAnswer {
 export class EtcdReader {
   readonly #client: EtcdClient;
   readonly #prefixes: EtcdPrefixes;
-  /** The prefixes of the keys to follow. */
   readonly #followed: readonly string[];
   readonly #watched: readonly Range[];
 
@@ -55,15 +54,12 @@ export class EtcdReader {
         : layouts.map((prefix) => rangeOf(`${prefix}${below[0]}`, `${prefix}${last}`));
   }
 
-  /**
-   * Resolves if etcd has a leader. A small read tests this, because reads need a leader unless they are `serializable`.
-   */
+  /** Resolves if etcd has a leader. It sends a small read, which etcd answers only if there is a leader. */
   async probe(signal: AbortSignal): Promise<void> {
     const range = { key: this.#watched[0]?.key, keys_only: true };
     await this.#client.ask('kv/range', range, signal);
   }
 
-  /** Implements `Backend.follow`. */
   async follow(sink: Sink, signal: AbortSignal): Promise<void> {
     const entries = new Map<string, Entry>();
     let revision = 0;
@@ -96,7 +92,7 @@ export class EtcdReader {
     signal: AbortSignal,
   ): Promise<void> {
     for await (const answer of this.#client.watch(watch, signal)) {
-      // Throwing loses no changes, because everything is read again after the reconnect.
+      // It is safe to throw here, because the registry then reconnects and reads everything again.
       if (answer.canceled === true) throw cancellation(answer);
       if (answer.created === true) created();
       for (const { type, kv } of answer.events ?? []) {
