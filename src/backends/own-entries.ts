@@ -70,14 +70,14 @@ export class OwnEntries {
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
-      // Forget a new service. For an existing service, the caller restores the earlier record with another `put`.
+      // The server refused the write. Forget the service if it is new. Otherwise the caller restores the old record.
       if (before === null) this.#forget(own);
       return { ok: false, error: error.toRecord() };
     }
   }
 
   /**
-   * Renews the lease. Entries that the server has lost are marked, so that they are written again.
+   * Renews the lease on the server. Marks any entries that the server has lost, so that they are written again.
    *
    * @throws if the connection is lost.
    */
@@ -109,14 +109,14 @@ export class OwnEntries {
     }
   }
 
-  /** Deletes the entries of earlier processes with the same name. If a deletion fails, the entry expires anyway. */
+  /** Deletes the entries left by earlier processes with this registry's name. If that fails, they expire anyway. */
   async removeFormerLife(): Promise<void> {
     const { session, node } = this.#options;
     const signal = session();
     if (signal !== undefined) await this.#removeLeft((entry) => entry.node === node, signal);
   }
 
-  /** Called when the server's entries under the name of this registry have changed. */
+  /** Called when the server reports a change to entries that carry this registry's name. */
   seen(): void {
     const entries = this.#options.view.ownEntries();
     for (const own of this.#byId.values()) {
@@ -124,14 +124,14 @@ export class OwnEntries {
     }
   }
 
-  /** Returns the last written entry of each of this registry's services for which `isWritten` returns true. */
+  /** Returns the last written entry of each local service that passes the filter `isWritten`. */
   #entries(isWritten: (own: Own) => boolean): readonly Entry[] {
     return [...this.#byId.values()]
       .filter((own) => own.record !== null && !own.isTaken && isWritten(own))
       .flatMap(({ entry }) => entry ?? []);
   }
 
-  /** Marks entries to be written again. Skips any entry that this registry has replaced in the meantime. */
+  /** Marks entries as unwritten, so that they are sent again. Skips entries that a later write has replaced. */
   #unwrite(entries: readonly Entry[]): readonly Own[] {
     return entries.flatMap((entry) => {
       const own = this.#byId.get(entry.record.id);
@@ -182,7 +182,7 @@ export class OwnEntries {
 
   #decoded(id: string, body: Uint8Array): ServiceRecord {
     const record = decodeServiceRecord(id, body);
-    if (record === undefined) throw new Error(`${id} cannot be decoded`); // It was encoded just before.
+    if (record === undefined) throw new Error(`${id} cannot be decoded`); // This process encoded `body`.
     return record.address === '' ? { ...record, address: this.#options.address() } : record;
   }
 
@@ -197,7 +197,7 @@ export class OwnEntries {
     this.#byId.delete(own.id);
   }
 
-  /** Like `#write`, but logs a refusal instead of throwing it. */
+  /** Writes a service to the server. If the server refuses the write, logs the error instead of throwing. */
   async #writeLater(own: Own): Promise<void> {
     try {
       await this.#write(own);
@@ -224,7 +224,7 @@ export class OwnEntries {
         await this.#writeOne(own, signal);
         own.written = version;
       } catch (error) {
-        // After a temporary error, the next renewal retries the write. That renewal also detects a lost connection.
+        // A temporary error: leave the retry to the next lease renewal, which also detects a lost connection.
         if (!FolkmootError.is(error)) return this.#noteFailure(own, signal, error);
         if (own.version === version) throw error;
       }
@@ -246,24 +246,21 @@ export class OwnEntries {
       if (own.entry !== undefined && !own.isTaken) await backend.remove(own.entry, signal);
       return;
     }
-    // Skip the record of the node itself, because each service's record includes the result of the node's checks.
+    // Do not write the record that holds the node's own checks. Each service record already includes their result.
     if (record.service === nodeRecordService) return;
     const lease = { isAlive: true, ttlMs: 3 * backend.renewMs };
     const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
     own.isSeen = false;
     own.entry = entry;
     await backend.put(entry, signal);
-    // Remove an earlier process's entry only after the write, so that the service is never missing.
+    // Remove the duplicate from an earlier process only after the write, so that the service is always listed.
     await this.#removeFormer(record, signal);
   }
 
-  /**
-   * Deletes an earlier process's entry for the same service, address and port, so that the instance is not listed
-   * twice.
-   */
+  /** Deletes an earlier process's entry for the same service, address and port, to avoid a duplicate instance. */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
-    // Skip services without a port, because several live processes can offer such a service at the same address.
+    // Without a port, a matching entry may belong to another live process on the same machine, so delete nothing.
     if (port === 0) return;
     await this.#removeLeft(({ record: other, node }) => {
       const isReplaced = node === this.#options.node && other.id === id;
@@ -273,8 +270,8 @@ export class OwnEntries {
   }
 
   /**
-   * Deletes the matching entries of earlier processes. Errors are only logged, so that the registration still succeeds.
-   * A deletion can fail if the entry belongs to another user, but the entry expires with its lease anyway.
+   * Deletes the entries that earlier processes left behind and that match `isLeft`. An error, such as missing
+   * permission, is only logged, because the entry expires with its lease anyway.
    */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;

@@ -34,12 +34,12 @@ export class ServerConnection {
   readonly #link: ServerLink;
   readonly #own: OwnEntries;
   readonly #registrarOptions: RegistrarOptions;
-  /** Runs the health checks. It is created with the first service, because a read-only registry needs no checks. */
+  /** Runs the health checks. It is created at the first registration, so a registry that only reads has none. */
   #registrar: Promise<Registrar> | undefined;
   #address: string;
   #isClosed = false;
 
-  /** Creates the connection. `checks` holds the registry's callbacks for the code that runs the health checks. */
+  /** `checks` holds the callbacks through which health checks report back to the registry. */
   constructor(
     backend: Backend,
     options: ResolvedServerOptions,
@@ -86,7 +86,7 @@ export class ServerConnection {
     return this.#address;
   }
 
-  /** Sends a request to the registrar, which manages this registry's services and checks in this thread. */
+  /** Sends a request to the registrar: the object that manages this registry's own services and health checks. */
   readonly ask: AskRegistrar = async (what, request, prepare) => {
     if (this.#isClosed) {
       const message = `Cannot ${what}: the registry is closed.`;
@@ -145,7 +145,7 @@ export class ServerConnection {
   }
 }
 
-/** Creates the runner of health checks. Its code is loaded on demand, because it is half of a backend's code. */
+/** Creates the runner of health checks. The module is loaded on demand, because it would double the code to load. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

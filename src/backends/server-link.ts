@@ -21,7 +21,7 @@ import type { ServerView } from './server-view.ts';
 const reconnectMsMin = 100;
 const reconnectMsMax = 10_000;
 
-/** Minimum interval between lease renewals. It applies even if another registry's entries have a very short TTL. */
+/** Minimum interval between lease renewals. Short TTLs on the server shorten the interval, but not below this. */
 const paceMsMin = 333;
 
 /** If a connection lasts this long, the back-off for reconnecting is reset. */
@@ -42,7 +42,6 @@ export class ServerLink {
   readonly #closing = new AbortController();
   #session: AbortController | undefined;
   #running: Promise<void> = Promise.resolve();
-  /** Why the last connection to the server ended. */
   #reason: unknown;
 
   constructor(options: ServerLinkOptions) {
@@ -107,11 +106,11 @@ export class ServerLink {
         const text = `The connection to ${backend.product} is lost: ${reason}. The last known services are kept until the connection is back.`;
         view.lost(text);
       }
-      // Every attempt is logged, because the reason can change, for example from a timeout to a wrong password.
+      // Log every failed attempt, because the reason can change, for example from a timeout to a wrong password.
       if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
-      // Keep the reconnect delay short. After a server restart, other registries keep this registry's lost entries for
-      // only one TTL.
+      // Keep the delay short. If a restarted server has lost this registry's entries, they must be written again within
+      // one TTL. After that, other registries drop them.
       const maxMs = Math.min(reconnectMsMax, backend.renewMs);
       const delayMs = backOffMs(failures + 1, { firstMs: reconnectMsMin, maxMs }, random);
       await pause(delayMs, signal).catch(ignore);
@@ -146,15 +145,15 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. It depends on the shortest TTL of any entry on the server, because renewals
-   * also detect a paused server. Such a server expires the shortest leases first.
+   * The interval between lease renewals. Renewals also detect a paused server, which must be noticed before any lease
+   * expires. So the interval depends on the shortest TTL of any entry on the server.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;
     return Math.min(backend.renewMs, Math.max(paceMsMin, view.shortestTtlMs / 3));
   }
 
-  /** Renews the lease at a steady interval. It never waits for writes, so a slow write cannot let the lease expire. */
+  /** Renews the lease periodically. Renewals do not wait for writes, so a slow write cannot let the lease expire. */
   async #renew(own: OwnEntries, signal: AbortSignal): Promise<never> {
     const { view, pause } = this.#options;
     await pause(this.#paceMs, signal);
@@ -177,7 +176,7 @@ export class ServerLink {
   }
 }
 
-/** Returns a sink that passes reports on to `view`, but ignores reports that arrive after `signal` is aborted. */
+/** Returns callbacks that pass the server's updates on to `view`, until `signal` is aborted. */
 function guarded(view: ServerView, signal: AbortSignal, current: () => void): Sink {
   const unless = <Args extends readonly unknown[]>(take: (...args: Args) => void) => {
     return (...args: Args): void => {

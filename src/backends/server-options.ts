@@ -129,9 +129,9 @@ function parseServices(services: unknown): readonly string[] {
 }
 
 /**
- * The timeout for a request to the server: a third of the TTL. A renewal starts a third of the way into the TTL, so
- * after a timeout one third remains for trying the next server. The minimum is 2 s, so that a busy server does not
- * count as dead.
+ * Returns the timeout for a request to the server: a third of the TTL, but at least 2 s so that a busy server does not
+ * count as dead. A lease is renewed after a third of its TTL. If that request times out, the last third remains for
+ * trying the next server.
  */
 export function requestTimeoutMsOf(ttlMs: number): number {
   return Math.max(2_000, Math.floor(ttlMs / 3));

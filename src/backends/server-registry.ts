@@ -1,4 +1,4 @@
-/** Opens a registry on a server by combining the common registry parts with a backend connection. */
+/** Opens a service registry that stores its services on a server: Consul, etcd or ZooKeeper. */
 
 import { setTimeout as pauseFor } from 'node:timers/promises';
 
@@ -24,7 +24,7 @@ const systemTools: ServerTools = {
   pause: (ms, signal) => pauseFor(ms, undefined, signal === undefined ? {} : { signal }),
 };
 
-/** The network coordinates. The map is empty because only gossip measures them, so `near` gives a random order. */
+/** Only gossip measures network coordinates, so this map is empty. The option `near` then gives a random order. */
 const nowhere: CoordinateView = new Map();
 
 /**

@@ -24,7 +24,7 @@ export interface ServerViewOptions extends Omit<HoldWindowOptions, 'closed'> {
   /** When this registry was opened, in milliseconds since the Unix epoch. */
   readonly epoch: number;
   readonly log: NodeLogger;
-  /** Called when the server's entries under this registry's name have changed. */
+  /** Called when the server reports a change to entries that carry this registry's name. */
   ownChanged(this: void): void;
 }
 
@@ -40,7 +40,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #byKey = new WeakMap<KnownService, KnownService>();
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
-  /** Whether the view is frozen (disconnected). `#freeze` emits this state only after the instances are updated. */
+  /** Whether the entries are stale after a lost connection. Set before the instances are updated; `#freeze` follows. */
   #state: Freeze = steady;
   #freezes = 0;
   #unreadable = 0;
@@ -65,7 +65,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     };
   }
 
-  /** The number of service owners, the number of entries, and how often an unreadable entry was skipped. */
+  /** Counts of nodes with services (`owners`), of entries (`services`), and of skipped unreadable entries. */
   get sizes(): Readonly<Record<'owners' | 'services' | 'recordsUnreadable', number>> {
     const { nodes, size } = this.#store;
     return { owners: nodes.size, services: size, recordsUnreadable: this.#unreadable };
@@ -104,7 +104,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     );
   }
 
-  /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
+  /** Records that the server has answered a lease renewal. The next renewal is due within `nextMs`. */
   heard(nextMs: number): void {
     this.#window.heard(nextMs);
   }
@@ -116,7 +116,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#refresh([this.#options.self]);
   }
 
-  /** Marks all entries as stale (a freeze), because the connection is lost. `text` tells the user the reason. */
+  /** Marks all entries as stale, because the connection to the server is lost. `text` is the reason for the user. */
   lost(text: string): void {
     if (this.#state.isFrozen) return;
     const members = [...this.#store.nodes].filter((node) => node !== this.#options.self);
@@ -126,14 +126,14 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#enter({ isFrozen: true, reason: 'disconnected', text, since, members });
   }
 
-  /** Ends the stale state (the freeze), because the view matches the server again. */
+  /** Marks the entries as up to date again, after the connection to the server is back. */
   current(): void {
     if (!this.#state.isFrozen) return;
     this.#window.back();
     this.#enter(steady);
   }
 
-  /** The entries that the server has under the name of this registry, by id. */
+  /** Returns the server's entries that carry this registry's name, keyed by service id. */
   ownEntries(): ReadonlyMap<string, Entry> {
     const entries = new Map<string, Entry>();
     for (const { entry, isHeld } of this.#store.of(this.#options.self)) {
@@ -145,7 +145,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return entries;
   }
 
-  /** Returns the entries that match `isFormer` and whose process started before this one. */
+  /** Returns the entries that were written by processes older than this one, filtered by `isFormer`. */
   leftBy(isFormer: (entry: Entry) => boolean): readonly Stored[] {
     const { epoch } = this.#options;
     return [...this.#store.all].filter(
@@ -207,9 +207,9 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   /**
-   * Returns a node's entries, keyed by service id. If a service is on the server twice, the newer entry wins. That can
-   * happen with two Consul agents after a failover. If an entry from other software has an id that is already in use,
-   * its key on the server serves as its id.
+   * Returns a node's entries, keyed by service id. If the server has a service twice, as Consul can after a failover
+   * between agents, the newer entry wins. If other software wrote an entry whose id is taken, the entry is listed under
+   * its server key instead.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
@@ -232,7 +232,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return listed;
   }
 
-  /** Returns a copy of the service with its server key as the id. Repeated calls return the same cached object. */
+  /** Returns a copy of the service whose id is its key on the server. The copy is cached. */
   #renamed({ key, known }: Stored): KnownService {
     const renamed = this.#byKey.get(known) ?? {
       ...known,

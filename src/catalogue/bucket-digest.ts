@@ -1,8 +1,7 @@
 /**
- * A digest (a short summary) of the catalogue, which nodes compare to find differences. The epoch and version of each
- * owner (a member that offers services) are hashed into one of 16 buckets. The hashes in a bucket are combined by XOR,
- * so an update only has to remove one hash and add another. The digest detects accidental differences, but is not
- * secure against an attacker.
+ * A digest (a short summary) of the service catalogue. Nodes compare digests to find differences. Each member that
+ * offers services belongs to one of 16 buckets. A bucket holds the XOR of the hashes of its members' versions, so it is
+ * cheap to update. The digest detects accidental differences, but is not secure against an attacker.
  */
 
 import type { CatalogueVersion } from './order.ts';
@@ -12,10 +11,10 @@ export const bucketCount = 16;
 const laneBytes = 4;
 const lanes = 2;
 
-/** Total size of the hashes of all buckets. */
+/** The size of a digest in bytes. A digest has one hash for each bucket. */
 export const digestBytes = bucketCount * lanes * laneBytes;
 
-/** The hash of an owner's name, computed once. */
+/** The hash of a member's name. It is stored so that it is computed only once. */
 export interface OwnerKey {
   readonly bucket: number;
   readonly low: number;
@@ -26,7 +25,7 @@ const lowSeed = 0x811c9dc5;
 const highSeed = 0x9747b28c;
 const wordRange = 2 ** 32;
 
-/** Hashes the name's UTF-16 code units into two 32-bit words (lanes). The low lane selects the bucket. */
+/** Hashes a member's name into two 32-bit words, `low` and `high`. `low` also selects the member's bucket. */
 export function ownerKey(owner: string): OwnerKey {
   let low = lowSeed;
   let high = highSeed;
@@ -43,10 +42,7 @@ export class BucketDigest {
   readonly #words = new Uint32Array(bucketCount * lanes);
   #bytes: Uint8Array | undefined;
 
-  /**
-   * Adds an owner's epoch and version to the digest, or removes them if they were already added (XOR). Version 0 has no
-   * effect.
-   */
+  /** XORs a member's version into the digest. A second call removes it again. Version 0 has no effect. */
   toggle({ bucket, low, high }: OwnerKey, known: CatalogueVersion): void {
     if (known.version === 0) return;
     this.#bytes = undefined;

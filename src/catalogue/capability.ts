@@ -1,9 +1,9 @@
-/** The member tag by which a member announces that it has a service catalogue. The tag also carries its epoch. */
+/** The member tag that announces support for the service catalogue. It also carries the member's epoch (run id). */
 
 import type { Tags } from '../model/member.ts';
 import { epochMax } from './order.ts';
 
-/** The tag's key. The value is `<protocol versions>:<epoch in base 36>`, with versions such as `1` or `1-2`. */
+/** The member tag's key. Its value is `<protocol versions>:<epoch in base 36>`. Versions look like `1` or `1-2`. */
 export const capabilityKey = 'rg';
 
 /** The version of the catalogue's protocol that this code speaks. */
@@ -11,15 +11,15 @@ export const catalogueVersion = 1;
 
 const pattern = /^(\d{1,4})(?:-(\d{1,4}))?:([0-9a-z]{1,11})$/;
 
-/** The tag's value for a node with this epoch. */
+/** Returns the value of the member tag that announces catalogue support and the node's epoch (run id). */
 export function capabilityOf(epoch: number): string {
   return `${catalogueVersion}:${epoch.toString(36)}`;
 }
 
-/** Caches the parsed epoch, which is read at every change of a member. `Tags` are immutable, so this is safe. */
+/** Caches each parsed epoch, because it is read whenever a member changes. `Tags` objects are immutable. */
 const epochs = new WeakMap<Tags, number>();
 
-/** The epoch in a member's tags. `undefined` if the member does not speak this version of the protocol. */
+/** Reads the epoch (run id) from a member's tags. Returns `undefined` if the member lacks this protocol version. */
 export function capableEpoch(tags: Tags): number | undefined {
   const known = epochs.get(tags);
   if (known !== undefined) return known;

@@ -9,25 +9,26 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** Time that this node waits before it requests an owner's version again, after refusing that version. */
+/** After refusing a version of a member's services, this node waits this long before requesting it again. */
 const refusedRetryMs = 60_000;
 
 /**
- * Maximum amount (a hundred years) by which a reported epoch may exceed the epoch that its owner announced. Without
- * this limit, one hostile packet could use up all epochs.
+ * A peer may report an epoch (a run's start time) at most 100 years later than the member itself announced. Without
+ * this limit, one hostile packet could raise a member's epoch to the maximum.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
-/** Maximum number of records of one owner that can be omitted: all its services, plus its node record. */
+/** Maximum number of one member's records that this node may skip: every service, plus the node's own record. */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
- * The outcome of applying a delta (a set of changes to one owner's services).
+ * The outcome of applying a delta (a set of changes to one member's services).
+ * - `taken`: the delta was applied.
  * - `old`: the delta has nothing new.
  * - `gap`: an earlier change is missing.
  * - `refused`: too many services would exceed this node's limits.
- * - `stranger`: the owner is not known to take part in the catalogue.
- * - `narrowed`: the delta lacks the entries that releases before 0.3.0 skip (the "wide" entries).
+ * - `stranger`: the member is not known to take part in the catalogue.
+ * - `narrowed`: the delta is incomplete, because a release before 0.3.0 forwarded it and dropped some entries.
  */
 export type DeltaOutcome = 'taken' | 'old' | 'gap' | 'refused' | 'stranger' | 'narrowed';
 
@@ -48,7 +49,7 @@ export class Catalogue {
   readonly #narrow: NarrowLimits | undefined;
   /** The change log of each member that takes part in the catalogue. */
   readonly #logs = new Map<string, OwnerLog>();
-  /** The last known versions of owners that have left. If an owner returns, no older version is accepted. */
+  /** The last version of each member that has left. If the member rejoins, older versions are ignored. */
   readonly #gone = new Map<string, CatalogueVersion>();
   readonly #refusals = new Map<string, Refusal>();
   readonly #digest = new BucketDigest();
@@ -66,7 +67,7 @@ export class Catalogue {
     return this.#bytes;
   }
 
-  /** How many records were omitted, and how many deltas were refused, because of a limit. */
+  /** The number of service records and deltas (sets of changes) that were rejected because of a size limit. */
   get refused(): number {
     return this.#refused;
   }
@@ -92,8 +93,8 @@ export class Catalogue {
   }
 
   /**
-   * Like {@link since}, for deltas that are sent to other nodes. Also returns `undefined` if this node has omitted some
-   * services because of a limit. Receivers would wrongly assume that such a delta is complete.
+   * Like {@link since}, but for sending to peers. Returns `undefined` if the result would lack services that this node
+   * skipped because of a limit. A peer could not tell that they are missing.
    */
   sendableSince(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     if (this.#logs.get(owner)?.lacksSince(known) === true) return undefined;
@@ -104,7 +105,7 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** The latest version of each owner whose digest bucket differs between this node and the peer's `hashes`. */
+  /** Compares a peer's digest (`hashes`) with the local one. Returns the versions of all members that may differ. */
   headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
     const buckets = this.#digest.differing(hashes);
     if (buckets.size === 0) return [];
@@ -114,7 +115,7 @@ export class Catalogue {
   }
 
   /**
-   * Records the epoch that a member announces, and discards the services of an earlier epoch.
+   * Records the epoch (run id) that a member announces. Discards the member's services from earlier epochs.
    * @returns whether anything was discarded
    */
   meet(owner: string, epoch: number): boolean {
@@ -131,9 +132,9 @@ export class Catalogue {
   }
 
   /**
-   * Removes the services of an owner that has left or no longer takes part in the catalogue. The member list alone
-   * triggers the removal, so no catalogue message is needed.
-   * @returns whether any version of the owner was known
+   * Removes the services of a member that has left the cluster or the catalogue. Each node sees this in its own member
+   * list, so no catalogue message is needed.
+   * @returns whether any version of the member's services was known
    */
   drop(owner: string): boolean {
     const log = this.#logs.get(owner);
@@ -146,14 +147,14 @@ export class Catalogue {
     return head.version > 0;
   }
 
-  /** Like {@link drop}, but also forgets the last known version. */
+  /** Removes a member's services like {@link drop}, and also forgets which version the member had. */
   forget(owner: string): boolean {
     const wasKnown = this.drop(owner);
     this.#gone.delete(owner);
     return wasKnown;
   }
 
-  /** Whether this node should fetch `head`, an owner's version on another node, because the local copy is older. */
+  /** Whether to fetch a member's services from a peer that has version `head`. The local copy must be older. */
   isWanted(head: OwnerHead, now: number): boolean {
     const log = this.#logs.get(head.owner);
     if (log === undefined || log === this.own || !isPlausible(head, log)) return false;
@@ -161,8 +162,8 @@ export class Catalogue {
   }
 
   /**
-   * Detects an owner that has returned with an older version than it had when it left, and returns the version from
-   * when it left. Such an owner is ignored until it starts a later epoch.
+   * Detects a member that has rejoined with an older version than it had before it left. Returns the version from
+   * before it left, or else `undefined`. The member's services are ignored until it raises its epoch (run id).
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -170,7 +171,7 @@ export class Catalogue {
     return { owner, epoch: gone.epoch, version: gone.version };
   }
 
-  /** Applies a delta atomically, except that services which exceed a local limit are omitted. */
+  /** Applies a set of changes to one member's services, atomically. Skips services that exceed a local limit. */
   take(delta: OwnerDelta, now: number): DeltaOutcome {
     const { owner, epoch, to } = delta;
     const log = this.#logs.get(owner);
@@ -200,7 +201,7 @@ export class Catalogue {
     return 'taken';
   }
 
-  /** Returns the limit that this node's services would exceed after `changes`, or `undefined`. */
+  /** Returns the size limit that `changes` to this node's services would exceed, or `undefined` if they fit. */
   exceededLimit(changes: Iterable<OwnChange>): ExceededLimit | undefined {
     const { recordBytesMax, servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     let { services, bytes } = this.own.size;
@@ -229,12 +230,12 @@ export class Catalogue {
     });
   }
 
-  /** Starts a later epoch for this node. */
+  /** Starts a new epoch (run id) for this node, and keeps the node's services. */
   renew(epoch: number, now: number): void {
     this.#edit(this.own, () => this.own.renew(epoch, now));
   }
 
-  /** Restores the complete state of an owner, as it was known before the engine crashed. */
+  /** Restores a member's services after a crash of the gossip thread. `delta` holds their complete state. */
   restore(delta: OwnerDelta, now: number): void {
     const log = this.#logs.get(delta.owner);
     if (log === undefined) return;
@@ -242,7 +243,7 @@ export class Catalogue {
     if (log !== this.own) log.markIncomplete();
   }
 
-  /** The owners whose services were partly omitted because of a size limit, and may fit within the limit now. */
+  /** Returns the members for which this node skipped some services because of a size limit, but has room again. */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     const isFull = this.#bytes >= catalogueBytesMax;
@@ -254,7 +255,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Advances this node's version by `versions`, because the crashed engine may have used those numbers already. */
+  /** Skips `versions` version numbers after a crash of the gossip thread, which may already have used them. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }
@@ -283,8 +284,8 @@ export class Catalogue {
   }
 
   /**
-   * Whether a delta repeats the known version, but lets this node add services that it left out earlier. Those services
-   * exceeded the limits then, and fit now.
+   * Whether `delta` adds services that were skipped earlier because of a limit and that fit now. Such a delta is
+   * applied even though its version is already known.
    */
   #isRefill(log: OwnerLog, delta: OwnerDelta): boolean {
     const { epoch, version } = log.head;
@@ -293,7 +294,7 @@ export class Catalogue {
     return this.#surplus(log, delta).size < log.leftOut;
   }
 
-  /** Whether the owner had a later version than `head` before it left. */
+  /** Whether `head` is older than the version that the same member had when it left the cluster. */
   #isOutdated(head: OwnerHead): boolean {
     return this.laterThan(head) !== undefined;
   }
@@ -303,7 +304,7 @@ export class Catalogue {
     return refusal !== undefined && !isAhead(head, refusal) && now - refusal.at < refusedRetryMs;
   }
 
-  /** Changes a log, and updates the digest and the byte count of all logs. */
+  /** Runs `change`, which modifies `log`, and keeps the digest and the total byte count up to date. */
   #edit(log: OwnerLog, change: () => void): void {
     this.#digest.toggle(log.key, log.head);
     this.#bytes -= log.size.bytes;

@@ -1,7 +1,7 @@
 /**
- * Keeps an owner's services readable for Folkmoot before 0.3.0, which has lower limits. Folkmoot 0.1.0 rejects a whole
- * delta that exceeds its limits, and keeps showing outdated services. So the owner splits its entries: the _narrow_
- * part fits the old limits, and the rest is _wide_. Wide entries are sent in a field that old releases skip.
+ * Keeps a member's services readable for Folkmoot before 0.3.0, which has lower size limits. Folkmoot 0.1.0 rejects a
+ * whole update that exceeds its limits. So each member splits its services in two. The _narrow_ part fits the old
+ * limits. The _wide_ part is the rest, and is sent in a field that old releases ignore.
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
@@ -15,12 +15,12 @@ export const narrowDefaults: NarrowLimits = {
   nodeBytesMax: 64 * 1024,
 };
 
-/** Counts the services and bytes in the narrow part: those services of an owner that releases before 0.3.0 receive. */
+/** Counts the services, and their bytes, that a member sends in a form that Folkmoot before 0.3.0 can read. */
 export class NarrowPart {
   #services = 0;
   #bytes = 0;
 
-  /** Adds an entry to the totals (`by` = 1) or subtracts it (`by` = -1). Ignores deletions and wide entries. */
+  /** Adds (`by` = 1) or subtracts (`by` = -1) an entry. Only services that releases before 0.3.0 receive count. */
   count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
     if (!isNarrow(entry)) return;
     this.#services += by;
@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether the services that old releases receive would stay within `limits` after adding a record of `addedBytes`. If
-   * `version` allows wide entries, the marker entry that announces them counts as one service and one byte.
+   * Whether one more record of `addedBytes` fits the `limits` of releases before 0.3.0. From `wideVersion` on, these
+   * releases also receive a marker entry, which counts as one service and one byte.
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

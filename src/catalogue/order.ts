@@ -1,16 +1,16 @@
-/** The order of an owner's changes: by epoch, then by version. */
+/** Defines the order of the changes to a member's services: first by epoch (run id), then by version. */
 
 import type { OwnerHead } from '../model/catalogue-message.ts';
 
-/** The position of a change in an owner's history: an epoch and a version within that epoch. */
+/** A point in the history of a member's services: an epoch (one run of the member) and a version in that epoch. */
 export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;
 
-/** The epoch and version of an owner that has not made any change yet. */
+/** The version of a member that has not registered any service yet. */
 export const noVersion: CatalogueVersion = { epoch: 0, version: 0 };
 
 /**
- * Maximum accepted epoch. Epochs are milliseconds since 1970, so this value lies about 140,000 years in the future. It
- * is low enough that an epoch can still be incremented safely.
+ * Maximum accepted epoch (the id of one run of a node). Epochs are milliseconds since 1970, so this limit is about
+ * 140,000 years away. It leaves room to increment an epoch without losing precision.
  */
 export const epochMax = 2 ** 52;
 
@@ -18,8 +18,8 @@ export const epochMax = 2 ** 52;
 export const versionMax = 2 ** 52;
 
 /**
- * Number of versions that an owner skips after its engine has crashed. The engine may have sent changes that the main
- * thread never saw, but always fewer than this number.
+ * After a crash of the gossip thread, the node's version jumps ahead by this much. The jump avoids reusing versions
+ * that the crashed thread sent to peers but never reported to the main thread.
  */
 export const resumeVersionSkip = 2 ** 20;
 
@@ -28,7 +28,7 @@ export function isAhead(one: CatalogueVersion, other: CatalogueVersion): boolean
   return one.epoch > other.epoch || (one.epoch === other.epoch && one.version > other.version);
 }
 
-/** Whether the epoch and the version are within their limits. */
+/** Whether the epoch is at most `epochMax` and the version is at most `versionMax`. */
 export function isWithinLimits({ epoch, version }: CatalogueVersion): boolean {
   return epoch <= epochMax && version <= versionMax;
 }

@@ -1,7 +1,7 @@
 /**
- * Stores the services of one owner, and the recent changes to them. The changes are used to update nodes that have an
- * earlier version. Services that exceed a local limit are omitted (_left out_). This node never sends a delta from
- * which such services would be missing.
+ * Stores the services of one member (their owner) and their recent changes, which are used to update peers. A service
+ * that exceeds a local limit is not stored (it is _left out_). This node never sends peers an update that would lack
+ * such a service.
  */
 
 import { sameBytes } from '../model/bytes.ts';
@@ -18,7 +18,7 @@ import type { NarrowLimits } from './settings.ts';
 interface KeptEntry extends CatalogueEntry {
   /** When this node received the entry. Tombstones (markers of deleted services) expire based on this time. */
   readonly receivedAt: number;
-  /** Whether the record is left out because of a local limit. Readers do not see such a record. */
+  /** Whether the service record was not stored, because it exceeds a local limit. Lookups do not see the service. */
   readonly isLeftOut?: boolean;
 }
 
@@ -28,7 +28,7 @@ export interface LogSize {
   readonly bytes: number;
 }
 
-/** How a delta relates to the log: it can be applied (`new`), follows missing changes (`gap`), or is `old`. */
+/** How a set of changes fits the log: `new` can be applied, `gap` lacks earlier changes, `old` has nothing new. */
 export type DeltaRelation = 'new' | 'gap' | 'old';
 
 /** A change that this node makes to one of its own services. */
@@ -37,14 +37,14 @@ export interface OwnChange {
   readonly body: Uint8Array | null;
 }
 
-/** The inputs for applying an owner's own changes: the time, and the size limits of releases before 0.3.0. */
+/** What is needed to apply changes to this node's services: the time, and the limits of releases before 0.3.0. */
 export interface ChangeContext {
   readonly time: number;
   readonly now: number;
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** Maximum number of entries in a delta. One slot is reserved for a marker entry (see `narrow-part.ts`). */
+/** Maximum number of entries in a delta. One entry is reserved for the marker that releases before 0.3.0 receive. */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** All empty logs share this map, because most members offer no services. It is never modified. */
@@ -53,10 +53,10 @@ const noEntries = new Map<string, KeptEntry>();
 export class OwnerLog {
   readonly owner: string;
   readonly key: OwnerKey;
-  /** The epoch that the owner itself last announced. */
+  /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** The version up to which deletions may be missing from the log, because they expired or never arrived. */
+  /** The log may lack deletions up to this version. A peer with an older version must get the complete state. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The version up to which the log may be incomplete, because a crashed engine may have omitted services. */
+  /** Services up to this version may be missing, because the log was restored after a crash of the gossip thread. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -91,7 +91,7 @@ export class OwnerLog {
     return this.#entries.size - this.#records - this.#leftOut;
   }
 
-  /** The number of services that this node leaves out because of a limit. */
+  /** The number of the member's services that this node has not stored, because they exceed a local limit. */
   get leftOut(): number {
     return this.#leftOut;
   }
@@ -106,7 +106,7 @@ export class OwnerLog {
     return this.#entries.values();
   }
 
-  /** Whether the result of {@link since} would miss any of the owner's services. */
+  /** Whether the result of {@link since} would lack services that this node has not stored. */
   lacksSince(known: CatalogueVersion | undefined): boolean {
     const { epoch, version } = this.#head;
     const from = known?.epoch === epoch && known.version <= version ? known.version : 0;
@@ -119,9 +119,8 @@ export class OwnerLog {
   }
 
   /**
-   * Returns the changes after the version `known`, as a delta or as the complete state. Returns `undefined` if there
-   * are no changes. If the owner was forgotten and came back, `known` can be later than this log. The result is then
-   * the complete state.
+   * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state if no delta
+   * can be built. That includes a `known` that is ahead of this log, as happens when a forgotten member rejoins.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -142,7 +141,7 @@ export class OwnerLog {
     return epoch === this.#head.epoch && from <= this.#head.version ? 'new' : 'gap';
   }
 
-  /** The ids of the services in a delta that must be omitted to keep the log within its size limits. */
+  /** Returns the ids of the services in `delta` that cannot be stored, because they would exceed a size limit. */
   surplus(delta: OwnerDelta, fits: (size: LogSize, recordBytes: number) => boolean): Set<string> {
     const isComplete = delta.from === 0;
     let { services, bytes } = isComplete ? { services: 0, bytes: 0 } : this.size;
@@ -162,7 +161,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Counts the services that were omitted because of a limit, except those that the given delta replaces. */
+  /** Counts the services that were not stored because of a limit, and that `delta` does not replace. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -171,30 +170,30 @@ export class OwnerLog {
     return this.#leftOut - replaced.length;
   }
 
-  /** Whether this node has already omitted this entry because of a limit. */
+  /** Whether this node has already skipped this version of the entry, because it exceeds a local limit. */
   isLeftOut({ id, version }: CatalogueEntry): boolean {
     const entry = this.#entries.get(id);
     return entry?.isLeftOut === true && entry.version === version;
   }
 
-  /** Marks the log as possibly incomplete. Used when it is unknown whether services were omitted. */
+  /** Records that some of the member's services may be missing from this log, up to the current version. */
   markIncomplete(): void {
     this.#incompleteUpTo = this.#head.version;
   }
 
-  /** Applies a new delta. The log then matches the owner's state, except for the services in `leftOut`. */
+  /** Applies a set of changes (a delta) to the log. The records of the services in `leftOut` are not stored. */
   apply(delta: OwnerDelta, now: number, leftOut: ReadonlySet<string> = nothing): void {
     const { owner } = this;
     const { epoch, from, to, entries } = delta;
     if (from === 0) {
       this.#clear();
-      // A complete state lists no deletions, so peers with an older version must also get the complete state.
+      // A complete state has no tombstones, so this log cannot update peers from any older version with a delta.
       this.#floor = to;
       this.#incompleteUpTo = 0;
     }
     const have = from === 0 ? 0 : this.#head.version;
     for (const entry of entries) {
-      // A delta may repeat known changes, including deletions whose tombstones have expired here.
+      // Skip changes that were already applied. Otherwise an expired tombstone (deletion marker) could come back.
       if (entry.version <= have) continue;
       const kept = { ...entry, receivedAt: now };
       this.#put(leftOut.has(entry.id) ? { ...kept, body: null, isLeftOut: true } : kept);
@@ -202,7 +201,7 @@ export class OwnerLog {
     this.#head = { owner, epoch, version: to };
   }
 
-  /** Empties the log for a new epoch of the owner. */
+  /** Empties the log, because the member has started a new run (epoch). */
   reset(epoch: number): void {
     this.#clear();
     this.#floor = 0;
@@ -210,10 +209,7 @@ export class OwnerLog {
     this.#head = { owner: this.owner, epoch, version: 0 };
   }
 
-  /**
-   * Applies changes that the owner makes itself. Each change gets its own version. Changes without an effect are
-   * skipped.
-   */
+  /** Applies changes to this node's own services. Each change gets a new version, unless it has no effect. */
   change(changes: readonly OwnChange[], at: ChangeContext): void {
     const { time, now: receivedAt, narrow: limits = narrowDefaults } = at;
     const wasWide = this.#head.version >= wideVersion;
@@ -232,8 +228,8 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a later epoch with the current services. All nodes then get the complete state. The version keeps rising, so
-   * it also exceeds the versions of an earlier process that used the same epoch.
+   * Starts a new epoch (run id) and keeps the current services. Peers are then sent the complete state. The version is
+   * not reset, so that it stays ahead of an earlier process that used the same epoch.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);
@@ -247,14 +243,14 @@ export class OwnerLog {
     this.#head = { owner: this.owner, epoch, version };
   }
 
-  /** Jumps to a higher version that no other node knows yet. All nodes then get the complete state. */
+  /** Jumps to a higher version that no peer knows yet. Peers are then sent the complete state, not a delta. */
   skipTo(version: number): void {
     const { owner, epoch } = this.#head;
     this.#head = { owner, epoch, version };
     this.#floor = version;
   }
 
-  /** Removes tombstones that arrived before `oldest`, then the earliest ones until at most `tombstonesMax` remain. */
+  /** Removes tombstones (deletion markers) from before `oldest`. Keeps at most the newest `tombstonesMax`. */
   collect(bounds: { readonly tombstonesMax: number; readonly oldest: number }): void {
     let surplus = this.tombstones - bounds.tombstonesMax;
     for (const { id, version, body, receivedAt, isLeftOut } of this.#entries.values()) {
@@ -267,7 +263,7 @@ export class OwnerLog {
     }
   }
 
-  /** Appends a change that the owner has made itself, with the next version number. */
+  /** Appends a change to this node's own services, and gives the change the next version number. */
   #append(entry: Omit<KeptEntry, 'version'>): void {
     const { owner, epoch, version: last } = this.#head;
     const version = Math.max(last, entry.isWide === true ? wideVersion : 0) + 1;
@@ -276,8 +272,8 @@ export class OwnerLog {
   }
 
   /**
-   * Redistributes the services between the narrow part, which releases before 0.3.0 receive, and the wide part. The
-   * narrow part first makes room for the marker entry, and is then filled up to its limits.
+   * Decides again which services are sent to releases before 0.3.0, which have lower limits. First moves services out
+   * of that set until the marker entry fits (see `narrow-part.ts`). Then moves in every other service that fits.
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);
@@ -316,7 +312,7 @@ export class OwnerLog {
   }
 }
 
-/** How much an entry counts towards the limit on services: 1 for a service, 0 for a deletion or the node record. */
+/** Returns 1 if the entry counts towards the limit on services. Deletions and the node's own record count as 0. */
 export function countOf(id: string, body: Uint8Array | null): number {
   return Number(body !== null && id !== nodeRecordId);
 }

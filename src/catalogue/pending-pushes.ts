@@ -1,18 +1,18 @@
 /**
- * Tracks which service changes of each owner must still be pushed (sent to peers), and how often each was sent. Only
- * version numbers are stored. The records are read from the owner's log when a push is sent.
+ * Tracks which service changes must still be gossiped (pushed) to peers, and how often each change was sent. Only
+ * version numbers are stored here. The records are read from the member's change log at the time of sending.
  */
 
-/** Maximum number of transmission counters per owner. Each change has one; beyond this number, changes share one. */
+/** Maximum number of queued changes per member whose sends are counted separately. Later changes share a counter. */
 const boundariesMax = 32;
 
 interface Boundary {
-  /** The version before the change. */
+  /** The version of the member's services just before this change. */
   readonly from: number;
   transmits: number;
 }
 
-/** The last push message for one owner, in encoded form. The sender caches it to avoid encoding it again. */
+/** The last encoded gossip message with one member's changes. The sender caches it to avoid encoding it again. */
 export interface EncodedPush {
   readonly from: number;
   readonly epoch: number;
@@ -22,11 +22,11 @@ export interface EncodedPush {
 
 export interface PendingPush {
   readonly owner: string;
-  /** The push carries the changes after this version. */
+  /** The update contains the member's changes after this version. */
   readonly from: number;
-  /** How many times the owner's latest change has been sent. */
+  /** How many times the member's latest change has been sent. */
   readonly transmits: number;
-  /** Whether this push carries the first state of a newly seen owner, rather than a change of a known owner. */
+  /** Whether this update is the first full state of a newly seen member, rather than a later change. */
   readonly isFirstState: boolean;
   encoded: EncodedPush | undefined;
 }
@@ -53,7 +53,6 @@ class OwnerPush implements PendingPush {
 }
 
 export class PendingPushes {
-  /** The pending pushes, keyed by owner name. */
   readonly #pushes = new Map<string, OwnerPush>();
   #added = 0;
 
@@ -65,7 +64,7 @@ export class PendingPushes {
     return this.#pushes.get(owner);
   }
 
-  /** Queues an owner's changes after version `from`. If `from` is 0, the complete state replaces all queued changes. */
+  /** Queues a member's changes after version `from`. A `from` of 0 clears its queue and sends its complete state. */
   add(owner: string, from: number): void {
     const before = this.#pushes.get(owner);
     this.#added += 1;
@@ -85,14 +84,14 @@ export class PendingPushes {
     this.#pushes.clear();
   }
 
-  /** The pending pushes. Those that were sent least often come first, and among those the newest. */
+  /** Returns the queued updates in sending order: fewest transmissions first, then newest first. */
   inOrder(isWanted: (push: PendingPush) => boolean = () => true): PendingPush[] {
     return [...this.#pushes.values()]
       .filter(isWanted)
       .sort((one, other) => one.transmits - other.transmits || other.order - one.order);
   }
 
-  /** Counts one transmission of an owner's changes. A change is removed after `transmitsMax` transmissions. */
+  /** Records that a member's changes were sent once more. A change leaves the queue after `transmitsMax` sends. */
   sent(owner: string, transmitsMax: number): void {
     const push = this.#pushes.get(owner);
     if (push === undefined) return;
@@ -102,7 +101,7 @@ export class PendingPushes {
     if (push.boundaries.length === 0) this.#pushes.delete(owner);
   }
 
-  /** Whether any change of the owner up to `version` still needs more transmissions. */
+  /** Whether any change to the member's services, up to `version`, must still be gossiped. */
   isSpreading(owner: string, version: number): boolean {
     const push = this.#pushes.get(owner);
     return push !== undefined && push.from < version;

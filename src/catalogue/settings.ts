@@ -2,7 +2,7 @@
 
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 
-/** The limits that releases before 0.3.0 apply to the services of one owner. */
+/** The size limits that Folkmoot releases before 0.3.0 apply to the services of one member. */
 export type NarrowLimits = Pick<
   CatalogueLimits,
   'recordBytesMax' | 'servicesPerNodeMax' | 'nodeBytesMax'
@@ -10,13 +10,13 @@ export type NarrowLimits = Pick<
 
 /** The limits on the size of the catalogue and on its traffic. `registryDefaults.limits` has the defaults. */
 export interface CatalogueLimits {
-  /** The maximum UDP traffic that the registry sends per second; further changes wait. */
+  /** Maximum number of bytes per second that the registry sends over UDP. Further changes wait. */
   readonly bytesPerSecondMax: number;
-  /** The UDP traffic that the registry may send at once after an idle period. */
+  /** How many bytes the registry may send over UDP in one burst after an idle period. */
   readonly burstBytesMax: number;
-  /** Maximum number of times per second that the node sends its own changes; further changes wait. */
+  /** Maximum number of updates of its own services that the node sends per second. Further changes wait. */
   readonly changeSetsPerSecondMax: number;
-  /** Maximum number of messages with its own changes that the node may send at once after an idle period. */
+  /** How many updates of its own services the node may send in one burst after an idle period. */
   readonly changeSetsBurstMax: number;
   /** The maximum size of one encoded service record. */
   readonly recordBytesMax: number;
@@ -28,18 +28,18 @@ export interface CatalogueLimits {
   readonly catalogueBytesMax: number;
   /** Maximum number of deleted services that are remembered for each node. */
   readonly tombstonesMax: number;
-  /** How long a deletion is remembered; a node that has missed an older deletion fetches the complete state. */
+  /** How long a deletion is remembered. A node that misses a deletion for longer fetches the complete state. */
   readonly tombstoneTimeoutMs: number;
 }
 
 /** The settings with which a node opens its catalogue. */
 export interface CatalogueStart {
   readonly limits: CatalogueLimits;
-  /** The limits of nodes that run a release before 0.3.0. Set this only if those nodes do not use their defaults. */
+  /** The size limits of peers older than 0.3.0. Set this only if those peers do not use their default limits. */
   readonly narrow?: NarrowLimits;
-  /** The epoch: a number that identifies this run of the node. The engine raises it if peers know a later one. */
+  /** The epoch: a number that identifies this run of the node. It is raised if peers remember a higher epoch. */
   readonly epoch: number;
-  /** The catalogue to restore after an engine restart: the main thread's copy, including this node's services. */
+  /** The main thread's copy of the catalogue, to restore after a worker restart. It includes this node's services. */
   readonly resume?: readonly OwnerDelta[];
 }
 

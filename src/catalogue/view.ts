@@ -1,9 +1,9 @@
-/** A read-only view of the catalogue: the services of each owner, and the version up to which they are known. */
+/** A read-only view of the service catalogue: each member's services, and their latest known version. */
 
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 
 export interface CatalogueStats {
-  /** Number of owners whose services are known, including this node. */
+  /** Number of members whose services are known, including this node. */
   readonly owners: number;
   readonly services: number;
   /** Total size of all encoded service records, in bytes. */
@@ -17,22 +17,22 @@ export interface CatalogueStats {
   readonly digests: number;
   /** How often this node had to raise its epoch (the id of its current run), because peers knew a later epoch. */
   readonly epochRaises: number;
-  /** Number of updates that could not be applied because earlier ones were missing. Each triggers a fetch. */
+  /** Number of updates that could not be applied because an earlier update was missing. Each causes a fetch. */
   readonly gaps: number;
-  /** Number of records or owners that were refused because of a limit. */
+  /** Number of service records and deltas (sets of changes) that were rejected because of a size limit. */
   readonly refused: number;
 }
 
 export interface CatalogueView {
-  /** This node's own epoch and version. */
+  /** This node's own epoch (run id), and the version of its services. */
   readonly self: OwnerHead;
-  /** The known epoch and version of each owner, this node included. */
+  /** The latest known version of each member's services, including this node's own. */
   heads(): Iterable<OwnerHead>;
   head(owner: string): OwnerHead | undefined;
   /**
-   * Returns an owner's changes after the version `known`, or `undefined` if there are none. The result is the complete
-   * state instead of a delta if the epoch differs, or if too many changes were forgotten. For an owner that is no
-   * longer known, the result is an empty complete state at epoch 0.
+   * Returns the changes to a member's services after version `known`, or `undefined` if there are none. Returns the
+   * complete state instead if `known` is from another run (epoch) of the member, or is too old. If the member is
+   * unknown, returns an empty state with epoch 0.
    */
   since(
     owner: string,

@@ -1,4 +1,4 @@
-/** Compiles the regular expression that an HTTP check looks for in the body. Uses RE2, which takes linear time. */
+/** Compiles the regular expression that an HTTP check matches against the body. RE2 matches in linear time. */
 
 import type { RE2JS } from 're2js';
 
@@ -6,8 +6,8 @@ import { expressionSize } from '../wire/expression-size.ts';
 import { compileRe2 } from '../wire/re2.ts';
 
 /**
- * Maximum size of a compiled regular expression, in RE2 instructions. It is limited because matching blocks the gossip
- * thread. At this size, the largest allowed body typically takes 30 ms, and under a second at worst.
+ * Maximum size of a compiled regular expression, in RE2 instructions. Matching blocks the gossip thread. At this size,
+ * matching the largest allowed body typically takes 30 ms, and under a second at worst.
  */
 export const matchProgramMax = 500;
 

@@ -20,21 +20,19 @@ import type { TimerFunctions } from './running-check.ts';
 import { checksRunningMax, Semaphore } from './semaphore.ts';
 
 /**
- * Maximum number of quick retries (runs ahead of the regular interval) for a check that has never passed. Together they
- * take about two minutes.
+ * A check that has never passed is retried sooner than its interval, at most this many times. These retries take about
+ * two minutes in total.
  */
 export const checkStartRunsMax = 480;
 
 /**
- * Maximum number of quick retries (runs ahead of the regular interval) per second, over all checks. It limits the load
- * on the gossip thread.
+ * Maximum number of early retries per second, summed over all checks that have never passed. This limits the load on
+ * the gossip thread.
  */
 export const checkRetriesPerSecondMax = 100;
 
 export interface CheckHostOptions {
-  /**
-   * Asks the main thread to run a check that is a user's function. The result arrives at {@link CheckHost.answered}.
-   */
+  /** Asks the main thread to run a user's check function. The result arrives at {@link CheckHost.answered}. */
   readonly runCheck: (run: CheckRun) => void;
   readonly runProbe: RunProbe;
   readonly now: () => number;
@@ -53,7 +51,6 @@ export interface CheckContext {
   readonly expired: (check: string, criticalForMs: number) => void;
 }
 
-/** The functions that run a check, and that clean up when the check is stopped. */
 interface Runner {
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
   readonly slots?: Semaphore;
@@ -64,11 +61,11 @@ export class CheckHost {
   readonly #options: CheckHostOptions;
   readonly #slots = new Semaphore(checksRunningMax);
   readonly #scriptSlots = new Semaphore(checksRunningMax);
-  /** A separate concurrency limit for checks that run on the main thread, so that they cannot delay other checks. */
+  /** Checks on the main thread have their own concurrency limit, so that they cannot delay other checks. */
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
-  /** The earliest time at which any check may next retry ahead of its regular interval. */
+  /** The earliest time for the next early retry of any check. All checks share this rate limit. */
   #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: CheckHostOptions) {
@@ -85,7 +82,7 @@ export class CheckHost {
     this.#mainRuns.answered(result);
   }
 
-  /** Creates a check, which is not started yet. */
+  /** Creates a check without starting it. */
   create(spec: CheckSpec, context: CheckContext): RunningCheck {
     const { id, resumed, start, changed, judged, expired } = context;
     const { now, clock, random } = this.#options;
@@ -109,7 +106,7 @@ export class CheckHost {
     });
   }
 
-  /** Returns the delay until a check may retry early. Reserves that time unless the check's regular run comes first. */
+  /** Returns the delay before a new check's next quick retry. Retries of all checks are spaced out to limit load. */
   #retryMs({ intervalMs }: CheckSpec): number {
     const now = this.#options.now();
     const delayMs = Math.max(checkRetryMs, this.#retryAt - now);

@@ -75,8 +75,8 @@ export type CheckProbe =
   /** Becomes critical if the service does not report within `ttlMs`. */
   | { readonly kind: 'ttl'; readonly ttlMs: number }
   /**
-   * Copies the status of another service or node. If `service` is empty, the status of the node is copied. If `node` is
-   * empty, this node is meant.
+   * Copies the status of the service `service` on the node `node`. An empty `service` means the node's own status. An
+   * empty `node` means the local node.
    */
   | { readonly kind: 'alias'; readonly service: string; readonly node: string }
   /** Calls a user's function on the main thread. The call is requested through `runCheck`. */
@@ -106,14 +106,14 @@ export interface CheckStart {
   readonly ttlLeftMs?: number;
 }
 
-/** The mode of a service instance (such as `serving`), and the reasons why it or its node is in maintenance. */
+/** The mode of a service instance (such as `serving`), with the maintenance reasons of the instance and its node. */
 export type ModeState = Pick<ServiceRecord, 'mode' | 'maintenanceReason' | 'nodeMaintenanceReason'>;
 
 /** A service instance to register. */
 export interface RegistrationSpec {
   readonly record: Omit<ServiceRecord, 'checks'>;
   readonly checks: readonly CheckSpec[];
-  /** Maximum size of the encoded service record. The record must fit whatever statuses its checks have. */
+  /** Maximum size of the encoded service record. The record must fit for every possible status of its checks. */
   readonly recordBytesMax?: number;
   /** The last known statuses of the checks. After a restart of the worker thread, the checks start with these. */
   readonly resumed?: readonly CheckSummary[];

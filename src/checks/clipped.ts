@@ -8,10 +8,7 @@ import { limits } from '../wire/limits.ts';
 /** Maximum size of a stored check output, in bytes of UTF-8. */
 const { checkOutputBytesMax } = limits;
 
-/**
- * Removes credentials from a text and truncates it to `bytesMax` bytes, without splitting a
- * character.
- */
+/** Removes credentials from a text, and truncates it to `bytesMax` bytes without splitting a character. */
 export function clipped(output: string, bytesMax: number = checkOutputBytesMax): string {
   const text = withoutCredentials(output);
   // A UTF-16 unit needs at most three bytes in UTF-8, so a short text fits without counting its bytes.

@@ -3,7 +3,7 @@
 import { timerMsMax } from '../model/timer.ts';
 import type { TimerFunctions } from './running-check.ts';
 
-/** A timer that chains several Node.js timers, because each waits at most 24 days but a TTL can be a year. */
+/** A chain of Node.js timers. One Node.js timer waits at most 24 days, but a TTL can be a year. */
 interface LongTimer {
   current?: NodeJS.Timeout;
 }
@@ -18,5 +18,5 @@ export const hostClock: TimerFunctions = {
     arm(ms);
     return timer;
   },
-  clearTimeout: (timer) => clearTimeout((timer as LongTimer | undefined)?.current), // From `setTimeout` above.
+  clearTimeout: (timer) => clearTimeout((timer as LongTimer | undefined)?.current), // `setTimeout` made this type.
 };

@@ -20,10 +20,7 @@ type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 /** Maximum time to wait for the rest of the body, if the check has no `match` expression. */
 const checkBodyWaitMs = 100;
 
-/**
- * Sends the request. Resolves with the response, after closing the connection. Rejects once `signal` is
- * aborted.
- */
+/** Sends the request, and resolves with the response after closing the connection. Rejects if `signal` aborts. */
 export async function exchange(probe: HttpProbe, signal: AbortSignal): Promise<HttpAnswer> {
   signal.throwIfAborted();
   const url = new URL(probe.url);
@@ -138,7 +135,7 @@ function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-/** Stops waiting for the response body once the rest cannot change the check's result. The body may be endless. */
+/** Stops waiting for the body, which may be endless, as soon as more data cannot change the check's result. */
 function cutShort(
   socket: Socket,
   { match, statuses }: HttpProbe,

@@ -6,9 +6,9 @@
 /** The interval at which the main thread writes a heartbeat (a timestamp) to the shared memory. */
 export const mainBeatIntervalMs = 100;
 
-/** Index in shared memory of the time of the main thread's last heartbeat, in nanoseconds of `process.hrtime`. */
+/** Slot in shared memory: the time of the main thread's last heartbeat, in nanoseconds of `process.hrtime`. */
 const beatAt = 0;
-/** Index in shared memory of the longest event-loop delay since a reader last reset it, in nanoseconds. */
+/** Slot in shared memory: the longest event-loop delay since a reader last reset the slot, in nanoseconds. */
 const worstLate = 1;
 
 const nsPerMs = 1_000_000n;
@@ -27,8 +27,8 @@ export class BeatWriter {
   beat(): void {
     const now = process.hrtime.bigint();
     const late = now - Atomics.load(this.#cells, beatAt) - BigInt(this.intervalMs) * nsPerMs;
-    // This is not atomic, but only this thread increases the value. If a reader resets the value between the load and
-    // the store, the worst case is that a delay is reported twice.
+    // The load and the store are two steps, but the race is harmless. Only this thread raises the value, and a reset by
+    // a reader in between can at worst report a delay twice.
     if (late > Atomics.load(this.#cells, worstLate)) Atomics.store(this.#cells, worstLate, late);
     Atomics.store(this.#cells, beatAt, now);
   }
@@ -77,7 +77,7 @@ export class BeatWatch {
   }
 
   reader(): BeatReader {
-    // Hand earlier delays to the existing readers, so that the new reader does not see them.
+    // Give the delays measured so far to the existing readers only. The new reader must start at 0.
     this.#collect();
     const reader: BeatReader = {
       delayMs: () => this.#read(reader),
@@ -90,7 +90,7 @@ export class BeatWatch {
   #read(reader: BeatReader): number | undefined {
     const cells = this.#cells;
     if (cells === undefined) return undefined;
-    // Read the ongoing delay before the recorded one, so that a delay that ends between the two reads is not missed.
+    // Read the current delay first and the recorded maximum second. A delay that ends in between is then still seen.
     const present = toMs(this.#now() - Atomics.load(cells, beatAt)) - this.#intervalMs;
     this.#collect();
     const worst = this.#worst.get(reader) ?? 0;

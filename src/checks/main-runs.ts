@@ -4,13 +4,13 @@ import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 
 /**
- * Sends requests to run a check to the main thread. Each check has at most one unanswered request, so that requests do
- * not pile up while the main thread is blocked.
+ * Asks the main thread to run checks. Each check has at most one unanswered request, so that requests do not pile up
+ * while the main thread is blocked.
  */
 export class MainRuns {
   readonly #post: (run: CheckRun) => void;
   readonly #unanswered = new Map<number, (outcome: CheckOutcome) => void>();
-  /** For each check, the result of its last run. The promise resolves when the main thread answers. */
+  /** The pending result of each check's latest run. The promise resolves when the main thread answers. */
   readonly #last = new Map<string, Promise<CheckOutcome>>();
   #runs = 0;
 
@@ -18,14 +18,12 @@ export class MainRuns {
     this.#post = post;
   }
 
-  /**
-   * Runs a check on the main thread. If `signal` is aborted before the answer, the result is critical. Never rejects.
-   */
+  /** Runs a check on the main thread. Never rejects. If `signal` aborts the wait, the result is critical. */
   async run(what: Omit<CheckRun, 'run'>, signal: AbortSignal): Promise<CheckOutcome> {
     const key = JSON.stringify([what.id, what.check]);
     const earlier = this.#last.get(key);
     if (earlier !== undefined) {
-      // The previous run timed out but is still in progress. Wait for it, because a second run would not help.
+      // The previous run timed out, but the main thread has not answered yet. Wait for that answer before asking again.
       await untilAborted(earlier, signal);
       if (signal.aborted) return noAnswer;
     }
@@ -63,6 +61,6 @@ function untilAborted(answer: Promise<CheckOutcome>, signal: AbortSignal): Promi
     };
     const abort = (): void => give(noAnswer);
     signal.addEventListener('abort', abort, { once: true });
-    void answer.then(give); // Never rejects.
+    void answer.then(give); // `answer` never rejects.
   });
 }

@@ -52,7 +52,7 @@ export class Registered {
     for (const check of this.#checks.values()) check.start();
   }
 
-  /** Stops this instance's checks, except those that it shares with `other`. Resolves when their runs have ended. */
+  /** Stops the checks, except those that the registration `other` also uses. Resolves when their runs have ended. */
   async stop(other?: Registered): Promise<void> {
     const own = [...this.#checks.values()].filter(
       (check) => other?.check(check.spec.name) !== check,

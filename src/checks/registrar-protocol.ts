@@ -10,10 +10,10 @@ export type RegistrarRequest =
    * check keeps its old status until it has its first result.
    */
   | { readonly kind: 'register'; readonly registration: RegistrationSpec }
-  /** With `awaitSpread`, the reply waits until the change has been gossiped. */
+  /** With `awaitSpread`, the reply is sent only after the change has been gossiped to other nodes. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)
-  /** Reports a check's status. For a TTL check it comes from the service, and for an alias check from its target. */
+  /** Sets a check's status: that of a TTL check as the service reports it, or that of an alias check's target. */
   | {
       readonly kind: 'report';
       readonly id: string;
@@ -43,7 +43,7 @@ export interface CheckRun {
   readonly timeoutMs: number;
 }
 
-/** The result of a check that ran as a function on the main thread. It is ignored if it comes after the timeout. */
+/** The result of a check function that ran on the main thread. A result that arrives after the timeout is ignored. */
 export interface CheckRunResult {
   readonly run: number;
   readonly status: CheckStatus;

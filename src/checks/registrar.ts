@@ -66,7 +66,7 @@ export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #host: CheckHost;
   readonly #registered = new Map<string, Registered>();
-  /** Old registrations that are being replaced. They stay here until the catalogue has accepted their replacements. */
+  /** Old registrations, kept here while the catalogue has not yet answered the write of their replacements. */
   readonly #replaced = new Set<Registered>();
   readonly #order = new InOrder();
   /** The worst status among the node's own checks. It is published in the record of each service on this node. */
@@ -109,7 +109,7 @@ export class Registrar {
     }
   }
 
-  /** Receives the result of a check run that {@link RegistrarOptions.runCheck} requested. Late results are harmless. */
+  /** Receives the main thread's answer to {@link RegistrarOptions.runCheck}. A late answer is harmless. */
   ran(result: CheckRunResult): void {
     this.#host.answered(result);
   }
@@ -120,10 +120,7 @@ export class Registrar {
     return registered === undefined ? null : encodeCheckOutputs(registered.outputs);
   }
 
-  /**
-   * Stops all checks, and resolves when their scripts have ended or were killed. Does not deregister any
-   * service.
-   */
+  /** Stops all checks, and resolves when their scripts have ended or were killed. Services stay registered. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const registered of [...this.#registered.values(), ...this.#replaced]) {
@@ -137,7 +134,7 @@ export class Registrar {
     const { id } = registration.record;
     const before = this.#registered.get(id);
     const now = this.#prepare(registration, before);
-    // From here on, checks carried over from the old registration publish their status in the new one.
+    // Checks that are reused from the old registration report to the new registration from here on.
     this.#registered.set(id, now);
     if (before !== undefined) this.#replaced.add(before);
     const result = await this.#announce(now, false);
@@ -155,8 +152,8 @@ export class Registrar {
   }
 
   /**
-   * Creates a registration that takes over the unchanged checks of the previous one. A check whose definition changed
-   * keeps its old status until its first result, so that an update never makes a healthy service critical.
+   * Creates a registration, reusing each running check whose definition is unchanged. A changed check keeps its old
+   * status until its first result, so an update alone never makes a healthy service critical.
    */
   #prepare(registration: RegistrationSpec, before: Registered | undefined): Registered {
     const { record, checks, resumed, starts } = registration;
@@ -218,7 +215,7 @@ export class Registrar {
     this.#registered.delete(id);
     if (registered !== undefined) this.#end(registered);
     if (registered?.isOfNode === true) this.#followNodeHealth();
-    // Deregister even an unknown id, because the engine may still know it from before the worker thread restarted.
+    // Deregister even an unknown id. After a worker thread restart, the catalogue may still have the old record.
     const result = await this.#options.put([{ id, body: null }], awaitSpread);
     return result.ok ? done : result;
   }
@@ -266,7 +263,7 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // Publish the services first, so that they show the node's new health before the caller gets its reply.
+    // If the node's own checks changed, republish the services first. They then show the change before the reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

@@ -23,7 +23,7 @@ export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
-  /** Maximum number of quick retries (runs ahead of the regular interval) while the check has never passed. */
+  /** Until the check first passes, it is retried sooner than `intervalMs`. This is the maximum number of retries. */
   readonly startRuns: number;
   /** Returns the delay before the next retry of a check that has never passed. */
   readonly retryMs: () => number;
@@ -46,7 +46,7 @@ export interface RunningCheckOptions {
 }
 
 export class RunningCheck {
-  /** The XState machine that all checks share. Calling `provide` for each check would cost more than its actor does. */
+  /** All checks share one XState machine, because a machine per check would cost more than the check's actor. */
   static readonly #machine = checkMachine.provide({
     actors: {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
@@ -137,8 +137,8 @@ export class RunningCheck {
   }
 
   /**
-   * Waits for the check's previous run to end, and rejects after the timeout. So a script check keeps failing as long
-   * as its previous process cannot be killed.
+   * Waits for the check's previous run to end. Rejects after `timeoutMs`, which makes the check fail. This happens, for
+   * example, if a script's process cannot be killed.
    */
   #endInTime(signal: AbortSignal): Promise<void> {
     const { clock, spec } = this.#options;
@@ -218,7 +218,7 @@ function inputOf({
   };
 }
 
-/** Returns the TTL of a check whose status is reported from outside. The reports of an alias check never expire. */
+/** Returns the TTL of a TTL check, `Infinity` for an alias check, and `undefined` for any other kind. */
 function ttlOf({ probe }: CheckSpec): number | undefined {
   if (probe.kind === 'ttl') return probe.ttlMs;
   return isFrom(probe, 'report') ? Infinity : undefined;

@@ -67,7 +67,7 @@ async function whyNotStarted(
 ): Promise<unknown> {
   const [error]: unknown[] = await once(child, 'error');
   if (errorCode(error) !== 'ENOENT') return error;
-  // Find the real cause, as `ENOENT` names the command even if its working directory or interpreter is missing.
+  // `ENOENT` blames the command even if the working directory or the interpreter is missing. Find the real cause.
   if (cwd !== '' && !existsSync(cwd)) return new Error(`there is no folder ${cwd} (cwd)`);
   const fault = file.includes('/') ? scriptFault(resolvePath(cwd, file)) : undefined;
   return fault === undefined ? error : new Error(fault);

@@ -3,7 +3,7 @@
 /** Maximum number of check runs that start at once. It applies separately to network, script and function checks. */
 export const checksRunningMax = 32;
 
-/** Maximum time that a check run counts towards the concurrency limit, so that hanging checks do not delay others. */
+/** A check run frees its concurrency slot after this time at the latest, so a hanging check cannot block others. */
 export const checkSlotMsMax = 20;
 
 /** Maximum number of checks that wait for their turn to run. Any further check becomes critical immediately. */

@@ -4,7 +4,7 @@ import type { ServiceInstance } from '../registry/api.ts';
 
 type Located = Pick<ServiceInstance, 'address' | 'port'>;
 
-/** Caches the address string of each (immutable) instance, because a map must hash every newly built string. */
+/** Caches each instance's address string. A map looks up a reused string faster, because its hash is already known. */
 const addresses = new WeakMap<Located, string>();
 
 /** Returns `host:port`, with an IPv6 address in brackets. */

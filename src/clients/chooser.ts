@@ -56,7 +56,7 @@ export class Chooser {
     this.#shared = shared;
     this.standing = new Standing(target, shared);
     this.budget = options.retryBudget && new RetryBudget(options.retryBudget, now);
-    // An invalid service name gets no prepared query. Each request then calls `resolve`, which throws the error.
+    // Do not prepare a query for an invalid service name. The error is thrown later, when a request calls `resolve`.
     const readings = isServiceName(target.service) ? readingsOf(target) : [];
     this.#queries = readings.flatMap(
       (name) => registry.prepare?.(name.service, this.#resolveOptions(name)) ?? [],
@@ -70,7 +70,7 @@ export class Chooser {
     this.standing.observe(query.instances);
     const picked = query.pick();
     if (picked === undefined) return undefined;
-    // The instance that the balancing strategy picks is usually acceptable. Then the others need not be sorted.
+    // Fast path: the balancing strategy's pick is usually fine, so the other instances need not be sorted.
     const rank = this.#rank(picked);
     if (rank === ranks.fine) return picked;
     const others = this.#resolve(key).filter((instance) => instance !== picked);
@@ -78,9 +78,9 @@ export class Chooser {
   }
 
   /**
-   * Chooses the instance for a retry. The retry counts against the retry budget. Untried instances come first. Next
-   * come instances whose connection broke, because an idle connection can break even if the server is healthy. An
-   * instance that refused a connection is not tried again.
+   * Chooses the instance for a retry, and charges the retry budget. Prefers an instance that was not tried yet.
+   * Otherwise picks one whose connection broke, because that also happens to idle connections of healthy servers. Never
+   * picks an instance that refused the connection.
    */
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
@@ -103,7 +103,7 @@ export class Chooser {
     return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate)));
   }
 
-  /** Chooses a replacement for an instance that does not answer pings. Returns `undefined` to keep that instance. */
+  /** Chooses a replacement for `silent`, whose node does not answer pings. `undefined` means: keep waiting. */
   instead(
     silent: ServiceInstance,
     failures: readonly FailedAttempt[],
@@ -177,7 +177,7 @@ export class Chooser {
     }
   }
 
-  /** Returns the prepared query for the longest registered service name in the host name. See {@link meaningOf}. */
+  /** Returns the query for the longest registered service name that the host name can mean. See {@link meaningOf}. */
   #query(): PreparedQuery | undefined {
     const queries = this.#queries;
     if (queries.length < 2) return queries[0];
@@ -204,7 +204,7 @@ export class Chooser {
     return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
   }
 
-  /** Returns the first instance with the lowest rank. Returns `best` if no rank is lower than `bestRank`. */
+  /** Returns the best instance (lowest rank; the first wins a tie). `best` and `bestRank` give a candidate to beat. */
   #best(
     instances: readonly ServiceInstance[],
     best?: ServiceInstance,

@@ -43,8 +43,8 @@ export interface ClientOptions extends Pick<
   /** The timeout for connecting to an instance, in milliseconds. Default 3,000. */
   readonly connectTimeoutMs?: number;
   /**
-   * How long a request may go without any data after the instance's node has failed, in milliseconds. Then the request
-   * is aborted. Default 1,000.
+   * Aborts a request if the instance's node has failed and no data was exchanged for this many milliseconds. Default
+   * 1,000.
    */
   readonly silenceMs?: number;
   /**
@@ -55,8 +55,8 @@ export interface ClientOptions extends Pick<
   /** Sends only a few requests to a new instance at first. `true` uses the default settings. Default `false`. */
   readonly slowStart?: boolean | SlowStartOptions;
   /**
-   * Keeps requests in this zone while enough of its instances are healthy. Otherwise other zones get a share. In
-   * contrast, the strategy `zone-first` uses other zones only when this zone has no instance at all.
+   * Sends requests to this zone, as long as enough of the zone's instances are healthy. Otherwise other zones get a
+   * share. The strategy `zone-first` differs: it uses other zones only when this zone has no instance at all.
    */
   readonly preferZone?: string | ZonePreferenceOptions;
   /**

@@ -9,13 +9,13 @@ export abstract class InFlight implements Listed {
   position = -1;
   /** The value of {@link received} when `PingWatch` last checked this request. */
   lastReceived = 0;
-  /** The number of whole `PingWatch` timer ticks since data was last received. */
+  /** For how many whole ticks of the `PingWatch` timer this request has received no data. */
   quietTicks = -1;
-  /** The value that {@link quietTicks} must reach before the instance's node is pinged again for this request. */
+  /** This request causes another ping to the instance's node only when {@link quietTicks} reaches this value. */
   pingAfterTicks = 0;
   /**
-   * The request's last progress, tracked only while the instance's node counts as failed. `progress` is `received` plus
-   * `sent`. `since` is the time at which `progress` last changed.
+   * Set only while the instance's node counts as failed, to detect a stalled request. `progress` is the last seen sum
+   * of `received` and `sent`. `since` is the time when that sum last changed.
    */
   silence: { readonly progress: number; readonly since: number } | undefined;
 

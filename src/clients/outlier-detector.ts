@@ -12,8 +12,8 @@ import { Roster } from './roster.ts';
 import type { Listed } from './roster.ts';
 
 /**
- * The result of a request. `unknown` means that the caller cancelled the request. Such a request counts as neither a
- * success nor a failure, but its elapsed time is recorded as a latency.
+ * The result of a request. `unknown` means that the client cancelled the request. That counts as neither a success nor
+ * a failure, but the elapsed time is still recorded as a latency.
  */
 export type TrialResult = 'success' | 'failure' | 'unknown';
 
@@ -65,7 +65,7 @@ export class OutlierDetector {
     this.#compareAt = now() + options.intervalMs;
   }
 
-  /** Updates the list of instances before one is chosen. If an interval has ended, also looks for outliers. */
+  /** Called before an instance is chosen. Records the number of instances, and looks for outliers once per interval. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances.length;
     const late = this.#now() - this.#compareAt;
@@ -89,7 +89,7 @@ export class OutlierDetector {
 
   /** The maximum number of instances that are ejected at one time. */
   get #ejectedMax(): number {
-    // The only instance of a service is never ejected. With two or more instances, the limit is at least 1.
+    // Never eject a service's only instance. With two or more instances, allow at least one ejection.
     if (this.#instances < 2) return 0;
     return Math.max(1, Math.floor((this.#instances * this.#options.maxEjectionPercent) / 100));
   }
@@ -126,7 +126,7 @@ export class OutlierDetector {
   }
 
   #note(host: Host, verdict: TrialResult): void {
-    // Ignore results that arrive while the instance is ejected, so that they do not count against it later.
+    // Ignore results that arrive while the instance is ejected. Late failures must not cause a second ejection.
     if (verdict === 'unknown' || this.#isOut(host)) return;
     if (verdict === 'success') {
       host.successes += 1;
@@ -175,7 +175,7 @@ export class OutlierDetector {
     const measured = [...this.#hosts.values()]
       .filter(({ latencies }) => latencies.count >= options.requestVolume)
       .map((host) => ({ host, median: host.latencies.median }))
-      // Sort the slowest instance first, because only a limited number of instances can be ejected.
+      // Put the slowest instances first, so that they are ejected before the limit on ejections is reached.
       .toSorted((a, b) => b.median - a.median);
     if (measured.length < options.minimumHosts) return;
     const typical = measured[Math.floor(measured.length / 2)]?.median ?? 0;

@@ -16,9 +16,9 @@ export interface FailurePercentageEjection {
 
 /** Ejects an instance whose median time to the first byte is too high. Neither Envoy nor gRPC has this rule. */
 export interface LatencyEjection {
-  /** An instance is ejected only if its latency is at least this many times that of the median instance. Default 3. */
+  /** An instance is ejected only if its latency is at least `factor` times the median of all instances. Default 3. */
   readonly factor?: number;
-  /** An instance is ejected only if it is at least this many milliseconds slower than the median one. Default 100. */
+  /** An instance is ejected only if its latency exceeds the median instance's by at least this many ms. Default 100. */
   readonly minimumMs?: number;
   /** The rule applies only if at least this many instances have reached `requestVolume`. Default 5. */
   readonly minimumHosts?: number;
@@ -34,7 +34,8 @@ export interface OutlierDetectionOptions {
   /** The maximum length of an ejection. Default 300,000 ms, or `baseEjectionTimeMs` if that is more. */
   readonly maxEjectionTimeMs?: number;
   /**
-   * Maximum percentage of instances that are ejected at the same time. One instance can always be ejected. Default 10.
+   * Maximum percentage of instances that are ejected at the same time. Default 10. If a service has two or more
+   * instances, at least one can be ejected.
    */
   readonly maxEjectionPercent?: number;
   /** Ejects an instance at once after this many failures in a row. Default 5; `false` turns it off. */

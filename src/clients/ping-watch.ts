@@ -1,19 +1,19 @@
 /**
- * Detects vanished machines long before gossip declares them failed. When a request receives no data for much longer
- * than usual, the local node pings the instance's node. The gossip thread answers pings even while a request handler is
- * slow. So a missing ack means that the machine or the network has failed.
+ * Detects dead machines long before gossip declares them failed. When a request receives no data for much longer than
+ * usual, the local node pings the instance's node. A slow request handler cannot delay the ack, because pings are
+ * answered on another thread. So a missing ack means that the machine or the network has failed.
  *
- * Time is counted in ticks of one timer. A blocked event loop therefore counts as a single tick.
+ * Time is counted in timer ticks, so that a blocked local event loop counts as only one tick of silence.
  */
 
 import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 
-/** The number of timer ticks in `quietMs`. A request must go without data for `quietMs` before its node is pinged. */
+/** The timer ticks this many times per `quietMs`, the minimum time without data before a request causes a ping. */
 const ticksPerQuiet = 2;
 
-/** Maximum number of timer ticks that a request waits for data before its node is pinged, even if the node is slow. */
+/** Even for a node that is usually slow, a request waits at most this many timer ticks before it causes a ping. */
 const usualTicksMax = 32;
 
 /** Maximum number of nodes whose usual latency is stored. When the map is full, the oldest node is forgotten. */
@@ -22,7 +22,7 @@ const peersMax = 4_096;
 interface Peer {
   /** The timer tick at which response data or a ping ack last arrived from the node. */
   heardAt: number;
-  /** How many timer ticks without data are normal for this node: twice the wait for its most recent response data. */
+  /** How many ticks without data are normal for this node: twice as many as its latest response data took. */
   usualTicks: number;
   /** The tick at which the current series of pings began, or `undefined` if the node is not being pinged. */
   pingedAt: number | undefined;
@@ -31,7 +31,7 @@ interface Peer {
 export class PingWatch {
   readonly #reachability: Reachability;
   readonly #requests: Iterable<InFlight>;
-  /** The state of each node, by name. A node is added when a request to it receives no data during a tick. */
+  /** The ping state of each node, by name. A node is added when a request to it gets no data for one timer tick. */
   readonly #peers = new BoundedMap<string, Peer>(peersMax);
   /** The names of the nodes that are late in answering a ping. New requests avoid these nodes. */
   readonly avoided = new Set<string>();
@@ -46,7 +46,7 @@ export class PingWatch {
     return this.#reachability.quietMs / ticksPerQuiet;
   }
 
-  /** Returns whether the request has received data since the last call. If so, records that its node is alive. */
+  /** Returns whether the request has received data since the last check. If so, marks the instance's node as alive. */
   listen(request: InFlight): boolean {
     const { received, instance } = request;
     if (received === request.lastReceived) return false;
@@ -79,14 +79,14 @@ export class PingWatch {
     if (!this.#peers.has(node)) this.#peers.set(node, peer);
     request.quietTicks += 1;
     if (this.#tick - peer.heardAt < ticksPerQuiet) return;
-    // If the ping's ack is a whole timer tick late, avoid the node for new requests. That is harmless if it is alive.
+    // If a ping has had no answer for a whole tick, steer new requests away from the node. A false alarm is harmless.
     const { pingedAt = this.#tick } = peer;
     if (pingedAt < this.#tick && peer.heardAt < pingedAt) this.avoided.add(node);
     if (request.quietTicks < Math.max(ticksPerQuiet, peer.usualTicks, request.pingAfterTicks))
       return;
     // Double the time until the next ping, so that a long poll or an idle stream causes only a few pings.
     request.pingAfterTicks = 2 * request.quietTicks;
-    // `isSilent` never rejects.
+    // `#ping` never rejects.
     if (peer.pingedAt === undefined) void this.#ping(node, peer);
   }
 

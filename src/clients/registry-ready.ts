@@ -2,7 +2,7 @@
 
 import type { ServiceReader } from './client-options.ts';
 
-/** Resolves when the registry is ready or has stopped, when `msMax` has passed, or when the signal is aborted. */
+/** Resolves as soon as one of these happens: the registry is ready or stops, `msMax` passes, or `signal` aborts. */
 export async function readyOrLate(
   registry: ServiceReader,
   msMax: number,

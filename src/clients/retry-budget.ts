@@ -1,7 +1,7 @@
 /**
  * Limits retries to a percentage of the requests, so that clients do not add load to an overloaded service. The budget
- * counts the requests of the last ten seconds. This differs from Envoy, whose budget counts only requests in flight and
- * therefore does not limit retries that fail quickly.
+ * counts the requests of the last ten seconds. Envoy counts only requests in flight, which would not limit retries that
+ * fail quickly.
  */
 
 import { parseInteger } from '../model/parse-option.ts';

@@ -1,7 +1,6 @@
 /**
- * An unordered set for objects that live only as long as one request. A built-in `Set` is avoided because it rebuilds
- * its hash table every few requests. The old tables would keep finished requests in memory until the next full garbage
- * collection.
+ * An unordered set for short-lived objects, such as requests. A built-in `Set` would waste memory here: it rebuilds its
+ * hash table every few requests, and the old tables keep finished requests alive until a full garbage collection.
  */
 
 export interface Listed {

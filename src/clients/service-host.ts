@@ -13,9 +13,7 @@ export interface ServiceName {
   readonly tag: string | undefined;
 }
 
-/**
- * A parsed host name. `service` is the last DNS label before the suffix. For names with dots, see {@link meaningOf}.
- */
+/** A parsed host name. `service` is only the last label before the suffix. {@link meaningOf} handles dotted names. */
 export interface ServiceHost extends ServiceName {
   /** The host name in lower case, without a port. */
   readonly host: string;
@@ -34,7 +32,7 @@ export function parseServiceHost(host: string, suffix: string): ServiceHost | un
   return { host: name, service, tag: dot === -1 ? undefined : labels.slice(0, dot) };
 }
 
-/** Lists all splits of a name into a tag and a service (both may contain dots), longest service name first. */
+/** Lists every way to split a dotted name into a tag and a service name. The longest service name comes first. */
 export function readingsOf(name: ServiceName): readonly ServiceName[] {
   const labels = name.tag?.split('.') ?? [];
   const dotted = labels.map((_, at) => ({

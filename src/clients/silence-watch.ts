@@ -14,9 +14,9 @@ const checkMsMax = 1_000;
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
 /**
- * Ends a request if the instance's node has failed and the instance sends no data. Both conditions are needed, because
- * a node also counts as failed if only its gossip is blocked. {@link PingWatch} reacts sooner, but never ends a
- * request.
+ * Ends a request if the instance's node has failed and the request also exchanges no data. A failed node alone is not
+ * enough, because the node may still work while only its gossip is blocked. {@link PingWatch} reacts sooner, but only
+ * moves requests to other instances.
  */
 export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
@@ -39,7 +39,7 @@ export class SilenceWatch {
     return this.#pings?.avoided.has(node) === true;
   }
 
-  /** Starts to watch a request. With `node:http`, all requests on one connection use the same object. */
+  /** Starts to watch a request. For `node:http`, the watched object is the connection, so it can be added again. */
   add(request: InFlight): void {
     request.quietTicks = -1;
     this.#requests.add(request);
@@ -47,8 +47,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Stops watching a request. The timers keep running, because otherwise every short request would restart them. They
-   * stop at the next periodic scan that finds no request.
+   * Stops watching a request. The timers are not stopped here, because every short request would then restart them. The
+   * periodic scan stops the timers when it finds no requests.
    */
   delete(request: InFlight): void {
     if (this.#requests.delete(request)) this.#pings?.listen(request);
@@ -73,7 +73,7 @@ export class SilenceWatch {
       const { instance } = request;
       const present = known.get(instance.service) ?? this.#present(instance.service);
       known.set(instance.service, present);
-      // If the registry no longer lists the instance, assume that its node's state is the same as at the last scan.
+      // `hasFailed` returns `undefined` for an instance that is not listed. Then keep the result of the last scan.
       const isGone =
         hasFailed(instance, present.get(instance.node) ?? []) ?? request.silence !== undefined;
       if (isGone) this.#endIfSilent(request);
@@ -96,10 +96,7 @@ export class SilenceWatch {
     }
   }
 
-  /**
-   * Returns all instances of a service, healthy or not. It uses `watch`, because `resolve` would advance the
-   * `round-robin` counters.
-   */
+  /** Returns all instances of a service, healthy or not. `resolve` is avoided, as it would advance `round-robin`. */
   #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
     const watching = this.#registry.watch(service, { healthy: false });
@@ -115,8 +112,8 @@ export class SilenceWatch {
 }
 
 /**
- * Whether the node of an instance has failed. Returns `undefined` if the registry no longer lists the instance. That is
- * not a failure, because a deregistered service may still finish its requests.
+ * Whether the instance's node has failed. Returns `undefined` if the registry no longer lists the instance, because a
+ * deregistered instance may still finish its requests.
  */
 function hasFailed(
   instance: ServiceInstance,
@@ -124,7 +121,7 @@ function hasFailed(
 ): boolean | undefined {
   const same = sameNode.find((one) => addressOf(one) === addressOf(instance));
   if (same !== undefined) return same.nodeStatus === 'failed' && !same.isStale;
-  // A higher epoch (the id of one run of a node) means that the node has restarted, so the instance's process is gone.
+  // If the node has a higher epoch (run id) than the instance, it has restarted and the instance's process is gone.
   return sameNode.some(({ epoch }) => epoch > instance.epoch) || undefined;
 }
 

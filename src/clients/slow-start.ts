@@ -63,11 +63,11 @@ export class SlowStart {
 
   /** Updates the list of known service instances. Called before an instance is chosen for a request. */
   observe(instances: readonly ServiceInstance[]): void {
-    // Comparing the counts misses an instance that replaces another. `isHeldBack` notices such an instance instead.
+    // The count stays the same if one instance replaces another. `isHeldBack` detects that case.
     if (instances.length !== this.#since.size) this.#note(instances);
   }
 
-  /** Decides at random whether this request should skip a new instance. */
+  /** Decides at random whether a request skips this instance. The newer the instance, the likelier the skip. */
   isHeldBack(instance: ServiceInstance, instances: readonly ServiceInstance[]): boolean {
     if (!this.#since.has(keyOf(instance))) this.#note(instances);
     const since = this.#since.get(keyOf(instance)) ?? this.#now();

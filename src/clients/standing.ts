@@ -26,7 +26,7 @@ export const ranks = {
   warmingUp: 1,
   otherZone: 2,
   outlier: 3,
-  /** The node may have failed. Only gRPC needs this rank: for HTTP, `resolve` already sorts such instances last. */
+  /** The node may have failed. Only gRPC clients use this rank. For HTTP, `resolve` sorts such instances last. */
   suspected: 4,
   /** A connection failed recently. Only HTTP clients use this rank, as gRPC picks only connected instances. */
   refusing: 5,

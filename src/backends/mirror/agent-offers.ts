@@ -30,14 +30,12 @@ export class AgentOffers implements CopyTarget {
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
   #renewing: Promise<void> | undefined;
-  /** Resolves when all pending replacements are done. Each replaces a service that a dead mirror process had copied. */
+  /** The queue of replacements. Each one replaces a service copy that a dead mirror process left behind. */
   #replaced: Promise<unknown> = Promise.resolve();
-  /** Whether the agent is older than 0.3.0, and therefore rejects the {@link wideFields}. */
+  /** Whether the agent is older than 0.3.0, and therefore rejects the newer service fields ({@link wideFields}). */
   #isNarrow = false;
 
-  /**
-   * Registers services through `client`, which must reconnect automatically. Disposing of this object closes `client`.
-   */
+  /** `client` must reconnect automatically. Disposing of this object closes `client`. */
   constructor(client: RpcClient, ttlMs: number) {
     this.#client = client;
     this.#ttlMs = ttlMs;
@@ -53,7 +51,7 @@ export class AgentOffers implements CopyTarget {
     const id = input.id ?? input.service;
     if (orphan === undefined) await this.#put(id, input);
     else {
-      // Replace one copied service at a time, so that the agent needs room for only one extra service.
+      // Run replacements one at a time. Old and new copy briefly coexist, so the agent needs just one spare slot.
       const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
       this.#replaced = replaced.catch(() => undefined);
       await replaced;
@@ -101,10 +99,7 @@ export class AgentOffers implements CopyTarget {
     await this.#send('folkmoot-update', { ...fields, id });
   }
 
-  /**
-   * Registers a service, or updates it if the agent already has it. The agent can already have the service if the
-   * response to an earlier request was lost.
-   */
+  /** Registers a service. If the agent already has the service, for example after a lost reply, updates it. */
   async #put(id: string, input: ServiceInput): Promise<void> {
     try {
       await this.#send('folkmoot-register', this.#withLife(input));
@@ -158,7 +153,7 @@ export class AgentOffers implements CopyTarget {
       try {
         await this.#client.ask('folkmoot-report', { id, check: lifeCheck, status: 'passing' });
       } catch (error) {
-        // The connection is lost, so stop here. The next renewal tries again.
+        // Any error other than a refusal means a lost connection. Stop, and try again at the next renewal.
         if (!isRefused(error)) return;
         await this.#registerAgain(id);
       }

@@ -11,7 +11,7 @@ import type { OfferedCopy, CopyTarget } from './offers.ts';
 /** Maximum number of services that are written to the target registry concurrently. */
 const writesMax = 16;
 
-/** Interval at which unchanged check results are reported again, because a check's TTL cannot be infinite. */
+/** Unchanged check results are reported again at this interval, so that the copied TTL checks never expire. */
 const reportAgainMs = 24 * 60 * 60 * 1_000;
 
 interface Kept {
@@ -21,9 +21,8 @@ interface Kept {
   /** When the results of all the service's health checks were last reported to the target registry. */
   readonly reportedAt: number;
   /**
-   * The write that has started but not yet succeeded: the new service definition, or `null` for a deregistration. While
-   * this is set, the target registry may differ from `input`, because a write that seemed to fail may have been
-   * applied.
+   * The unconfirmed write: a new service definition, or `null` for a deregistration. While this field is set, the
+   * target registry may differ from `input`, because even a failed write may have been applied.
    */
   readonly pending?: ServiceInput | null;
 }
@@ -54,9 +53,9 @@ export class Copier {
   }
 
   /**
-   * Writes these services to the target registry, and resolves when each write has been tried. Call this again to retry
-   * failed writes. `orphans` maps an endpoint to the id of a service that a dead mirror process left behind. The new
-   * service at that endpoint replaces the leftover one.
+   * Makes the target registry hold the `wanted` copies of services. Resolves when each write has been tried; call again
+   * to retry failed writes. `orphans` holds the ids of copies that dead mirror processes left behind, keyed by
+   * endpoint. A new copy replaces the orphan at its endpoint.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
@@ -100,7 +99,7 @@ export class Copier {
   async #writeOne(id: string): Promise<string | undefined> {
     const input = this.#wanted.get(id);
     try {
-      // Finish a deregistration that has already started, even if the service should be copied again.
+      // If a deregistration has started, finish it first, even if the service is wanted again by now.
       if (input === undefined || this.#kept.get(id)?.pending === null) await this.#deregister(id);
       if (input !== undefined) await this.#put(id, input);
       return undefined;

@@ -15,14 +15,12 @@ export interface Both<T> {
 }
 
 export interface Report {
-  /** The number of comparable service instances in each of the two registries. */
+  /** For each registry, how many of its instances were compared (see `isComparable`). */
   readonly instances: Both<number>;
   readonly differences: readonly LastingDifference[];
   /** For each of the two registries, the reason why its data may be outdated, or an empty string. */
   readonly outdated: Both<string>;
-  /**
-   * Whether the report is complete. It is false while recent differences are left out because they may still disappear.
-   */
+  /** Whether the report lists all differences. It is false while some are too recent to be reported. */
   readonly isSettled: boolean;
 }
 

@@ -10,7 +10,7 @@ import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
 
-/** How long to keep services that are missing after an agent's restart, while the agent learns them again. */
+/** After an agent restarts, how long its earlier services stay listed while the agent learns them again. */
 const holdMs = 15_000;
 
 /** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */
@@ -30,9 +30,9 @@ export async function gossipSide(
 }
 
 /**
- * Calls `ask` after each emission of `signal$`, with at most one request in flight. Emissions during a request cause
- * one more request. An error is ignored if the connection is lost or the agent is not ready, because `signal$` emits
- * again when the agent is back.
+ * Calls `ask` whenever `signal$` emits, with at most one request in flight. If `signal$` emits during a request, one
+ * more request follows. Ignores the errors "connection lost" and "agent not ready", because `signal$` emits again when
+ * the agent is back.
  */
 function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {

@@ -1,6 +1,6 @@
 /**
- * After an agent restarts, keeps the service instances that it reported earlier for a while. This is needed because the
- * new agent process must first learn the cluster's services again.
+ * Hides the gap after an agent restarts. The new agent process needs time to learn the cluster's services, so the
+ * instances from before the restart stay listed for a while.
  */
 
 import { Observable } from 'rxjs';

@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** The time when the next difference reaches the age `settleMs`, or `undefined` if all differences are that old. */
+  /** When the next recent difference will have lasted `settleMs`, or `undefined` if no difference is recent. */
   readonly nextAt: number | undefined;
 }
 
@@ -19,12 +19,12 @@ export class Ledger {
   readonly #settleMs: number;
   #since: ReadonlyMap<string, number> = new Map();
 
-  /** Differences that last less than `settleMs` are ignored, because a change reaches one registry before the other. */
+  /** Differences younger than `settleMs` are ignored, because a change needs time to reach both registries. */
   constructor(settleMs: number) {
     this.#settleMs = settleMs;
   }
 
-  /** Records the current differences. A difference keeps its start time as long as its endpoint differs in any way. */
+  /** Records the current differences. A difference keeps its age until both registries agree on that endpoint. */
   judge(differences: readonly Difference[], now: number): Judgement {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {

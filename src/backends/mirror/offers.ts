@@ -13,14 +13,14 @@ export interface OfferedCopy {
 /** A registry that services are copied to. The copies vanish when this process dies or this object is disposed of. */
 export interface CopyTarget extends AsyncDisposable {
   /**
-   * Registers a copy of a service. Its id must be unique among all processes that write to this registry. `orphan` is
-   * the id of an older copy of the same instance, left by a dead mirror process. A registry that limits the number of
-   * services removes that older copy.
+   * Registers a copy of a service. The copy's id must be unique in the whole registry. `orphan` is the id of an older
+   * copy that a dead mirror process left behind. If the registry limits the number of services, the older copy is
+   * removed to make room.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
-/** Adapts a registry to receive copied services. It must expire the services of dead processes, as Consul does. */
+/** Makes a registry a target for copied services. The registry must expire the services of dead processes. */
 export function registryOffers(registry: Registry): CopyTarget {
   return {
     register: (input) => registry.register(input),

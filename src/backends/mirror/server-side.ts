@@ -11,7 +11,7 @@ import { registryOffers } from './offers.ts';
 import { gatherMs } from './side.ts';
 import type { Side, Snapshot } from './side.ts';
 
-/** The highest possible size limits for copied services, because the source registry may exceed the default limits. */
+/** The highest allowed size limits. Copies need them, because the source registry may have raised its own limits. */
 const widest = Object.fromEntries(
   (
     [
@@ -28,7 +28,7 @@ const widest = Object.fromEntries(
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
-/** Opens a server for mirroring or comparison. `connect` opens a registry on it. `services` defaults to all. */
+/** Opens a server (such as Consul) for mirroring or comparison. Watches all services unless `services` is given. */
 export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
@@ -45,7 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // This registry only writes. It watches just one service, because each watched service can cost a connection.
+      // This connection only writes. So watch just one service instead of all, as each watch can cost a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

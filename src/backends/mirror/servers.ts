@@ -95,7 +95,7 @@ function loginOf(
   return name === '' ? {} : { user: name, password: password ?? rest };
 }
 
-/** Maximum size of a file of CA certificates. An operating system's whole CA bundle is about a quarter as large. */
+/** Maximum size of a file of CA certificates: about four times an operating system's whole CA bundle. */
 export const caFileBytesMax = 1024 * 1024;
 
 /** Reads the CA certificate from the file that the environment variable names. */

@@ -6,7 +6,7 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import type { CopyTarget } from './offers.ts';
 
 export interface Snapshot {
-  /** All instances of the chosen services, in any state. */
+  /** All instances of the watched services, whether healthy or not. */
   readonly instances: readonly ServiceInstance[];
   /** The reason why the instances may be outdated, or an empty string. */
   readonly outdated: string;

@@ -54,7 +54,7 @@ export class ZkClient {
     return this.#opening;
   }
 
-  /** Closes the session, which deletes its ephemeral nodes. */
+  /** Closes the session, which deletes its ephemeral znodes. */
   async close(): Promise<void> {
     const connection = this.#connection;
     if (connection?.isOpen !== true) return;
@@ -74,7 +74,7 @@ export class ZkClient {
       if (connection === undefined) throw new Error('the server refused a new session');
       this.#session = connection.session;
       this.#connection = connection;
-      // If the connection ends, use the next server, because this one may have lost its quorum.
+      // When the connection ends, switch to the next server, because this server may have lost its quorum.
       connection.ended.catch(() => this.#useNext());
       return connection;
     } catch (error) {

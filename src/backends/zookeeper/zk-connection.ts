@@ -95,7 +95,7 @@ export class ZkConnection {
   #xid = 0;
   #silence: NodeJS.Timeout | undefined;
   #welcome: ((reader: JuteReader) => void) | undefined;
-  /** Called with the path of each watched node that has changed. */
+  /** Called with the path of each watched znode that has changed. */
   changed: (path: string) => void = ignore;
 
   private constructor(socket: Socket) {
@@ -185,8 +185,8 @@ export class ZkConnection {
   /** Opens a new session or resumes `former`. Returns false if the session has expired. */
   async #begin(former: ZkSession | undefined, timeoutMs: number): Promise<boolean> {
     const { id = 0n, password = Buffer.alloc(16) } = former ?? {};
-    // Send 0 as the last seen transaction id, so that even a server restored from a backup accepts the connection. If
-    // the server lags behind its leader, the later `sync` request makes it catch up.
+    // Send 0 as the last seen transaction id. A server that was restored from a backup would refuse a higher id. A
+    // server that merely lags behind its leader catches up at the later `sync` request.
     const request = new JuteWriter().int(0).long(0n).int(timeoutMs).long(id).bytes(password);
     const answered = new Promise<JuteReader>((resolve) => {
       this.#welcome = resolve;
@@ -248,7 +248,7 @@ export class ZkConnection {
     reader.long(); // Skip the id of the server's last transaction.
     const code = reader.int();
     if (xid === eventXid) {
-      reader.int(); // Skip the event type, because the node is read again in any case.
+      reader.int(); // Skip the event type, because the znode is read again in any case.
       reader.int();
       return this.changed(reader.text());
     }

@@ -50,7 +50,7 @@ export async function statOf(connection: ZkConnection, path: string): Promise<St
   return reply && readStat(reply);
 }
 
-/** Sends a read request without setting a watch. Returns `undefined` if the node does not exist. */
+/** Sends a read request without setting a watch. Returns `undefined` if the znode does not exist. */
 async function askIfThere(
   connection: ZkConnection,
   operation: 'getChildren' | 'getData' | 'exists',
@@ -64,7 +64,7 @@ async function askIfThere(
   }
 }
 
-/** Deletes a node if it exists and has the given version. Version -1 matches any version. */
+/** Deletes a znode if it exists and has the given version. Version -1 matches any version. */
 export async function deleteNode(
   connection: ZkConnection,
   path: string,
@@ -92,7 +92,7 @@ export function isError(error: unknown, code: number): boolean {
   return error instanceof ZkError && error.code === code;
 }
 
-/** Runs `ask`, and turns a permanent ZooKeeper error into `ERR_BACKEND`. */
+/** Runs `ask`. A ZooKeeper error that a retry cannot fix is rethrown as `ERR_BACKEND`. */
 export async function request<T>(name: string, ask: () => Promise<T>): Promise<T> {
   try {
     return await ask();

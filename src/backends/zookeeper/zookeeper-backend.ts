@@ -1,4 +1,4 @@
-/** The backend for ZooKeeper. All entries are ephemeral nodes, which vanish when the session ends. */
+/** The backend for ZooKeeper. All entries are ephemeral znodes, which vanish when the session ends. */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
@@ -13,13 +13,13 @@ import { followServices } from './zookeeper-reader.ts';
 import type { ZooKeeperReaderOptions } from './zookeeper-reader.ts';
 
 export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
-  /** Returns this machine's address. It is used if the server is reached over loopback. */
+  /** Returns this machine's address. Used if the connection to ZooKeeper has only a loopback address. */
   ownAddress(this: void): string;
 }
 
-/** The znodes that ZooKeeper may have for one of this registry's services. */
+/** The znodes that this registry has written, or tried to write, for one service. */
 interface Written {
-  /** The znode's current path, and its paths under earlier service names. All are relative to the base paths. */
+  /** The current path, plus any old paths from before the service was renamed. All are relative to the base paths. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
 }
@@ -70,7 +70,7 @@ export class ZooKeeperBackend implements Backend {
     // Record the path first, because the server may apply the write even if its reply is lost.
     this.#written.set(id, { paths: new Set([...before, path]), session });
     await request('create', async () => {
-      // Delete the nodes at old paths. The path changes if the id is registered again under another service name.
+      // Delete the znodes at old paths. The path changes if the id is registered again under another service name.
       for (const former of before) {
         if (former !== path) await this.#delete(connection, former);
       }
@@ -100,9 +100,7 @@ export class ZooKeeperBackend implements Backend {
     if (own !== undefined) this.#written.delete(entry.record.id);
   }
 
-  /**
-   * Renews the session with a `sync` request. Any request would do, but `sync` also updates the server from its leader.
-   */
+  /** Renews the session. Any request would do that, but `sync` also makes the server catch up with its leader. */
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const connection = await request('connect', () => this.#client.connect(signal));
     await request('sync', () => connection.ask('sync', (body) => body.text('/')));
@@ -133,7 +131,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes this session's ephemeral nodes that belong to no service. Skips nodes that changed since the read. */
+  /** Deletes the znodes that this session created for services that it no longer has, unless they just changed. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
@@ -149,7 +147,7 @@ export class ZooKeeperBackend implements Backend {
     );
   }
 
-  /** Writes an ephemeral node of this session, and replaces any existing node at that path. */
+  /** Writes an ephemeral znode for this session, and replaces any existing znode at that path. */
   async #store(connection: ZkConnection, path: string, data: string): Promise<void> {
     const bytes = Buffer.from(data);
     for (let attempt = 1; ; attempt += 1) {
@@ -170,7 +168,7 @@ export class ZooKeeperBackend implements Backend {
     }
   }
 
-  /** Creates the missing parents of a node. They are container nodes, which ZooKeeper deletes once they are empty. */
+  /** Creates a znode's missing parents. They are container znodes, which ZooKeeper deletes once they are empty. */
   async #createParents(connection: ZkConnection, path: string): Promise<void> {
     const names = path.split('/').slice(1, -1);
     for (const index of names.keys()) {
@@ -179,7 +177,7 @@ export class ZooKeeperBackend implements Backend {
         await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
-        // The node may exist despite the error, because ZooKeeper checks the permission before it checks existence.
+        // The parent may exist despite the error, because ZooKeeper reports a missing permission before `nodeExists`.
         if (!(await isThere(connection, parent))) throw error;
       }
     }
@@ -201,7 +199,7 @@ export class ZooKeeperBackend implements Backend {
     });
   }
 
-  /** Deletes both nodes of an instance: the full record and the node for Curator. */
+  /** Deletes both znodes of an instance: one has the full record, and the other is for Apache Curator clients. */
   async #delete(connection: ZkConnection, path: string): Promise<void> {
     const { services, curator } = this.#options.paths;
     await deleteNode(connection, curator + path);
@@ -210,8 +208,8 @@ export class ZooKeeperBackend implements Backend {
 }
 
 /**
- * Whether a node exists. Newer ZooKeeper versions refuse `exists` if the user may not read the node, so that refusal
- * also means that the node exists.
+ * Whether a znode exists. A permission error counts as yes: newer ZooKeeper versions return that error if the znode
+ * exists but the user may not read it.
  */
 async function isThere(connection: ZkConnection, path: string): Promise<boolean> {
   try {

@@ -1,13 +1,13 @@
 /**
- * Defines how services are stored in ZooKeeper. There are two layouts (formats). Every instance has a node with its
- * full record. Instances that accept requests have a second node for Apache Curator. docs/BACKENDS.md describes both.
+ * Defines how services are stored in ZooKeeper. Every instance has a znode with its full record. An instance that
+ * accepts requests has a second znode, in the format of Apache Curator. docs/BACKENDS.md describes both formats.
  */
 
 import type { Entry } from '../backend.ts';
 import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entry-json.ts';
 import { isOffered } from '../offered.ts';
 
-/** The base paths of the full records and of the nodes for Curator. */
+/** The two base paths in ZooKeeper: one for Folkmoot's full records, and one for Apache Curator's records. */
 export interface ZkPaths {
   readonly services: string;
   readonly curator: string;
@@ -52,16 +52,16 @@ export function curatorData(entry: Entry): string | undefined {
     serviceType: 'DYNAMIC',
     uriSpec: null,
     enabled: true,
-    // Curator ignores the next two fields. `host` is for readers of Nerve's format. `folkmoot` marks the node as
-    // written by Folkmoot.
+    // Curator ignores the next two fields. `host` is for clients that expect the format of Airbnb's Nerve. `folkmoot`
+    // marks the znode as written by Folkmoot.
     host: address,
     folkmoot: true,
   });
 }
 
 /**
- * Reads a full record or a Curator node. Returns `undefined` if the data is not a service. Returns `null` for a Curator
- * node that Folkmoot wrote, because its full record exists too.
+ * Parses a znode in either format: Folkmoot's full record or Apache Curator's. Returns `undefined` if the data is not a
+ * service. Returns `null` for a Curator znode written by Folkmoot, because it only duplicates a full record.
  */
 export function readEntry(
   paths: ZkPaths,

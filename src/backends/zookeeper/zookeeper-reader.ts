@@ -61,7 +61,7 @@ export async function followServices(
   await abortable(connection.ended, signal);
 }
 
-/** Returns an error handler that skips a node if another user's access control list forbids reading it. */
+/** Returns an error handler that skips a znode if its access control list forbids reading it. */
 function skipping(path: string, sink: Sink): (error: unknown) => undefined {
   return (error) => {
     if (!isError(error, errors.noAuth)) throw error;

@@ -27,10 +27,12 @@ declare module 'fastify' {
 
 /**
  * Registers a Fastify server as a service: `server.register(folkmoot, { registry, service: 'log' })`. The plugin adds a
- * health route, and registers the server's address as soon as the server listens. Closing the server drains it first:
- * `resolve` stops returning it, but it keeps serving until the other nodes know this and `drainGraceMs` has passed.
- * Then the server closes and is deregistered. Stopping the registry or its node also closes the server. To offer
- * several services on one server, register the plugin once for each service, with a different `id` and `healthPath`.
+ * health route, and registers the server's address as soon as the server listens. To offer several services on one
+ * server, register the plugin once for each service, with a different `id` and `healthPath`.
+ *
+ * Closing the server first drains it. `resolve` stops returning the instance, but the server keeps serving until the
+ * other nodes know this and `drainGraceMs` has passed. Then the server closes and is deregistered. Stopping the
+ * registry or its node also closes the server.
  */
 export async function folkmoot(
   server: FastifyInstance,
@@ -58,7 +60,7 @@ export async function folkmoot(
   });
   server.addHook('onListen', () => service.register());
   drainBeforeClose(root, service);
-  // Drain here too, because the program may have kept a reference to Fastify's original `close`, which does not drain.
+  // Also drain in a hook, in case the program calls a saved reference to Fastify's original `close`.
   server.addHook('preClose', () => service.drain({ isPatient: true }));
   server.addHook('onClose', () => service.deregister());
 }
@@ -81,8 +83,8 @@ function servedService(
     register: () =>
       registry.register(serviceInput(server, options, addressInfo(server.addresses()[0]))),
     close: async (deadline) => {
-      // If the program is already closing the server, one of its close hooks may be waiting for this function. Waiting
-      // for `close` would then deadlock.
+      // Skip `close` if the server is already closing. A close hook may be waiting for this function, so waiting for
+      // `close` here would deadlock.
       const closing = Promise.resolve(isClosing ? undefined : root.close());
       closing.catch(() => undefined); // Awaited below.
       await traffic.finish(() => !root.server.listening && traffic.isEmpty, deadline);

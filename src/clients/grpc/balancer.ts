@@ -1,7 +1,7 @@
 /**
  * A load balancer for grpc-js that wraps another balancer, such as `round_robin`. It avoids instances that are
- * unresponsive, suspected of failure or unhealthy. It also ends calls to a machine that has vanished, because nothing
- * closes such a connection and a call without a deadline would wait for ever.
+ * unresponsive, suspected of failure or unhealthy. It also cancels calls to a dead machine. Such a machine never closes
+ * its connections, so a call without a deadline would wait for ever.
  */
 
 import { experimental, Metadata } from '@grpc/grpc-js';
@@ -15,16 +15,14 @@ import type { RealSubchannel } from './watched-call.ts';
 type Subchannel = experimental.SubchannelInterface;
 type AddressUpdate = Parameters<experimental.LoadBalancer['updateAddressList']>;
 
-/**
- * A list of balancers, like `loadBalancingConfig` in a service config. grpc-js uses the first entry that it supports.
- */
+/** A list of balancers, like gRPC's `loadBalancingConfig`. grpc-js uses the first entry that it supports. */
 export type BalancerChoice = Parameters<typeof experimental.selectLbConfigFromList>[0];
 
 const typeName = 'folkmoot';
 
 /**
- * The name of the attribute in which the resolver passes its {@link ChannelInstances} to the balancer. Without the
- * prefix, grpc-js would open new connections whenever the attribute's value changes.
+ * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. The key's prefix
+ * stops grpc-js from opening new connections whenever the value changes.
  */
 export const instancesKey = `${experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.folkmoot`;
 
@@ -34,8 +32,8 @@ export function registerBalancer(): void {
 }
 
 /**
- * Returns a list of balancers. The first is Folkmoot's balancer, wrapped around `inner`. Plain `inner` follows as a
- * fallback, for a copy of grpc-js in which Folkmoot's balancer is not registered.
+ * Returns the balancers for a service config: Folkmoot's balancer wrapped around `inner`, then plain `inner`. grpc-js
+ * falls back to plain `inner` if Folkmoot's balancer is not registered in that copy of grpc-js.
  */
 export function withLossBalancer(inner: BalancerChoice): BalancerChoice {
   return [{ [typeName]: { inner } }, ...inner];
@@ -64,9 +62,7 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
 class LossBalancer implements experimental.LoadBalancer {
   readonly #inner: experimental.ChildLoadBalancerHandler;
   #channel: ChannelInstances | undefined;
-  /**
-   * The instance for which each subchannel was created. A subchannel may still be in use after its instance is removed.
-   */
+  /** The instance for which each subchannel was created. A subchannel can outlive its instance's registration. */
   readonly #firstInstances = new WeakMap<RealSubchannel, ServiceInstance>();
   readonly #watched = new WeakMap<Subchannel, Subchannel>();
   /** The current picker of the inner balancer. */
@@ -135,7 +131,7 @@ class LossBalancer implements experimental.LoadBalancer {
     return picked.subchannel !== null && rankOf(picked, this.#channel) < ranks.suspected;
   }
 
-  /** Wraps a subchannel to monitor its calls. The subchannel itself is unchanged, as other channels may share it. */
+  /** Returns a wrapper that monitors a subchannel's calls. The original is not modified, as channels may share it. */
   #watch(subchannel: Subchannel, channel: ChannelInstances): Subchannel {
     const real = subchannel.getRealSubchannel();
     const createCall: RealSubchannel['createCall'] = (metadata, host, method, listener, id) => {
@@ -154,7 +150,7 @@ class LossBalancer implements experimental.LoadBalancer {
   }
 }
 
-/** Asks the inner balancer repeatedly, until it proposes an instance that there is no reason to avoid. */
+/** Asks the inner balancer for picks until one has the best rank (`fine`). Otherwise returns the best pick seen. */
 function bestPick(
   picker: experimental.Picker,
   args: experimental.PickArgs,

@@ -29,7 +29,7 @@ type ServiceConfigResult = Parameters<Listener>[2];
 /** Maximum number of endpoints for one channel. Each endpoint needs its own connection. */
 const endpointsMax = 1_024;
 
-/** Maximum time that calls wait while the registry is not ready and knows no instance. */
+/** Maximum time that gRPC calls wait for a starting registry that does not know any instance yet. */
 const readyMsMax = 3_000;
 
 export interface ResolverOptions extends Pick<
@@ -39,7 +39,7 @@ export interface ResolverOptions extends Pick<
   /** The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Give each cluster its own scheme. */
   readonly scheme?: string;
   /**
-   * The suffix of the name `<service>.<suffix>`, against which certificates are verified (gRPC's authority). Default
+   * Sets gRPC's authority to `<service>.<suffix>`. Server certificates must be valid for that name. Default
    * `service.folkmoot`.
    */
   readonly suffix?: string;
@@ -90,7 +90,7 @@ export function folkmootResolver(
   options: ResolverOptions = {},
 ): ResolverClass {
   refuseUnknown('', options, resolverOptions);
-  // This call only checks the options: nothing subscribes to its result.
+  // Validate the options by calling `watch`. Nothing subscribes to the result, so no watch is started.
   demandRegistry(registry, 'watch').watch(askedForOptions, watchOptions(options));
   const shared = resolveStandingOptions(options);
   const { loadBalancer = 'round_robin' } = options;
@@ -127,12 +127,12 @@ interface ResolverParts {
   readonly config: ServiceConfigResult;
 }
 
-/** Reports the instances of one service to one channel, from the channel's first request until it is destroyed. */
+/** Keeps one gRPC channel informed of a service's instances, from its first request until it is destroyed. */
 class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
-  /** The number of instance updates scheduled for the channel so far. Only the newest update is delivered. */
+  /** Numbers the scheduled updates for the channel, so that only the newest update is delivered. */
   #reports = 0;
 
   constructor(parts: ResolverParts) {
@@ -172,10 +172,7 @@ class ServiceResolver implements experimental.Resolver {
     }
   }
 
-  /**
-   * Reports the instances later: grpc-js requires that a resolver does not report before its constructor or
-   * `updateResolution` has returned.
-   */
+  /** Reports the instances asynchronously, because grpc-js forbids reporting from inside `updateResolution`. */
   #reportLater(): void {
     const { registry } = this.#parts;
     const isUnknown = this.#latest?.length === 0 && registry.isReady === false;
@@ -208,8 +205,8 @@ class ServiceResolver implements experimental.Resolver {
     }));
     listener({ ok: true, value: endpoints }, { [instancesKey]: channel }, config, note);
     if (endpoints.length > 0) return;
-    // Also report an error, so that calls fail at once. With only an empty list, the balancer would drop its
-    // connections and `round_robin` would queue calls until their deadline.
+    // There are no instances, so also report an error, which makes calls fail at once. An empty list alone would make
+    // `round_robin` queue the calls until their deadline.
     const details = `No instance of ${target.path} can be used now. See whether it is registered and its checks pass, or set waitForReady.`;
     listener(unavailable(details), {}, config, note);
   }

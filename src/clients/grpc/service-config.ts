@@ -18,8 +18,8 @@ interface WrittenConfig extends Partial<Omit<ServiceConfig, 'methodConfig'>> {
 }
 
 /**
- * Creates the service config that the resolver reports. The result includes the user's settings, because grpc-js
- * ignores the config in the channel's options once a resolver reports a config.
+ * Creates the gRPC service config that the resolver reports. It must repeat the user's settings from the channel
+ * options, because a resolver's config replaces those settings in grpc-js.
  *
  * @param loadBalancer The balancer to use if the user's config does not name a balancer.
  */
@@ -44,8 +44,8 @@ export function serviceConfigOf(
 }
 
 /**
- * Recognises the calls that grpc-js is certain to send again after `UNAVAILABLE`: first attempts of methods whose
- * `retryPolicy` lists that status. With `retryThrottling`, no retry is certain.
+ * Returns a function that tells whether grpc-js is certain to retry a call after `UNAVAILABLE`. That holds for a call's
+ * first attempt, if its `retryPolicy` lists this status and `retryThrottling` is not set.
  */
 export function retryRuleOf(channelOptions: ChannelOptions): RetryRule {
   const { methodConfig = [], retryThrottling } = writtenConfigOf(channelOptions);

@@ -27,7 +27,7 @@ const faults: ReadonlySet<status> = new Set([
   status.DATA_LOSS,
 ]);
 
-/** Maximum bytes that a call may have sent and still be retried on another instance. grpc-js might not buffer more. */
+/** A call is moved to another instance only up to this many sent bytes. grpc-js may not buffer more for a retry. */
 const movedBytesMax = 65_536;
 
 /** Intercepts the events of a grpc-js call, and forwards them to the call's listener. */
@@ -39,7 +39,7 @@ export class WatchedCall extends InFlight implements CallListener {
   readonly #trial: Trial | undefined;
   #operation: ObservedOperation | undefined;
   #call: Call | undefined;
-  /** How many more bytes the call may send and still be retried on another instance. Negative if it must not be. */
+  /** How many more bytes the call may send and still be retried on another instance. Negative means no retry. */
   #movableBytes = -1;
 
   constructor(instance: ServiceInstance, channel: ChannelInstances, listener: CallListener) {
@@ -67,7 +67,7 @@ export class WatchedCall extends InFlight implements CallListener {
     return call;
   }
 
-  /** Ends the call with `UNAVAILABLE` if the channel's retry policy will then send it to another instance. */
+  /** Cancels the call with `UNAVAILABLE`, but only if grpc-js will then retry the call on another instance. */
   unreachable(): void {
     if (this.received > 0 || this.#movableBytes < 0 || !this.#channel.hasAlternative()) return;
     this.lost(unreachableError(this.instance));

@@ -1,7 +1,7 @@
 /**
- * Stores the service instance that was chosen for a request in the request's options, because Node's agents pass these
- * options to all their methods. The instance is also part of the key under which an agent pools idle connections. A
- * request therefore reuses only connections to its chosen instance.
+ * Stores the chosen service instance in a request's options, because Node's agents pass these options to all their
+ * methods. The instance also becomes part of the agent's pool key, so a request reuses only connections to its
+ * instance.
  */
 
 import type { ClientRequestArgs } from 'node:http';

@@ -1,6 +1,4 @@
-/**
- * Makes Node's agents count connections that are still being established, by adding a dummy socket for each connection.
- */
+/** Makes Node's agents count pending connections towards their limits, by adding a dummy socket for each. */
 
 import type { Agent, ClientRequestArgs } from 'node:http';
 import { Socket } from 'node:net';
@@ -19,8 +17,8 @@ export function isFull(agent: Agent & Partial<Counted>): boolean {
 }
 
 /**
- * Passes a connection to Node's agent once it is established. The agent counts a socket towards `maxSockets` only after
- * receiving it, so a dummy socket is counted in the meantime.
+ * Waits for `connecting`, and then gives the socket to Node's agent. Meanwhile a dummy socket takes its place in the
+ * agent, so that the pending connection counts towards `maxSockets`.
  */
 export function answer(
   agent: Agent & Partial<Counted>,
@@ -36,12 +34,13 @@ export function answer(
     },
     (error: Error) => {
       release();
-      // An agent serves its next queued request only when a socket closes. So after a failure, give the agent a dummy
-      // socket and destroy that socket with the error. Until then, the dummy buffers what the request writes.
+      // Node's agent starts its next queued request only when a socket closes. So give the agent a dummy socket, and
+      // then destroy the dummy with the error. `connecting: true` makes the dummy buffer the request's writes until
+      // then.
       const failed = Object.assign(new Socket(), { connecting: true });
       failed.on('error', () => undefined);
       onSocket(null, failed);
-      // The request attaches its error listener in the next tick, so the error must come one tick after that.
+      // Wait two ticks before raising the error, because the request attaches its error listener in the first tick.
       process.nextTick(() => process.nextTick(() => failed.destroy(error)));
     },
   );

@@ -23,7 +23,7 @@ export interface HedgedGetOptions extends RequestOptions {
  * first response, and cancels the other requests. An error or a status of 500 or above is ignored while another request
  * is still in flight.
  *
- * @throws FolkmootError `ERR_OPTION` for an option that is not valid; the error of the last request.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option. If all requests fail, throws the error of the last one.
  */
 export async function hedgedGet(
   url: string | URL,

@@ -10,13 +10,13 @@ import type { Trial } from '../outlier-detector.ts';
 /** The diagnostics channel on which Node reports that response headers have arrived (despite the name `finish`). */
 const answerChannel = 'http.client.response.finish';
 
-/** The measurement of each connection's latest request. A map entry per request would burden the garbage collector. */
+/** The outlier measurement of each socket's latest request. Keying by socket, not request, creates less garbage. */
 const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
 /**
- * Listens for responses on a diagnostics channel, because a `response` listener would have to consume the response. The
- * process subscribes once, when outlier detection is first used.
+ * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener is not used,
+ * because adding one stops Node from discarding responses that nobody reads.
  */
 function followAnswers(): void {
   if (isSubscribed) return;
@@ -40,7 +40,7 @@ export function judgeRequest(
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(socket, trial);
-    // Record the timeout now, because most programs then destroy the request with an error that hides the cause.
+    // Record the failure at the timeout. Most programs then destroy the request with an error that hides the timeout.
     request.on('timeout', () => {
       trial.end('failure');
     });
@@ -54,8 +54,8 @@ export function judgeRequest(
 }
 
 /**
- * Whether the instance caused the error. The error code is not enough: Node also reports a reset when the caller
- * destroys a request.
+ * Whether the error is the instance's fault. The error code cannot tell, because Node reports `ECONNRESET` even when
+ * the caller itself destroys the request.
  */
 function isFault(error: Error, socket: Socket): boolean {
   const { name } = error.cause instanceof Error ? error.cause : error;

@@ -7,7 +7,7 @@ import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { ServiceHost } from '../service-host.ts';
 import { beginOperation } from '../../system/operations.ts';
 
-/** Calls `send`. If a tracer or other observer is subscribed, the call runs as a traced operation. */
+/** Calls `send`, and reports the request to tracers and other observers, if any are subscribed. */
 export function observeRequest(
   request: ClientRequest,
   target: ServiceHost,
@@ -28,8 +28,8 @@ export function observeRequest(
     error = reason;
   });
   request.once('close', () => {
-    // Read the response from `res`, a property that Node's types do not declare. A `response` listener would have to
-    // consume the response.
+    // Read the response from Node's undeclared property `res`. A `response` listener is not used, because adding one
+    // stops Node from discarding responses that nobody reads.
     const { res } = request as ClientRequest & { readonly res?: IncomingMessage | null };
     operation.end(requestOutcome({ error, status: res?.statusCode, peer }));
   });

@@ -37,7 +37,7 @@ export class RegistryAgent extends Agent {
     this.#sockets.addRequest(request, options);
   }
 
-  /** @internal Chooses a service instance that is not in `asked`, for an additional request of `hedgedGet`. */
+  /** @internal Chooses the instance for the next request of `hedgedGet`, skipping the instances in `asked`. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     return this.#sockets.chooseBeside(host, asked);
   }

@@ -1,6 +1,6 @@
 /**
- * Resends a read-only `node:http` request to another instance, over a second connection (the spare). A `ClientRequest`
- * cannot change its socket, so the spare's response is fed into the original socket. The first response wins.
+ * Resends a read-only `node:http` request to another instance, over a second connection (`spare`). The first response
+ * wins. A `ClientRequest` cannot change its socket, so data from `spare` is fed into the original socket.
  */
 
 import type { ClientRequest } from 'node:http';
@@ -22,7 +22,7 @@ export function resendableHead({ _httpMessage: request }: RequestSocket): string
   return /\r\n(?:content-length|transfer-encoding|upgrade):/i.test(head) ? undefined : head;
 }
 
-/** Sends the request text `head` over the `spare` connection. Calls `onTakeOver` if the spare responds first. */
+/** Resends the serialised request `head` over a second connection. Calls `onTakeOver` if `spare` responds first. */
 export function resend(
   socket: RequestSocket,
   spare: Duplex,
@@ -37,7 +37,7 @@ export function resend(
   spare.write(head, 'latin1');
   spare.once('data', (chunk: Buffer) => {
     if (!request || socket.destroyed || socket.bytesRead !== bytesRead) return drop();
-    // The response to the original request may still arrive, so the socket cannot serve another request.
+    // The original instance may still respond on `socket`, so `socket` must not be reused for another request.
     request.shouldKeepAlive = false;
     request.off('close', drop);
     socket.once('close', drop);

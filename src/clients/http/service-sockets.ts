@@ -35,7 +35,7 @@ export interface ServiceSocketOptions extends ClientOptions {
 /** Starts a connection to an instance. */
 type Open = (instance: ServiceInstance) => Duplex | null | undefined;
 
-/** The prototype of Node's agent, typed with `addRequest`. Node calls that method, but its types do not declare it. */
+/** Node's agent prototype, cast to include `addRequest`. Node's type declarations omit that method. */
 const nodeAgent = Agent.prototype as Agent & {
   addRequest(request: ClientRequest, options: ClientRequestArgs): void;
 };
@@ -89,8 +89,8 @@ export class ServiceSockets {
       return;
     }
     const given = options.folkmootInstance;
-    // Set the property on the caller's options and restore it below, which is cheaper than copying the options. This is
-    // safe because Node's agent makes its own copy synchronously.
+    // Change the caller's options and restore them below, which is cheaper than a copy. Node's agent copies the options
+    // synchronously, so it does not see the restore.
     options.folkmootInstance = given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#key);
     this.#follow(request, chooser);
     observeRequest(request, chooser.target, () =>
@@ -99,7 +99,7 @@ export class ServiceSockets {
     options.folkmootInstance = given;
   }
 
-  /** Chooses an instance that is not in `asked`. Each choice after the first counts against the retry budget. */
+  /** Chooses an instance that is not in `asked`. Charges the retry budget, unless `asked` is empty. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     const chooser = this.chooserOf(host);
     return asked.length === 0 ? chooser?.first(this.#key) : chooser?.beside(asked, this.#key);
@@ -198,8 +198,8 @@ export class ServiceSockets {
       let other: ServiceInstance | undefined;
       try {
         const connection = this.#open(chooser, tried, open);
-        // The agent pools a connection under the name of the chosen instance, so a connection to any other instance
-        // must not be reused.
+        // The agent's pool files this connection under the instance that was chosen first. After a failover the
+        // connection leads to a different instance, so it must not be reused.
         connection.isReusable = chosen !== undefined && addressOf(chosen) === addressOf(tried);
         connection.move = () => {
           other ??= chooser.instead(tried, failures, this.#key);
@@ -232,7 +232,7 @@ export class ServiceSockets {
     const head = resendableHead(socket);
     const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
     if (head === undefined || other === undefined) return;
-    // The value -1 prevents a second resend. If the original instance answers after all, `release` resets the field.
+    // Prevent a second resend: -1 never equals `received`. `release` resets the field when the request ends.
     connection.receivedBefore = -1;
     try {
       const spare = this.#open(chooser, other, open);
@@ -255,7 +255,7 @@ export class ServiceSockets {
       this.#departures.delete(connection);
     };
     socket.once('close', forget);
-    // After a protocol upgrade, the connection belongs to the user. Stop watching it, as it may be idle for long.
+    // After an upgrade (such as WebSocket), the user owns the connection and long silence is normal. Stop watching.
     socket.once('agentRemove', forget);
     return connection;
   }

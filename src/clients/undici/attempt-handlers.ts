@@ -1,6 +1,6 @@
 /**
- * The undici handlers for one attempt of a request. Undici has two handler interfaces. Each attempt uses the same
- * interface as the caller's handler, because a conversion would parse and encode all response headers again.
+ * The undici handlers for one attempt of a request. Undici has a legacy and a current handler interface. An attempt
+ * uses the same interface as the caller, because converting would parse and encode all response headers again.
  */
 
 import type { Dispatcher } from 'undici';
@@ -43,7 +43,10 @@ export class CurrentAttempt extends Attempt implements Handler {
   }
 }
 
-/** Implements the legacy interface, used by `request` and `fetch` up to undici 7. Returning `false` pauses the data. */
+/**
+ * Implements undici's legacy handler interface, which `request` and `fetch` use up to undici 7.
+ * A method returns `false` to pause the response.
+ */
 export class LegacyAttempt extends Attempt implements Handler {
   onConnect(abort: (reason?: Error) => void): void {
     this.connected({ abort });

@@ -78,7 +78,7 @@ export abstract class Attempt extends InFlight {
     else this.controller.abort(error);
   }
 
-  /** Aborts the attempt. If it has no connection yet, it is aborted on connecting, before anything is written. */
+  /** Aborts the attempt. If there is no connection yet, the abort happens on connecting, before anything is sent. */
   abandon(result: TrialResult, reason: Error): void {
     this.abandonedWith ??= reason;
     this.trial?.end(result);
@@ -107,11 +107,11 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // While undici is connecting, pretend that data is being sent, so that only the connect timeout ends the attempt.
-    // Ending it sooner would not help, because a stream body cannot be reused for another attempt.
+    // While undici is connecting, fake progress so that the attempt does not count as stalled. Aborting before the
+    // connect timeout would not help, because a stream body cannot be sent again.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
-      // Undici is already reading the stream, so this listener does not take any data away.
+      // Undici is already reading the stream, so adding a `data` listener cannot make undici miss any chunks.
       this.#isCounting = true;
       body.on('data', () => (this.#streamed += 1));
     }

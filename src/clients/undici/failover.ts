@@ -37,7 +37,7 @@ const idempotentMethods: ReadonlySet<string> = new Set([
   'TRACE',
 ]);
 
-/** Sends an attempt to an instance. The `origin` of the options is the instance's address. */
+/** Sends one attempt of a request to an instance. `options.origin` is the instance's address. */
 export type Send = (
   options: InstanceOptions,
   handler: Handler,
@@ -67,7 +67,7 @@ export class Failover implements AttemptOwner {
   readonly #deadline: Deadline | undefined = currentDeadline();
   readonly #operation: ObservedOperation | undefined;
   readonly #failures: FailedAttempt[] = [];
-  /** The running attempts. There are several only while a hedged request is waiting for its response. */
+  /** The attempts of this request. Several run at once only while a hedged request waits for its response. */
   readonly #attempts: Attempt[] = [];
   #stopHedging: (() => void) | undefined;
   #deadlineTimer: NodeJS.Timeout | undefined;
@@ -106,7 +106,7 @@ export class Failover implements AttemptOwner {
     this.#chooser.budget?.begin();
     try {
       if (this.#client.requests > max) throw overloadError(max);
-      // The caller can now abort the request, even while it waits for an instance or a connection.
+      // Let the caller abort the request from here on, even before the request has an instance or a connection.
       if (isLegacy(handler)) handler.onConnect?.((reason) => control.abort(reason));
       else handler.onRequestStart?.(control, {});
       if (!this.#isNotified) this.#watchDeadline();
@@ -145,8 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // The caller's handler may throw here, and undici then reports an error. Undici's retry handler throws on purpose,
-    // to restart a request.
+    // The caller's handler may throw here. Undici's retry handler does so on purpose, to restart a request. Undici then
+    // reports the exception as an error, so `#isNotified` is set only afterwards.
     this.notify(forward);
     this.#isNotified = true;
   }
@@ -163,8 +163,9 @@ export class Failover implements AttemptOwner {
   }
 
   /**
-   * Resends the request to another instance, if that is safe. A non-idempotent request is never resent once it was
-   * sent, even with `retryNonIdempotent`. The first instance may only be paused, and could still process it.
+   * Called when the instance's node does not answer pings. Moves the request to another instance, if that is safe. A
+   * non-idempotent request that was already sent never moves, even with `retryNonIdempotent`: the first instance may
+   * only be paused, and could still process the request.
    */
   unreachable(attempt: Attempt): void {
     if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
@@ -181,7 +182,7 @@ export class Failover implements AttemptOwner {
     }
   }
 
-  /** Runs `forward` under the request's deadline, because undici's retry and redirect handlers start new requests. */
+  /** Calls the caller's handler under the request's deadline, so that retries and redirects inherit the deadline. */
   notify<T>(forward: () => T): T {
     return restoreDeadline(this.#deadline, forward);
   }
@@ -194,7 +195,7 @@ export class Failover implements AttemptOwner {
     return this.#attempts.some((other) => other !== attempt && other.isRunning);
   }
 
-  /** Classifies an error. Returns `undefined` if a retry would not help or the caller already has response data. */
+  /** Returns how an attempt failed, or `undefined` if it must not be retried (for example after response data). */
   #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
     if (this.control.aborted || this.#answered !== undefined) return undefined;
     if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
@@ -219,7 +220,7 @@ export class Failover implements AttemptOwner {
     try {
       await this.#chooser.wait(this.#waiting.signal);
       if (this.#isNotified) return;
-      // If the instance has disappeared again, the request fails and does not wait a second time.
+      // The wait is over, but the instance may already be gone again. In that case, fail instead of waiting again.
       const instance = this.#chooser.first(this.#key);
       if (instance === undefined) throw this.#chooser.noInstance([]);
       this.#sendFirst(instance);
@@ -254,7 +255,7 @@ export class Failover implements AttemptOwner {
       const instance = this.#chooser.beside(asked, this.#key);
       if (instance !== undefined) this.#sendTo(instance);
     } catch {
-      // Ignore the error, which means that the dispatcher is closing. The attempts that were sent earlier continue.
+      // Ignore the error: it means that the dispatcher is closing. The attempts already in flight continue.
     }
   }
 
@@ -267,7 +268,7 @@ export class Failover implements AttemptOwner {
     this.#attempts.push(attempt);
     this.#client.router.silences.add(attempt);
     try {
-      // A new connection must not inherit the deadline, because later requests use the connection too.
+      // Clear the deadline while sending. A connection opened here would inherit it, but also serves later requests.
       return withoutDeadline(() =>
         runIn(this.#operation, () => this.#send(options, attempt, instance)),
       );
@@ -277,7 +278,7 @@ export class Failover implements AttemptOwner {
     }
   }
 
-  /** Makes this attempt the one that the caller sees, and abandons the others. */
+  /** Chooses this attempt as the one whose response goes to the caller, and aborts all other attempts. */
   #commit(attempt: Attempt, result: TrialResult): void {
     this.#stopHedging?.();
     for (const other of this.#attempts) {
