@@ -91,7 +91,7 @@ export class ZonePreference {
     this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
   }
 
-  /** Whether the instance is where `observe` decided to send this request: inside or outside the preferred zone. */
+  /** Whether the instance suits the next request. `observe` has decided if that request stays in the zone or leaves. */
   isPreferred({ zone }: ServiceInstance): boolean {
     return (zone === this.#options.zone) !== this.#isLeaving;
   }

@@ -106,7 +106,10 @@ export class CoordinateClient {
     return isOne ? 'taken' : 'not-a-coordinate';
   }
 
-  /** Applies Vivaldi's spring force. This node moves further if its error is large relative to that of `other`. */
+  /**
+   * Applies Vivaldi's spring force to this node's coordinate. The step is larger if this node's error is large compared
+   * with the error of `other`.
+   */
   #approach(other: Coordinate, rttSeconds: number): void {
     const { errorGain, errorMax, forceGain } = this.#config;
     const { error } = this.#coordinate;

@@ -1,13 +1,13 @@
-/** The constants of Vivaldi, the network coordinate algorithm. They are Serf's, because all nodes must agree. */
+/** The constants of Vivaldi, the network coordinate algorithm. All nodes must use the same values as Serf. */
 
 export interface CoordinateConfig {
-  /** Number of Euclidean dimensions. The height is not counted. */
+  /** Number of Euclidean dimensions, without the extra `height` component. */
   readonly dimensions: number;
   /** Maximum error estimate of a coordinate. A new node starts with this value. */
   readonly errorMax: number;
   /** Maximum weight of one round-trip sample in the error estimate (c_e in the Vivaldi paper). */
   readonly errorGain: number;
-  /** Maximum distance that one sample moves the coordinate, as a fraction of the prediction error (Vivaldi's c_c). */
+  /** Maximum fraction of the prediction error by which one sample moves the coordinate (c_c in the Vivaldi paper). */
   readonly forceGain: number;
   /** Number of samples that the adjustment term is averaged over. The value 0 turns the adjustment off. */
   readonly adjustmentWindow: number;
@@ -15,9 +15,7 @@ export interface CoordinateConfig {
   readonly heightMinSeconds: number;
   /** Number of recent round-trip times per node from which the latency filter takes the median. */
   readonly latencyFilterSize: number;
-  /**
-   * Controls the pull towards the origin, which stops the coordinates from drifting. A larger value weakens the pull.
-   */
+  /** Controls the force that pulls coordinates towards the origin to prevent drift. A larger value weakens it. */
   readonly gravityRho: number;
 }
 

@@ -14,7 +14,7 @@ export interface Coordinate {
   readonly error: number;
   /** A correction that is added to distances, for latency that a Euclidean space cannot model. May be negative. */
   readonly adjustment: number;
-  /** The latency between the node and the network. Every path to the node includes this latency. */
+  /** The latency of the node's own link to the network. Every path to the node includes this latency. */
   readonly height: number;
 }
 

@@ -1,4 +1,4 @@
-/** The network coordinates that this node knows. It measures its own coordinate, and other members report theirs. */
+/** The network coordinates that this node knows: its own, which it computes, and those that other members report. */
 
 import type { Random } from '../model/random.ts';
 import { CoordinateClient } from './coordinate-client.ts';

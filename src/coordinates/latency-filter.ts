@@ -16,10 +16,7 @@ export class LatencyFilter {
     return this.#samples.size;
   }
 
-  /**
-   * Adds a sample and returns the median of the node's recent samples. With an even count, returns the larger middle
-   * value.
-   */
+  /** Adds a sample and returns the median of the node's recent samples (for an even count, the upper median). */
   sample(node: string, rttSeconds: number): number {
     const samples = [...(this.#samples.get(node) ?? []), rttSeconds].slice(-this.#size);
     this.#samples.delete(node);

@@ -63,9 +63,7 @@ export class Announcements {
     finish(ctx, command, { ok: false, error });
   }
 
-  /**
-   * Returns a callback that completes the command after its broadcast. Without peers, completes the command at once.
-   */
+  /** Returns a callback that completes the command. If there are no peers, completes the command at once instead. */
   #wait(ctx: Context, command: number, value: CommandValue): (() => void) | undefined {
     if (!ctx.hasPeers) {
       finish(ctx, command, { ok: true, value });
@@ -80,8 +78,8 @@ export class Announcements {
 }
 
 /**
- * Replaces this node's tags and announces them. If the tags are accepted, `onFinished` is called at once. It must
- * return the callback to run when the broadcast ends.
+ * Replaces this node's tags and announces them. `onFinished` is a factory: it is called just before the broadcast, and
+ * returns the callback to run when the broadcast ends.
  * @returns an error if the tags are too large
  */
 export function replaceTags(

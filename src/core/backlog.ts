@@ -1,7 +1,7 @@
 /**
- * Shortens the gossip after a mass join, which would otherwise fill all packets for minutes. If the random partner of a
- * push/pull knows of a join, most nodes probably know of it too. So a node with a long gossip queue stops
- * retransmitting that join. The remaining nodes learn of the join by an extra push/pull ({@link ./final-sync.ts}).
+ * Stops gossiping about joins that most nodes already know. After a mass join, that gossip would fill all packets for
+ * minutes. If a random push/pull partner knows of a join, most nodes probably do too. So a node with a long gossip
+ * queue stops retransmitting that join. An extra push/pull informs the remaining nodes ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -12,7 +12,7 @@ import { smallClusterNodes } from './final-sync.ts';
 
 /**
  * Stops retransmitting the alive messages that the push/pull partner already knows. Call this before merging the
- * partner's state. Suspect and dead messages stay queued, because a push/pull cannot replace them.
+ * partner's state. Suspect and dead messages stay queued, because they must spread by gossip.
  */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
   if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
@@ -24,8 +24,7 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
     if (member?.nodeState === 'alive' && member.incarnation === incarnation)
       ctx.nodeBroadcasts.retire(name);
   }
-  // The other nodes also stop retransmitting. So an extra push/pull is needed to fetch any joins that both this node
-  // and its partner have missed.
+  // Other nodes stop retransmitting too, so this node may miss some joins. An extra push/pull fetches them.
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
@@ -40,8 +39,8 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Whether the cluster is starting, as opposed to healing after a partition (when other nodes still need the gossip).
- * The cluster grows in both cases. But only after a partition has this node had to refute a report of its own death.
+ * Whether the cluster is growing because it is starting, and not because a partition is healing. After a partition,
+ * other nodes still need the gossip. The sign of a partition is that this node has had to refute its own death.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);

@@ -25,11 +25,11 @@ export interface PacketSpace {
   readonly overhead: number;
   readonly partsMax: number;
   readonly transmitsMax: number | undefined;
-  /** Whether to skip messages that were never sent. {@link BroadcastQueue.takeUnsent} sends those. */
+  /** Whether to take only messages that were sent before. {@link BroadcastQueue.takeUnsent} takes the new ones. */
   readonly isForSent?: boolean;
 }
 
-/** The messages that have been sent equally often, grouped by length, longest first. No group is empty. */
+/** All messages with the same number of transmissions, grouped by length, longest first. No group is empty. */
 type Tier = Shelf[];
 
 export class BroadcastQueue {
@@ -40,7 +40,7 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** A lower bound on the size of the queued messages. A packet with less free space counts as full. */
+  /** No queued message is smaller than this. So a packet with less free space is full. */
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */
@@ -89,7 +89,7 @@ export class BroadcastQueue {
 
   /**
    * Fills one packet: appends messages to `parts` while they fit into `bytesFree` and `partsMax`. Each message needs
-   * `overhead` extra bytes. Without `transmitsMax`, the packet does not count as a transmission.
+   * `overhead` extra bytes. If `transmitsMax` is `undefined`, the messages' transmission counts do not change.
    * @returns the bytes that are still free
    */
   take(parts: Uint8Array[], space: PacketSpace): number {
@@ -121,7 +121,8 @@ export class BroadcastQueue {
     let free = space.bytesFree;
     if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
-    // Each shelf (messages of one length) is sorted by age, so the oldest message is the next one on some shelf.
+    // The messages are in one list per length, oldest first. `next` is a cursor into each list, so the loop below can
+    // merge the lists by age.
     const rows = (this.#tiers[0] ?? []).map(({ bytes, broadcasts }) => ({
       bytes,
       broadcasts,
@@ -147,7 +148,7 @@ export class BroadcastQueue {
   #sent(taken: readonly Broadcast[], transmitsMax: number, copies: number): void {
     for (const broadcast of taken) this.#remove(broadcast);
     const finished: Broadcast[] = [];
-    // Inserts the oldest message first. The lists are sorted by age, so each insertion then appends to a list.
+    // Reinserts the messages oldest first. The lists are sorted by age, so each insertion is then a cheap append.
     for (let index = taken.length - 1; index >= 0; index -= 1) {
       const broadcast = taken[index] as Broadcast;
       broadcast.transmits += copies;

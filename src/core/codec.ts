@@ -14,7 +14,7 @@ export type Decoded<T> =
 export type DropReason =
   /** An empty packet, packet part or stream. */
   | 'empty'
-  /** A message of an unknown type, or of a type that is not valid in its position. */
+  /** A message of an unknown type, or of a type that is not allowed where it appeared. */
   | 'unknown-type'
   /** A message with an invalid value in a field. */
   | 'malformed'
@@ -24,15 +24,15 @@ export type DropReason =
   | 'checksum'
   /** Data that no installed key can decrypt. It was encrypted with another key, modified or truncated. */
   | 'undecryptable'
-  /** An unencrypted packet or stream, although a key is set. */
+  /** A packet or stream that is unencrypted, although this node has an encryption key. */
   | 'not-encrypted'
-  /** An encrypted stream, although no key is set. */
+  /** A stream that is encrypted, although this node has no encryption key. */
   | 'encrypted'
   /** A wrong, missing or unexpected label. */
   | 'label'
   /** Compressed data that cannot be decompressed. */
   | 'compression'
-  /** Too many bytes, parts, nodes or items, before or after decompression. Also query filters that are too slow. */
+  /** Too many bytes, parts, nodes or items (before or after decompression), or a query filter that is too slow. */
   | 'too-large'
   /** Compound, compressed or relayed messages that are nested too deeply. */
   | 'too-nested'
@@ -44,7 +44,10 @@ export type DropReason =
   | 'bad-time'
   /** An alive, suspect or dead message whose name is empty or too long. Also a ping for another node. */
   | 'bad-name'
-  /** A message from or about an address outside `allowedCidrs`. Also an unknown node's report of a dead process. */
+  /**
+   * A message from or about an address outside `allowedCidrs`. Also a report of a dead process, if the sender has no
+   * tether (an idle TCP connection) to this node.
+   */
   | 'not-allowed'
   /** A response to a query that has ended. */
   | 'late'
@@ -54,9 +57,7 @@ export type DropReason =
   | 'overload';
 
 export interface Codec {
-  /**
-   * Encodes a memberlist message for a packet: type byte and body. Throws only for values that the engine never sends.
-   */
+  /** Encodes a memberlist message as a type byte and a body. Throws only for values that the engine never sends. */
   encode(message: PacketMessage): Uint8Array;
   /** Encodes a Serf message as a type byte and a body. */
   encodeSerf(message: SerfMessage): Uint8Array;
@@ -64,19 +65,19 @@ export interface Codec {
   decodeSerf(bytes: Uint8Array): Decoded<SerfMessage>;
   /** Computes the encoded size of a delta (one member's service changes) without encoding the delta. */
   deltaBytes(delta: OwnerDelta): number;
-  /** The encoded size of one service owner's version number in a `catalogue-notice` or `catalogue-pull` message. */
+  /** The encoded size of `head` (the version of one member's services) in a catalogue notice or pull message. */
   headBytes(head: OwnerHead): number;
-  /** The overhead in bytes of a catalogue message with `items` entries, including the type byte. */
+  /** The size in bytes of a catalogue message without its `items` entries. The size includes the type byte. */
   catalogueFrameBytes(
     kind: 'catalogue-deltas' | 'catalogue-notice' | 'catalogue-pull',
     items: number,
   ): number;
-  /** Encodes text as UTF-8. Invalid bytes that `decodeText` has read are written back unchanged. */
+  /** Encodes text as UTF-8. If `decodeText` made the text from invalid UTF-8, the original bytes are restored. */
   encodeText(text: string): Uint8Array;
   decodeText(bytes: Uint8Array | null): string;
   /**
    * Formats a 4-byte or 16-byte address as a string. Returns `undefined` for any other length. `ipBytes` does the
-   * reverse. The results are shared, so callers must not modify them.
+   * reverse. Its results are shared, so callers must not modify them.
    */
   ipText(bytes: Uint8Array): string | undefined;
   ipBytes(ip: string): Uint8Array;

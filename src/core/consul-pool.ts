@@ -15,8 +15,8 @@ interface Found {
 }
 
 /**
- * Returns why the nodes that a join has found do not belong to this pool, or `undefined` if they belong to it. Consul
- * applies the same rules, but only logs its refusal. Without this check, such a refused join would seem to succeed.
+ * Returns the reason why the nodes found by a join are not in this Consul pool, or `undefined` if they are. Consul
+ * applies the same rules, but does not tell the joining node. Without this check, the join would seem to succeed.
  */
 export function foreignPool(pool: ConsulPool, found: readonly Found[]): string | undefined {
   if (found.length > 0 && found.every(isWanServer)) {
@@ -41,7 +41,7 @@ function isConsul(tags: Tags): boolean {
   return role === 'consul' || role === 'node';
 }
 
-/** Whether a member is a server in Consul's WAN pool: its name ends in its datacenter, and it has no WAN port tag. */
+/** Whether a member is a server in Consul's WAN pool. Such a server is named `<node>.<dc>` and has no WAN port tag. */
 function isWanServer({ name, tags }: Found): boolean {
   const isNamedSo = name.endsWith(`.${tags.get('dc') ?? ''}`);
   return tags.get('role') === 'consul' && isNamedSo && !tags.has('wan_join_port');

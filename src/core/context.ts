@@ -66,11 +66,11 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** The replies to outdated suspect and dead messages in the packet being handled. The replies are sent together. */
+  /** Replies to the outdated suspect and dead messages in the current packet. They are collected and sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
-  /** The alive messages, received in the current engine step, that give a different address for a known node name. */
+  /** The alive messages of the current engine step that claim a known node name for a different address. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
   /** The members whose removal was requested. Each is removed as soon as SWIM reports it as failed or left. */
@@ -89,7 +89,7 @@ export class Context implements StepScope {
   tags: Tags;
   meta: Uint8Array;
   readonly addressBytes: Uint8Array;
-  /** The value of the tag that announces this node's service catalogue. It stays when the user replaces the tags. */
+  /** The value of the tag that announces this node's service catalogue. Replacing the tags keeps this tag. */
   capability: string | undefined;
   /** Called after each fact (a recorded change) is applied. The catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
@@ -97,7 +97,7 @@ export class Context implements StepScope {
   isNameDisputed = false;
   /** Whether this node has ever merged another node's state in a push/pull. */
   hasMerged = false;
-  /** After a burst of joins, the time until which this node expects more new nodes ({@link ./join-batch.ts}). */
+  /** The time until which a burst of joins is assumed to continue ({@link ./join-batch.ts}). */
   burstEndsAt = -Infinity;
 
   readonly memberClock: LamportClock;

@@ -73,7 +73,10 @@ export class DeadlineQueue<T> {
     return one === other ? (this.#orders[a] as number) < (this.#orders[b] as number) : one < other;
   }
 
-  /** The swap code is written out for each array. A shared helper would make V8 allocate each deadline on the heap. */
+  /**
+   * Swaps two entries. The code is repeated for each array, because a shared helper would make V8 allocate each
+   * deadline on the heap.
+   */
   #swap(a: number, b: number): void {
     const at = this.#deadlines[a] as number;
     this.#deadlines[a] = this.#deadlines[b] as number;

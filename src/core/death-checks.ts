@@ -1,9 +1,8 @@
 /**
- * Checks whether another node's process is dead after the tether (an idle TCP connection) to it has closed. The host of
- * a dead process refuses connections to its port, and packet loss never looks like a refusal. So this node tries to
- * connect at once, and again shortly afterwards. It asks the other nodes to which it has tethers to do the same. When
- * two nodes have each been refused twice, they declare the member failed. SWIM runs in parallel and decides all other
- * cases.
+ * Checks whether another node's process is dead, after the tether (an idle TCP connection) to that node has closed. A
+ * refused connection proves that no process listens; packet loss cannot cause a refusal. So this node tries to connect
+ * at once, and again shortly afterwards. It also asks the nodes at its other tethers to try. When two nodes have each
+ * been refused twice, they declare the member failed. SWIM runs in parallel and decides all other cases.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -20,13 +19,13 @@ import type { Tethers } from './tethers.ts';
 /** Maximum number of processes that are checked for death at the same time. SWIM detects any further deaths. */
 export const deathChecksMax = 64;
 
-/** Rate limit for the death checks that other nodes request, because a request costs its sender nothing. */
+/** Rate limit for the death checks that other nodes request. It protects this node from a flood of requests. */
 export const reportedChecks = { perSecond: 16, burst: 32 } as const;
 
 /** Number of connections to a process that must be refused before a node reports that process as dead. */
 const refusalsWanted = 2;
 
-/** Delay between two connection attempts. It lets a restarted process or worker thread start listening again. */
+/** Delay between two connection attempts. It gives a restarting process or worker thread time to listen again. */
 const secondAttemptMs = 150;
 
 /** Delay before the next connection attempt if the first connection was accepted and then dropped. */
@@ -40,11 +39,11 @@ interface Check {
   readonly name: string;
   readonly startedAt: number;
   readonly token: number;
-  /** The other nodes whose connections to the checked node were refused twice. */
+  /** The other nodes that confirm the death: the checked node has refused two connections from each of them. */
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
-  /** The last connection attempt: its ping's sequence number, its time, and the checked node's incarnation then. */
+  /** Recorded at the latest connection attempt: the ping's sequence number, the time and the node's incarnation. */
   sequence: number;
   attemptedAt: number;
   incarnation: number;
@@ -54,7 +53,7 @@ interface Check {
   reportsSent: number;
   /**
    * Whether this node had a tether (an idle TCP connection) to the checked node. If not, this node reports only to the
-   * nodes that requested the check. This keeps the whole cluster from checking one dead process.
+   * nodes that requested the check. Otherwise the check would spread through the whole cluster.
    */
   hadTether: boolean;
 }
@@ -114,7 +113,7 @@ export class DeathChecks {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
     if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
-      // A dead process's sockets are closed in any order. So its listening socket may have accepted this connection.
+      // A dying process may briefly still accept connections, because its sockets close in any order. So try again.
       check.wasDropped = true;
       ctx.arm(attemptAfterDropMs, { kind: 'death-check', name, token });
       return;
@@ -126,12 +125,12 @@ export class DeathChecks {
     check.refusals += 1;
     this.#report(ctx, check);
     if (check.refusals >= refusalsWanted) return this.#judge(ctx, check);
-    // The delay leaves time for a UDP ack, which takes as long to arrive as a TCP refusal.
+    // Waits at least twice as long as the refusal took. If the process is alive, its UDP ack arrives in that time.
     const delayMs = Math.max(secondAttemptMs, 2 * (ctx.now - check.attemptedAt));
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /** Called by the timer. Tries to connect again, and keeps trying until another node confirms the death. */
+  /** Called by the timer. Tries to connect again. After `reportsMax` unconfirmed reports, suspects the node instead. */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
@@ -208,8 +207,8 @@ export class DeathChecks {
   }
 
   /**
-   * The nodes to tell about refused connections: those that requested the check and, if `hadTether` is set, those that
-   * have an idle TCP connection to this node. Nodes that are themselves refusing connections are excluded.
+   * Returns the nodes to tell about refused connections. These are the nodes that requested the check. If `hadTether`
+   * is set, the nodes with a tether (an idle TCP connection) to this node are added. Nodes that seem dead are left out.
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);

@@ -18,7 +18,7 @@ export type DelegateRequest =
   /** Asks whether to accept a node that is new, has returned, has moved, or has changed its tags. */
   | { readonly kind: 'alive'; readonly candidate: Candidate; readonly via: string };
 
-/** A delegate's decision. The `reason` for a refusal is reported to the caller of the join. */
+/** The decision of a delegate (a user's callback). The `reason` for a refusal is reported to the caller of the join. */
 export type Verdict =
   { readonly accept: true } | { readonly accept: false; readonly reason: string };
 
@@ -28,8 +28,8 @@ export interface DelegateSettings {
   readonly alive: boolean;
   readonly timeoutMs: number;
   /**
-   * Whether to accept after a delegate's timeout. Refusing is safer: a refused node asks again, but an accepted node
-   * stays.
+   * Whether to accept a node if the delegate (a user's callback) times out. Refusing is safer, because a refused node
+   * asks again, whereas an accepted node stays in the cluster.
    */
   readonly acceptOnTimeout: boolean;
 }

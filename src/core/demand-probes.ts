@@ -1,10 +1,10 @@
 /**
- * Probes a member on demand. When a client's requests to a member get no answer, the client asks for a probe at once.
- * It does not wait for SWIM's next regular probe (docs/internals/adr/0017).
+ * Probes a member on demand, without waiting for SWIM's next regular probe (docs/internals/adr/0017). A client asks for
+ * such a probe when its requests to the member get no answer.
  *
- * The client gets the result early, because avoiding an instance by mistake costs little. The member becomes suspect
- * only after the full duration of a probe. That suspicion is _provisional_, which means that it never times out. So
- * SWIM's regular probes still decide whether and when the member fails.
+ * The client gets the result before the probe ends, because avoiding a healthy instance by mistake costs little. The
+ * member becomes suspect only when the probe ends. That suspicion is _provisional_: it never times out. So SWIM's
+ * regular probes still decide whether the member fails.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -16,10 +16,10 @@ import { applySuspect } from './nodes.ts';
 import { accuse, newProbe, pingFor, probeIndirectly, reportOf, takeNack } from './prober.ts';
 import type { Probe } from './prober.ts';
 
-/** Rate limit for on-demand probes. Above the limit, the member is not probed, and the result is "not silent". */
+/** Rate limit for on-demand probes. Above the limit, no probe is sent and the result is `isSilent: false`. */
 export const demandProbes = { perSecond: 100, burst: 100 } as const;
 
-/** A member counts as silent if it does not answer within this fraction of the probe timeout. */
+/** A member is reported as silent (not answering) after this fraction of the probe timeout. */
 const silenceShare = 0.7;
 
 /** Maximum number of direct pings per probe. With several pings, packet loss rarely looks like silence. */
@@ -33,7 +33,7 @@ interface DemandProbe extends Probe {
 }
 
 export class DemandProbes {
-  /** The probes by member name. An answered probe stays until its next timer, so later commands reuse its result. */
+  /** The probes by member name. An answered probe is kept until its timer fires, so new commands reuse the result. */
   readonly #byName = new Map<string, DemandProbe>();
   readonly #bySequence = new Map<number, DemandProbe>();
   #budget: TokenBucket | undefined;
@@ -90,7 +90,7 @@ export class DemandProbes {
     const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
     this.#byName.set(name, probe);
     this.#bySequence.set(probe.sequence, probe);
-    // Tells the member that it is suspected. A recovered member refutes this at once, so all clients use it again.
+    // Tells the member that it is suspected. If it has recovered, it refutes the suspicion and clients use it again.
     if (target.nodeState === 'suspect') accuse(ctx, target);
     ping(ctx, probe);
     return probe;
@@ -103,10 +103,10 @@ export class DemandProbes {
   }
 }
 
-/** Sends the next ping. Indirect probes start with the second ping, because a healthy member answers the first. */
+/** Sends the next ping. Indirect probes start only with the second ping, as the first ping is usually answered. */
 function ping(ctx: Context, probe: DemandProbe): void {
   const { target, sequence } = probe;
-  // No gossip is added to this packet, because it would be wasted on a machine that is probably gone.
+  // No gossip is piggybacked on this ping, because the target is probably gone and the gossip would be lost.
   sendMessages(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))]);
   probe.pings += 1;
   if (probe.pings === 2) probeIndirectly(ctx, probe);
@@ -116,7 +116,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
 
 function suspect(ctx: Context, probe: DemandProbe): void {
   const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
-  // If the nodes that relay the indirect pings do not answer either, this node itself is probably cut off.
+  // No suspicion is raised if no relay node has sent a nack, because this node itself is then probably cut off.
   if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
   const { name: node, incarnation } = probe.target;
   applySuspect(

@@ -1,7 +1,7 @@
 /**
- * Schedules extra push/pulls while a cluster grows fast. The number of retransmissions depends on the known size of the
- * cluster. When many nodes join at once, the cluster still looks small, so messages are sent too few times. The next
- * regular push/pull may be half a minute away.
+ * Schedules extra push/pulls while a cluster grows fast. Gossip then misses nodes: the number of retransmissions
+ * depends on the cluster size, and the nodes still underestimate that size. The next regular push/pull may be half a
+ * minute away.
  *
  * So a node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since its last push/pull.
  * The node repeats this until a push/pull reveals no new node. The threshold may be too low for a cluster with a
@@ -13,10 +13,10 @@ import type { StepScope } from './step-scope.ts';
 /** Minimum growth of the cluster since the last push/pull, as a fraction, that triggers an extra push/pull. */
 const growthMin = 0.02;
 
-/** Delay before the first extra push/pull. The delay doubles each time, and is reset after a quiet period. */
+/** Delay before the first extra push/pull. The delay doubles after each push/pull, and resets after a quiet period. */
 const delayMsMin = 250;
 
-/** Delay of an extra push/pull, per known node. A larger cluster waits longer, to find most new nodes at once. */
+/** Minimum delay of an extra push/pull, per known node. A longer wait lets one push/pull find more new nodes. */
 const delayMsPerNode = 2;
 
 export class EarlySync {
@@ -24,7 +24,7 @@ export class EarlySync {
   #delayMs = delayMsMin;
   #isArmed = false;
   #lastAt = 0;
-  /** Whether gossip has failed to tell this node about some nodes. If so, more nodes may still be unknown. */
+  /** Whether gossip seems to have missed some nodes. Cleared when a push/pull finds no new node. */
   #isIncomplete = false;
 
   /** Called after every push/pull, with the number of new nodes that the push/pull has revealed. */
@@ -56,7 +56,7 @@ export class EarlySync {
     return isDue;
   }
 
-  /** Whether the cluster grows fast, which is the reason for an extra push/pull. */
+  /** Whether the cluster is growing fast enough to need an extra push/pull. */
   isGrowing(ctx: StepScope): boolean {
     return this.#isIncomplete || this.#hasGrown(ctx);
   }

@@ -1,6 +1,6 @@
 /**
- * Reconnects to failed members, in order to heal partitions. The address of a failed member may belong to another
- * cluster by now. So this node sends no data to the address until a ping with the member's name is answered there.
+ * Reconnects to failed members, in order to heal partitions. A node of another cluster may have taken over a failed
+ * member's address. So this node first pings the member by name, and sends data only if it gets an ack.
  */
 
 import type { Member } from '../model/member.ts';
@@ -9,14 +9,14 @@ import { gossipTo, sendParts } from './gossip.ts';
 import { addressOf, pingFor } from './prober.ts';
 import { startPushPullByName } from './push-pull.ts';
 
-/** Maximum number of unanswered pings to failed members that are remembered. The oldest ping is forgotten first. */
+/** Maximum number of pending pings to failed members. Beyond this, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** The most recently failed members get an extra reconnect attempt. This is the minimum size of that group. */
+/** Minimum number of failed members that count as recent. Recent failures get an extra reconnect attempt. */
 const recentMin = 3;
 
 export class FailedMembers {
-  /** The members that were pinged, by the ping's sequence number. */
+  /** The names of the failed members that were pinged, keyed by the ping's sequence number. */
   readonly #greeted = new Map<number, string>();
 
   /** Pings a recently failed member instead of sending it gossip. */
@@ -38,9 +38,9 @@ export class FailedMembers {
   }
 
   /**
-   * Tries to reconnect to failed members by a push/pull. The most recently failed members get a separate attempt,
-   * because they are the most likely to be alive. Otherwise the many old members from earlier deployments would crowd
-   * them out.
+   * Tries to reconnect to failed members by a push/pull. Recent failures and old failures each get their own attempt.
+   * Otherwise the many members of earlier deployments would crowd out the recently failed members, which are the most
+   * likely to be alive.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
@@ -55,8 +55,8 @@ export class FailedMembers {
 }
 
 /**
- * Tries to reconnect to at most one member of `failed`, at random. The probability is chosen so that the whole cluster
- * makes about one attempt per failed member in each interval. Members at the start of the list are preferred.
+ * Tries to reconnect to one random member of `failed`, or to none. On average, the whole cluster makes one attempt per
+ * failed member in each interval. Members at the start of the list are preferred.
  */
 function tryOne(ctx: Context, failed: readonly Member[], alive: number): void {
   if (failed.length === 0 || ctx.random() > failed.length / alive) return;

@@ -5,13 +5,16 @@
 
 import type { StepScope } from './step-scope.ts';
 
-/** Maximum number of nodes in a small cluster. Its regular push/pulls are at most 2 × `pushPullIntervalMs` apart. */
+/**
+ * Up to this many nodes, a cluster counts as small. Push/pulls in a small cluster are at most 2 × `pushPullIntervalMs`
+ * apart.
+ */
 export const smallClusterNodes = 64;
 
 /** Minimum fraction of the nodes that must come up or go down to trigger an extra push/pull. */
 const massShare = 0.05;
 
-/** Maximum delay of the extra push/pull, per known node. The delay spreads the push/pulls of all nodes over time. */
+/** The random delay of the extra push/pull grows by up to this much per node, to spread the load over time. */
 const delayMsPerNode = 4;
 const shortestDelayMs = 2_000;
 
@@ -27,7 +30,7 @@ export class FinalSync {
   #hasEntered = false;
   #isRequired = false;
 
-  /** Requests a push/pull as soon as the membership is stable, even if other push/pulls happen before then. */
+  /** Forces an extra push/pull once the membership is stable. Other push/pulls do not cancel this request. */
   require(): void {
     this.#isRequired = true;
   }
@@ -35,7 +38,8 @@ export class FinalSync {
   /** Called after each push/pull, with the number of membership changes that the push/pull has revealed. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // If the push/pull has revealed changes, many nodes may still be joining or failing.
+    // The change count restarts only if the push/pull found no changes, or was the first. Otherwise nodes may still be
+    // joining or failing, and another push/pull may be needed.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 
@@ -53,7 +57,7 @@ export class FinalSync {
     const isQuiet = this.#changesAtArming === ctx.liveChanges;
     this.#changesAtArming = undefined;
     if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
-    // Cleared before the push/pull starts, so a failed push/pull is not repeated.
+    // The flag is cleared before the push/pull starts, so a failed push/pull is not repeated.
     this.#hasEntered = false;
     if (isQuiet) {
       this.#changesAtSync = ctx.liveChanges;

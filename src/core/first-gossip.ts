@@ -16,22 +16,22 @@ import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gos
 const burstRoundsMax = 4;
 
 /**
- * Maximum number of gossip rounds per gossip interval in a small cluster, after the initial burst of rounds. Broadcasts
- * that follow each other closely then share a round.
+ * Rate limit for sending new broadcasts in a small cluster: the number of rounds per gossip interval, once the burst
+ * allowance is used up. Broadcasts that follow each other closely then share a round.
  */
 const roundsPerInterval = 4;
 
 /**
- * The cluster size from which there is only one round per gossip interval. Larger clusters send fewer rounds, because
- * their nodes have more to forward.
+ * From this cluster size on, new broadcasts are sent in only one round per gossip interval. The number of rounds falls
+ * as the cluster grows, because each node has more broadcasts to forward.
  */
 const largeClusterNodes = 320;
 
 export class FirstGossip {
-  /** The time from which a full burst of gossip rounds is allowed again. Each round moves this time later. */
+  /** The state of the rate limiter: the time at which a full burst of gossip rounds is allowed again. */
   #restedAt = 0;
   #isArmed = false;
-  /** No gossip round is sent before this time. It is set after a round in which no broadcast fitted into a packet. */
+  /** If no broadcast fitted into a packet, sending pauses until this time. */
   #quietUntil = -Infinity;
 
   /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */
@@ -51,7 +51,7 @@ export class FirstGossip {
     }
   }
 
-  /** Called when the timer fires; {@link consider} then sends the next round. */
+  /** Called when the rate-limit timer fires. The next call of {@link consider} then sends the delayed broadcasts. */
   due(): void {
     this.#isArmed = false;
   }
@@ -62,7 +62,10 @@ function roundEveryMs(ctx: Context): number {
   return ctx.options.gossipIntervalMs * Math.min(1, share);
 }
 
-/** The members to send new broadcasts to. They are chosen from the sorted ring of live nodes, or else at random. */
+/**
+ * The members that get a new broadcast first. They are chosen by their position in the ring (the sorted list of live
+ * nodes). If there is no ring, they are chosen at random.
+ */
 function targets(ctx: Context): readonly Member[] {
   const { ring, options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;

@@ -27,7 +27,7 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** Sends one round of gossip to a few random members. For a recently failed member, calls `greet` instead. */
+/** Sends one round of gossip to random members. A recently failed member gets a ping (`greet`) instead. */
 export function gossip(ctx: Context, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
@@ -42,7 +42,7 @@ export function gossip(ctx: Context, greet: (member: Member) => void): void {
 /** Sends one packet of broadcasts to a member. Returns whether there were any broadcasts to send. */
 export function gossipTo(ctx: Context, member: Member): boolean {
   const parts: Uint8Array[] = [];
-  // Transmissions to dead nodes do not count, so that live nodes still get the full number of transmissions.
+  // A packet to a failed node does not count towards the retransmission limit, so live nodes lose no transmissions.
   fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
   if (parts.length > 0) sendMessages(ctx, member, parts);
   return parts.length > 0;
@@ -170,14 +170,14 @@ interface Filling {
 }
 
 /**
- * Fills a packet. Membership broadcasts get room first, then Serf's intents, queries and events. The intents are then
- * moved to the front. Otherwise a Go agent could read a dead message before the leave intent, and report a failure.
+ * Fills a packet. Space goes first to membership broadcasts, then to Serf's intents, queries and events. But the
+ * intents are placed first in the packet. A Go agent would report a failure if it read the dead message first.
  */
 function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // Skips broadcasts that were never sent, because first-gossip.ts sends them on a route that reaches every node.
+  // Takes only retransmissions. first-gossip.ts sends new broadcasts, on a route that reaches every node.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {
@@ -199,7 +199,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   take(ctx.queryBroadcasts, ctx.knownMembers);
   take(ctx.eventBroadcasts, ctx.knownMembers);
   for (const { length } of parts.slice(firstIntent)) {
-    // Serf's metric for the message size excludes memberlist's type byte.
+    // Subtracts memberlist's type byte, which Serf's metric for the message size does not count.
     for (let copy = 0; copy < (copies ?? 1); copy += 1) ctx.tally.messageBytesSent.add(length - 1);
   }
   if (intents > 0 && firstIntent > firstBroadcast) {

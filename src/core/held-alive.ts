@@ -14,7 +14,7 @@ export interface Origin {
   cause?: Cause;
 }
 
-/** An alive message that waits for a user's callback to accept it. A newer message about the node replaces it. */
+/** An alive message that awaits approval by a user's callback. A newer message about the same node replaces it. */
 export interface HeldAlive {
   readonly alive: Alive;
   readonly origin: Origin;

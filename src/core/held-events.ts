@@ -5,7 +5,7 @@
 
 import type { UserEventMessage } from '../model/serf-message.ts';
 
-/** Maximum number of held events. Further events are dropped, as if their packets had been lost. */
+/** Maximum number of user events that wait for a join to end. Further events are dropped, like lost packets. */
 export const heldEventsMax = 1024;
 
 interface HeldEvent {
@@ -22,7 +22,7 @@ export class HeldEvents {
     return this.#joins > 0;
   }
 
-  /** Holds an event. Returns false if too many events are held already. */
+  /** Delays an event until the join ends. Returns false if too many events are waiting already. */
   hold(event: UserEventMessage, settle: (isNew: boolean) => void): boolean {
     if (this.#held.length >= heldEventsMax) return false;
     this.#held.push({ event, settle });
@@ -33,7 +33,7 @@ export class HeldEvents {
     this.#joins += 1;
   }
 
-  /** Returns the held events in order of arrival. Returns none while another join with `ignoreOld` is running. */
+  /** Ends a join and returns the delayed events, oldest first. Returns none while another `ignoreOld` join runs. */
   joinEnded(): readonly HeldEvent[] {
     this.#joins -= 1;
     if (this.#joins > 0) return [];

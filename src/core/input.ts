@@ -75,7 +75,7 @@ export type Command =
     }
   /** Set how long a failed or left member stays in the member list. This overrides the general timeout. */
   | { readonly kind: 'keep-gone'; readonly name: string; readonly forMs: number }
-  /** Take part in the catalogue of services, and announce that in a tag. This command is allowed only once. */
+  /** Open the service catalogue, and announce it in this node's tags. This command is allowed only once. */
   | { readonly kind: 'open-catalogue'; readonly start: CatalogueStart }
   /**
    * Set or delete services of this node. `body` is the encoded record, or `null` to delete the service. With
@@ -110,7 +110,7 @@ export interface ExchangeFailure {
     | 'name-taken'
     /** The target answered, but it is not in the Consul pool that this node is configured for. */
     | 'foreign-pool'
-    /** The target answered, but this node's merge delegate refused the target's member list. */
+    /** The target answered, but the user's merge callback refused the target's member list. */
     | 'vetoed'
     /** The target answered, but it has left its cluster and knows no other live node. */
     | 'left'
@@ -120,10 +120,7 @@ export interface ExchangeFailure {
 }
 
 export type Input =
-  /**
-   * The sockets are open, so the engine announces this node and arms its timers. This must be the first input, and must
-   * come only once.
-   */
+  /** The sockets are open. The engine announces this node and arms its timers. Must come first, and only once. */
   | { readonly kind: 'start' }
   /** Run the timers that are due. The driver must first pass in all data that it has received so far. */
   | { readonly kind: 'timer' }

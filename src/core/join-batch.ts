@@ -16,10 +16,10 @@ import { localState, mergeQuietly } from './push-pull.ts';
 /** Maximum time between two joins of the same burst. */
 const gapMs = 50;
 
-/** How long a small cluster waits for another join before it replies. It is short, because a second batch is cheap. */
+/** In a small cluster, how long a batch waits for another join. The wait is short, as a second batch is cheap. */
 const smallGapMs = 20;
 
-/** Number of joins at the start of a burst that are answered at once, so that a small cluster never waits. */
+/** The first joins of a burst, up to this number, are answered at once. So a small cluster never waits for a batch. */
 const promptJoins = 4;
 
 /** Maximum time that a join request waits for a batched reply. It is a quarter of Serf's shortest TCP timeout. */
@@ -28,7 +28,7 @@ const waitMsMax = 250;
 /** Maximum number of joins in a batch. It is half the number of concurrent streams that a node accepts. */
 const batchJoinsMax = 128;
 
-/** Maximum size of the Serf state in a join request that may wait for a batch. Larger requests are answered at once. */
+/** A join request is batched only if its Serf state is at most this large. Larger requests are answered at once. */
 const stateBytesMax = 4_096;
 
 /** A node that has joined during a burst of joins delays its join intent for this long. */
@@ -42,7 +42,7 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
-  /** The names of the nodes in this burst whose joins were answered at once. They are announced with the next batch. */
+  /** The new nodes of this burst that got their reply at once. They are announced together with the next batch. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
@@ -69,7 +69,6 @@ export class JoinBatch {
     return true;
   }
 
-  /** Called when the timer fires. */
   due(ctx: Context): void {
     this.#isArmed = false;
     if (this.#waiting.length > 0) this.#proceed(ctx);
@@ -90,7 +89,7 @@ export class JoinBatch {
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    // In a large cluster, announcing the new nodes to each member takes too many packets. Extra push/pulls spread them.
+    // A large cluster learns of the new nodes by extra push/pulls. Telling each member would take too many packets.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
     introduce(ctx, [...prompt, ...batch], new Set(batch));
   }
@@ -116,8 +115,8 @@ function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySe
 }
 
 /**
- * Whether a join comes from a node that is new to the cluster. A returning node is answered at once instead, so that it
- * can refute suspect and dead messages about its earlier process.
+ * Whether a join request comes from a node that is new to the cluster. Only such requests are batched. A returning node
+ * needs its reply at once, to refute suspect and dead messages about its earlier process.
  */
 function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boolean {
   return (
@@ -129,8 +128,8 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 }
 
 /**
- * Whether a join reply comes from a small cluster that answered several joins in one batch. Only such a reply lists the
- * joining node itself, because other replies are built before the request is merged.
+ * Whether the reply to this node's join was part of a batch in a small cluster. A batched reply is built after the
+ * joins are merged, so it lists the joining node. A normal reply is built before the merge, so it does not.
  *
  * The result is also `true` if this process has restarted at its old address and the cluster did not notice. That is
  * harmless, because the cluster already knows all nodes in the reply.

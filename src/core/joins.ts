@@ -28,13 +28,13 @@ interface Join {
   running: number;
 }
 
-/** Minimum and maximum delay before a join is retried, while the cluster still lists this node's earlier process. */
+/** Minimum and maximum delay before a join is retried because an earlier process still holds this node's name. */
 const againMsMin = 100;
 const againMsMax = 1_000;
 
 /**
- * Delay before a join is retried, per node in the cluster. A large cluster takes longer to declare a silent machine
- * failed. Also, each attempt makes the target send its whole member list.
+ * The delay before a join is retried grows by this much per node. A large cluster takes longer to declare a silent
+ * machine failed. Also, each attempt makes the target send its whole member list.
  */
 const againMsPerNode = 3;
 
@@ -63,7 +63,7 @@ export class Joins {
     if (join.waiting.length > 0) ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
   }
 
-  /** Dials more join targets in parallel, so that many unreachable targets do not delay the contact with a live one. */
+  /** Doubles the number of join targets that are dialled at once, so that unreachable targets do not delay the join. */
   widen(ctx: Context, command: number): void {
     const join = this.#running.get(command);
     if (join === undefined || join.joined.length > 0 || join.waiting.length === 0) return;
@@ -123,9 +123,9 @@ export class Joins {
   }
 
   /**
-   * Handles an existing member that has this node's name. If that member answers a ping, it keeps the name and the join
-   * fails. Otherwise it is probably an earlier process of this node. The join is then retried, because the contacted
-   * nodes check that member too and soon free the name.
+   * Called when the cluster already has a member with this node's name. If that member answers a ping, the join fails.
+   * If not, the member is probably an earlier process of this node, and the join is retried. The cluster checks that
+   * member too, and soon frees the name.
    */
   #handleNameHolder(
     ctx: Context,
@@ -187,9 +187,8 @@ export class Joins {
 }
 
 /**
- * Returns a join failure if the remote state lists no live node other than this one. Otherwise returns `undefined`. The
- * answering node always lists itself. So if the state lists only this node, then this node has dialled itself. That can
- * happen through a load balancer or a translated address.
+ * Returns a join failure if the remote state lists no live node other than this node. Either the target has left its
+ * cluster, or this node has dialled itself, for example through a load balancer or a translated address.
  */
 function emptyStateFailure(
   ctx: Context,
@@ -213,8 +212,8 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * Looks in the remote state for another live member with this node's name, and returns its address. Such a state is not
- * merged. This keeps the name conflict out of the cluster, where a vote between two nodes would decide nothing.
+ * Returns the address of another live member with this node's name, if the remote state lists one. The caller then does
+ * not merge the state. Merging would spread the name conflict, and a vote between two nodes would decide nothing.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

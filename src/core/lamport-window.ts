@@ -26,14 +26,14 @@ const itemsMax = 1024;
 const slotBytesMax = 1024 * 1024;
 
 /**
- * Maximum total size of the stored items. A limit is needed because every push/pull carries the stored events. The
- * limit leaves room for one event of Serf's maximum size per Lamport time.
+ * Maximum total size of the stored items. It keeps push/pulls small, because they carry all stored events. There is
+ * room for one event of Serf's maximum size per Lamport time.
  */
 export const windowBytesMax = 8 * 1024 * 1024;
 
 /**
- * Remembers the items of the last `size` Lamport times. If the items are large, fewer times are kept. Any older item is
- * treated as a duplicate, because it is unknown whether that item has been seen before.
+ * Remembers the items of the last `size` Lamport times, or of fewer times if the items are large. An item that is older
+ * than this window cannot be checked, so it is treated as a duplicate.
  */
 export class LamportWindow<T> {
   readonly #slots: (Slot<T> | null)[];

@@ -1,6 +1,6 @@
 /**
  * Leaves the cluster gracefully. The node broadcasts Serf's leave intent, then SWIM's dead message, and waits for both
- * to spread. Other nodes show the member as left instead of failed only if the intent reaches them first.
+ * to spread. The order matters: a node that gets the dead message first shows the member as failed instead of left.
  */
 
 import type { Cause } from '../model/fact.ts';
@@ -16,10 +16,13 @@ const farewellsMax = 64;
 /** Time that a leave announcement needs to reach every node, either directly or by the first round of gossip. */
 const farewellMs = 40;
 
-/** Number of times that a node repeats its direct leave messages when it leaves quickly, in case a packet was lost. */
+/** In a quick leave, how many times the node resends its leave messages to each node, in case of packet loss. */
 const farewellRepeats = 2;
 
-/** The stages of leaving. After a quick leave has notified every node, `farewell` replaces `dead` and `propagate`. */
+/**
+ * The stages of leaving. If a quick leave has notified every node directly, the stage `farewell` takes the place of
+ * `dead`, and `propagate` does not wait.
+ */
 type Stage = 'intent' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
 const cause: Cause = { kind: 'command', command: 'leave' };
@@ -125,8 +128,8 @@ export class Leaving {
 }
 
 /**
- * Sends messages directly to every live node, if the cluster is small enough. Direct sending keeps the messages in
- * order. A Go agent that forwards them would put the dead message before the leave intent.
+ * Sends messages directly to every live node, if the cluster is small enough. Gossip could reorder the messages,
+ * because a Go agent forwards the dead message before the leave intent.
  * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Context, messages: readonly Uint8Array[]): boolean {

@@ -19,8 +19,8 @@ export class LogThrottle {
   readonly #logged = new Map<string, Logged>();
 
   /**
-   * Returns `undefined` if a message with this key must be suppressed now. Otherwise marks the key as logged, and
-   * returns how many messages were suppressed before.
+   * Returns `undefined` if a message with this key must be suppressed now. Otherwise the caller logs the message, and
+   * the result is the number of messages with this key that were suppressed since the last logged one.
    */
   suppressed(key: string, now: number): number | undefined {
     const before = this.#logged.get(key);

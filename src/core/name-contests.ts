@@ -1,7 +1,7 @@
 /**
- * Handles alive messages that claim a known name for a different address. Each such case is a _contest_. Usually the
- * process was restarted on another machine, so the new address is accepted once the earlier process is dead. A member
- * that still answers keeps its name, except when many members change their addresses at once.
+ * Handles a _contest_: an alive message that claims a known node name for a different address. Usually the node was
+ * restarted on another machine. So the new address is accepted once the old process is dead. If the old process still
+ * answers, it keeps the name. The check is skipped for failed members when many members move at once.
  */
 
 import { sameAddress } from '../model/address.ts';
@@ -15,8 +15,8 @@ import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
 /**
- * Maximum number of disputed node names whose old address is checked at the same time. Beyond this, a new address for
- * an alive member is reported as a name conflict without a check.
+ * Maximum number of name conflicts that are checked at the same time. A check pings the member's old address. At this
+ * limit, a further conflict about an alive member is reported without a check.
  */
 export const contestsMax = 64;
 
@@ -29,12 +29,13 @@ const deadMessageDelayMs = 100;
 /** Minimum time before a member's address is checked again, after the member has answered there. */
 const answeredMs = 5_000;
 
-/** Maximum time that a node's new address waits for the process at the old address to be declared dead. */
+/** How long this node waits for a member's old process to be declared dead. Then the new address is discarded. */
 const contestMsMax = 60_000;
 
 /**
- * After this many address changes in a row, failed members may change their address without a check. The changes must
- * be at most {@link contestMsMax} apart. Otherwise every node would dial every old address when a whole fleet moves.
+ * After this many members in a row have changed their address, this node assumes that the whole cluster is moving. It
+ * then accepts the new address of a failed member without a check, so that not every node dials every old address. "In
+ * a row" means at most {@link contestMsMax} apart.
  */
 const massMoveNames = 16;
 
@@ -64,7 +65,7 @@ export class NameContests {
     this.#deathChecks = deathChecks;
   }
 
-  /** Called after each engine step. Handles alive messages that give a new address for a known name, new or pending. */
+  /** Called after each engine step. Starts and advances the checks of members that appear at a new address. */
   consider(ctx: Context): void {
     if (ctx.contested.length > 0) {
       for (const contested of ctx.contested.splice(0)) this.#contest(ctx, contested);
@@ -89,7 +90,7 @@ export class NameContests {
   #contest(ctx: Context, contested: ContestedAlive): void {
     const { node: name } = contested.alive;
     const member = ctx.members.get(name);
-    // An earlier message of the same step may have moved the member already.
+    // Another message in the same engine step may have changed the member's address already.
     if (member === undefined || sameAddress(member, contested.address)) return;
     const hasAnswered = ctx.now - (this.#answeredAt.get(name) ?? -Infinity) < answeredMs;
     if (!hasAnswered && !isLive(member) && this.#isMassMove(ctx)) {
@@ -130,13 +131,13 @@ export class NameContests {
       return;
     }
     if (isLive(member)) {
-      // A newer alive message, from either address, has decided which address has the name.
+      // The conflict is over if a newer alive message has been accepted, from either address.
       if (member.incarnation > incarnation) this.#contests.delete(name);
       return;
     }
     if (member.nodeStateSince >= since) contest.isOver = true;
-    // A message with an old incarnation is not accepted yet. Its sender will learn which incarnation to exceed, and
-    // will then send a newer message.
+    // The new address is accepted only with a higher incarnation. If the incarnation is too low, the new process will
+    // hear of the current incarnation and send a newer alive message.
     if (!contest.isOver || latest.alive.incarnation <= member.incarnation) return;
     this.#move(ctx, latest);
   }
@@ -182,7 +183,10 @@ export class NameContests {
     shortenIfMoved(ctx, member, contest);
   }
 
-  /** Suspects or rechecks a live member that did not answer at its old address. The member can still refute this. */
+  /**
+   * Suspects a member that did not answer at its old address. If the connection was refused and the option `tethers` is
+   * on, starts the faster death check (death-checks.ts) instead.
+   */
   #accuse(
     ctx: Context,
     { name, incarnation }: Member,
@@ -204,8 +208,8 @@ export class NameContests {
 }
 
 /**
- * Shortens the suspicion of a member whose new process has a higher incarnation. In that case, this node has missed the
- * death of the old process. Waiting is useless, because nodes that know the new address never confirm the suspicion.
+ * Shortens the suspicion of a member that has restarted at a new address with a higher incarnation. This node has then
+ * missed the death of the old process. No confirmations will come, because the other nodes use the new address.
  */
 function shortenIfMoved(ctx: Context, member: Member, { latest, isUnanswered }: Contest): void {
   if (isUnanswered && latest.alive.incarnation > member.incarnation)

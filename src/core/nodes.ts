@@ -86,14 +86,14 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
 
-/** Applies an alive message. The member is read again, because it may have changed during a delegate call. */
+/** Applies an alive message. Looks up the member again, as it may have changed while a user's callback ran. */
 function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';
   const addressChanged = isKnown && !sameAddress(member, address);
   const mayMove = isKnown && mayMoveNow(ctx, member);
   const contested = { alive, origin, address };
-  // The known member may be dead, and this message may come from its restarted process (name-contests.ts).
+  // The node may have restarted at a new address. name-contests.ts checks whether the old process is dead.
   if (addressChanged && !mayMove && !ctx.isSelf(alive.node)) ctx.contested.push(contested);
   else stepAlive(ctx, contested, { addressChanged, mayMove });
 }
@@ -110,8 +110,8 @@ export function moveNode(ctx: Context, contested: ContestedAlive): void {
   const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
   if (ctx.now - nodeStateSince > spreadIntervals * ctx.options.gossipIntervalMs) return;
-  // The alive message has replaced the dead message in the gossip queue. The dead message is queued again under another
-  // key, because nodes that have not heard of the death would reject the new address.
+  // Queues the dead message again, under a second key, because the alive message has just replaced it in the queue.
+  // Nodes accept the new address only after they have heard of the death.
   ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
@@ -258,7 +258,7 @@ function refuteAccusation(ctx: Context, accusation: Suspect | Dead, state: NodeS
 }
 
 function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser: string): void {
-  // A node that must refute a message about itself probably answers too slowly (Lifeguard).
+  // Being suspected is a sign that this node answers too slowly, so its health score gets worse (Lifeguard).
   ctx.awareness.apply(1);
   ctx.refutations += 1;
   const fields = { claim: state, accuser, incarnation: seenIncarnation };
@@ -267,9 +267,9 @@ function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser
 }
 
 /**
- * Whether a node's list of protocol versions is complete and compatible, as a push/pull requires. memberlist also
- * accepts an alive message without the list. But then one stray packet can create a record that makes every node refuse
- * push/pulls. All real agents send all six bytes.
+ * Whether a node's list of protocol versions is complete and compatible. memberlist also accepts an alive message
+ * without the list, but Folkmoot does not. One such member record would make every node refuse push/pulls. All real
+ * agents send the full list of six bytes.
  */
 function hasSaneVersions(bytes: Uint8Array | null): boolean {
   if (bytes?.length !== versionBytes) return false;
@@ -321,8 +321,8 @@ interface Details {
 const nothing: readonly NodeFactKind[] = [];
 
 /**
- * Applies an event to SWIM's state machine for one node. Emits the resulting facts (recorded changes), and passes them
- * on to Serf's membership rules. Returns the kinds of those facts.
+ * Applies an event to SWIM's state machine for one node. Emits the resulting changes (facts), passes them on to Serf's
+ * membership rules, and returns their kinds.
  */
 function stepNode(
   ctx: Context,

@@ -44,11 +44,9 @@ export interface ProtocolLimits {
   readonly gossipAtOnce: boolean;
   /** Whether an unanswered probe is also tried over TCP, for networks that lose only UDP packets. */
   readonly streamProbes: boolean;
-  /**
-   * After this time, a failed member may return at a new address without a check of its old address (0 means never).
-   */
+  /** Time after which a failed member may return at a new address, with no check of the old address. 0 means never. */
   readonly deadNodeReclaimMs: number;
-  /** The networks in which members may be. An empty array allows all networks. */
+  /** The IP ranges that members' addresses must be in. An empty array allows all addresses. */
   readonly allowedCidrs: readonly Cidr[];
   /** The maximum size of a UDP packet, including the label and the encryption overhead. */
   readonly packetBytesMax: number;
@@ -71,9 +69,9 @@ export interface ProtocolLimits {
   readonly tombstoneTimeoutMs: number;
   /** How long the node keeps a join or leave intent for a member that it does not know yet. */
   readonly recentIntentTimeoutMs: number;
-  /** The node drops a user event that is more than this many Lamport times old. */
+  /** How far a user event's Lamport time may be behind this node's clock. Older events are dropped. */
   readonly eventSlots: number;
-  /** The node drops a query that is more than this many Lamport times old. */
+  /** How far a query's Lamport time may be behind this node's clock. Older queries are dropped. */
   readonly querySlots: number;
   /** The default timeout of a query is `gossipIntervalMs × queryTimeoutMult × ceil(log10(n + 1))`. */
   readonly queryTimeoutMult: number;
@@ -85,9 +83,7 @@ export interface ProtocolLimits {
   readonly queryResponseBytesMax: number;
   /** The maximum number of messages in each gossip queue; a full queue drops the message that was sent most often. */
   readonly broadcastQueueMax: number;
-  /**
-   * The maximum number of known members, including failed and left members; further members are dropped (`overload`).
-   */
+  /** The maximum number of members, including failed and left ones. Further members are dropped as `overload`. */
   readonly membersMax: number;
   /** Whether nodes exchange network coordinates, which `rtt`, `nearest` and the option `near` need. */
   readonly coordinates: boolean;
@@ -95,7 +91,7 @@ export interface ProtocolLimits {
   readonly nameConflictResolution: boolean;
   /** Whether the node keeps idle TCP connections to other Folkmoot nodes, to notice at once when a process dies. */
   readonly tethers: boolean;
-  /** Which decisions are left to the user's delegates. */
+  /** The settings for delegates: the user's callbacks that accept or refuse nodes. */
   readonly consults: DelegateSettings;
 }
 
@@ -122,7 +118,7 @@ export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
   readonly consulPool?: ConsulPool;
   /** The last known state of an engine that has crashed. The new engine then starts with a higher incarnation. */
   readonly resume?: Checkpoint;
-  /** Opens the catalogue of services at the start. `tags` must already contain the registry's tag. */
+  /** If set, the service catalogue opens at startup. `tags` must already contain the tag that announces it. */
   readonly catalogue?: CatalogueStart;
   /** The Lamport clocks of an earlier process of this node. The new clocks start at these values or higher. */
   readonly startClocks?: Clocks;

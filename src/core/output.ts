@@ -100,8 +100,8 @@ export type Output =
     }
   /**
    * Open a TCP connection and write `request`. With `expectsReply`, read one message and report `exchange-replied`.
-   * Report any failure as `exchange-failed`. Both inputs carry the number `exchange`. If `tether` is set and the reply
-   * accepts it (`holdsTether`), keep the connection open under that number.
+   * Report any failure as `exchange-failed`. Pass `exchange` back in both inputs. If `tether` is set and the peer
+   * agrees (`holdsTether`), keep the connection open, with `tether` as its id.
    */
   | {
       readonly kind: 'exchange';
@@ -142,12 +142,10 @@ export type Output =
     }
   /** Ask a delegate (a user's callback). Pass its answer back as a `verdict` input with the same id. */
   | { readonly kind: 'consult'; readonly id: number; readonly consultation: DelegateRequest }
-  /** This process was suspended for `forMs`. Data that arrived during the pause is handled before this output. */
+  /** This process was suspended for `forMs`. The data that arrived meanwhile has already been handled. */
   | { readonly kind: 'paused'; readonly forMs: number; readonly at: number }
   /** The services of `owner` have changed. The driver reads the new data from the engine later. */
   | { readonly kind: 'catalogue-changed'; readonly owner: string }
-  /**
-   * Collect the health check outputs of the local service `id`. Return them in a `check-outputs` input for `stream`.
-   */
+  /** Collect the health check outputs of the local service `id`, and pass them back in a `check-outputs` input. */
   | { readonly kind: 'outputs-wanted'; readonly stream: number; readonly id: string }
   | { readonly kind: 'note'; readonly note: Note };

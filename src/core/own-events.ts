@@ -10,8 +10,8 @@ import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
 
 /**
- * Maximum number of queued user events, from any node, that have never been sent. At this limit, callers must wait. A
- * delay of this many events is harmless, because members accept events with much older Lamport times.
+ * Senders of user events must wait while this many queued events, from any node, are still unsent. A queue of this
+ * length is harmless, because members accept events with much older Lamport times.
  */
 const eventsUnsentMax = 128;
 

@@ -90,9 +90,7 @@ export class OwnQueries {
     ctx.arm(timeoutMs, { kind: 'query-deadline', query: time });
   }
 
-  /**
-   * Handles an ack or a response. Only a member's first ack and first response count, and only while the query runs.
-   */
+  /** Handles an ack or a response to a running query. Duplicates from the same member are ignored. */
   respond(ctx: Context, response: QueryResponse): void {
     const time = typeof response.time === 'number' ? response.time : -1;
     const running = this.#running.get(time);

@@ -55,7 +55,7 @@ export function receivePacket(
   from: Address,
 ): void {
   const origin: Origin = { kind: 'gossip', from };
-  // Dead messages are handled last, because the same packet may say that the node has left and not failed.
+  // Dead messages are handled last. A leave intent in the same packet then marks the node as left, not as failed.
   for (const message of messages) {
     if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
   }
@@ -102,7 +102,6 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
   }
 }
 
-/** Handles a Serf message from a packet. */
 function receiveSerf(
   ctx: Context,
   receivers: Receivers,
@@ -136,7 +135,8 @@ export function receiveSerfStream(
     receivers.catalogue.request(stream, message);
     return true;
   }
-  // A message that is small enough to be rebroadcast is copied, because the stream's buffer is reused.
+  // The payload is copied for its rebroadcast, because the stream's buffer is reused. A payload that is too large to
+  // rebroadcast needs no copy.
   const copied = payload.length > broadcastBytesMax(ctx) ? payload : payload.slice();
   takeSerf(ctx, receivers, { message, payload: copied, origin: { kind: 'gossip', from } });
   return false;
@@ -207,7 +207,7 @@ export function isPingForUs(ctx: Context, ping: Ping): boolean {
 }
 
 function answerPing(ctx: Context, ping: Ping, from: Address): void {
-  // The ping is for a node that had this address before. An ack would wrongly show that old node as alive.
+  // A ping with another name is meant for a node that had this address before. An ack would show that node as alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
   sendWithBroadcasts(ctx, replyAddress(ping, from), ctx.codec.encode(ack));
@@ -215,9 +215,9 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Sends a dead message to the sender of a ping if the sender is listed as failed or left, so that it can refute at
- * once. The sender may be a new process with the old name. It may have joined through a node that had not heard of the
- * death.
+ * If a ping comes from a member that is listed as failed or left, sends that member a dead message about itself. The
+ * member can then refute at once. This happens, for example, when a restarted process joins through a node that had not
+ * heard of the old process's death.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
@@ -228,8 +228,8 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Answers a suspect or dead message that was already refuted. The sender has missed the refutation, so this node sends
- * it the member's newer alive message. Otherwise the sender would keep its outdated view until the next push/pull.
+ * Answers an outdated suspect or dead message with the member's newer alive message. The sender has missed that
+ * refutation, and would otherwise not learn of it until the next push/pull.
  */
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);

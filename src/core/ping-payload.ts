@@ -19,7 +19,7 @@ export function takeAckPayload(
   rttMs: number,
 ): void {
   if (ctx.coordinates === undefined || payload === null || payload.length === 0) return;
-  // Ignores a sender that is no longer a member, because its coordinate would never be removed.
+  // Ignores a sender that is not a member, because nothing would ever delete its stored coordinate.
   if ((ctx.members.get(name)?.memberState ?? 'none') === 'none') return;
   const coordinate = ctx.codec.decodeCoordinate(payload);
   if (coordinate === undefined) return ctx.drop('malformed');

@@ -33,7 +33,7 @@ export interface Probe {
   readonly startedAt: number;
   readonly deadlineAt: number;
   readonly relays: Relay[];
-  /** Whether the direct ack is overdue. An ack after that may have been relayed, so it gives no round-trip time. */
+  /** Whether the direct ack is overdue. A later ack may come through a relay, so its round-trip time is not used. */
   isLate: boolean;
   exchange: number | undefined;
 }
@@ -80,7 +80,7 @@ export class Prober {
     return true;
   }
 
-  /** Handles a nack, by which a relay reports that the target has not answered it either. */
+  /** Handles a nack: another node reports that it pinged the target for this node, and got no ack either. */
   nacked(sequence: number, from: Address): void {
     if (this.#probe?.sequence === sequence) takeNack(this.#probe, from);
   }
@@ -92,7 +92,8 @@ export class Prober {
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
     const received = probe.relays.filter(({ nacked }) => nacked).length;
     const report = reportOf(ctx, probe);
-    // Each missing nack worsens this node's health score. If only the target is silent, this node is probably healthy.
+    // Each missing nack worsens this node's health score. If the relay nodes do not answer either, the fault is
+    // probably at this node and not at the target.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
     ctx.probesFailed += 1;
     ctx.tally.probed(ctx.now - probe.startedAt);
@@ -107,10 +108,7 @@ export class Prober {
     );
   }
 
-  /**
-   * Ends the running probe without a result, because this process was suspended and may have missed
-   * the ack.
-   */
+  /** Ends the running probe without a result, because this process was suspended and may have missed the ack. */
   abandon(ctx: Context): void {
     if (this.#probe !== undefined) this.#finish(ctx);
   }
@@ -172,7 +170,7 @@ export function probeIndirectly(ctx: Context, probe: Probe): void {
   });
 }
 
-/** Records a nack. It says that the node at `from`, which relayed a ping, got no ack from the target either. */
+/** Records a nack: the node at `from` reports that it pinged the target for this node, and got no ack either. */
 export function takeNack(probe: Probe, from: Address): void {
   const relay = probe.relays.find(
     ({ address, nacked }) =>

@@ -90,8 +90,8 @@ export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
-    // A suspicion from an on-demand probe has no timeout. It is sent as `alive`, so that the receiver starts none
-    // either.
+    // A member that only an on-demand probe suspects is sent as `alive`. Such a suspicion must never time out, but the
+    // receiver would start a timeout.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
@@ -140,12 +140,12 @@ export function mergeState(
 }
 
 /**
- * Whether this node can skip gossiping about the new nodes in a remote state. A node that has just joined learns only
- * what the cluster already knows. In a starting fleet, every node fetches the new nodes by its own push/pulls. Gossip
- * about thousands of nodes would fill all packets for minutes.
+ * Whether this node can skip gossiping about the new nodes in a remote state. In a large cluster, that gossip would
+ * fill all packets for minutes. It is skipped on this node's first merge, because the cluster already knows those
+ * nodes. It is also skipped while the cluster grows fast, because every node then makes extra push/pulls.
  *
- * In a small cluster, a joining node does gossip, because Go agents that joined just before it rely on that gossip. The
- * exception is a burst of joins, in which the seed has already told the other members ({@link ./join-batch.ts}).
+ * In a small cluster, Go agents that have just joined rely on this gossip. So it is skipped only in a burst of joins,
+ * where the seed node has already told the other members ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
   if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
@@ -154,7 +154,7 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
 
 /** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  // A restarted seed node does not start a join itself. It enters the cluster when another node contacts it.
+  // A restarted seed node never starts a join. It enters the cluster through the first push/pull that it receives.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
   mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {

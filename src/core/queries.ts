@@ -18,7 +18,7 @@ import { LamportWindow } from './lamport-window.ts';
 /** Maximum number of this node's queries that run at once. */
 export const runningQueriesMax = 1024;
 
-/** Maximum CPU budget for the query filters in one packet, in steps of about 50 ns. Beyond it, no filter matches. */
+/** CPU budget for all query filters in one packet, in steps of about 50 ns. Once it is spent, no filter matches. */
 export const packetFilterStepsMax = 1_000_000;
 
 const queryIdBytes = 4;
@@ -27,7 +27,7 @@ export class Queries {
   readonly #seen: LamportWindow<number>;
   readonly #own = new OwnQueries();
   readonly #received = new ReceivedQueries();
-  /** The CPU budget for query filters. All messages of a packet have the same `ctx.now`, so they share one budget. */
+  /** The CPU budget for query filters. It is renewed when `ctx.now` changes, so all queries in a packet share it. */
   #filterBudget = { at: Number.NaN, steps: 0, results: new Map<string, boolean>() };
 
   constructor(slots: number) {

@@ -6,8 +6,6 @@ export interface QueryOutcome {
   readonly responses: readonly string[];
   /** Number of duplicate answers. They occur when other members relay copies of an answer. */
   readonly duplicates: number;
-  /**
-   * Why the query ended. `answered` means that all expected members answered. `ended` means that the user stopped it.
-   */
+  /** Why the query ended. `answered`: all expected members answered. `ended`: the user stopped the query. */
   readonly end: 'answered' | 'timeout' | 'ended';
 }

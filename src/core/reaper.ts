@@ -26,9 +26,9 @@ export function reap(ctx: Context): void {
 }
 
 /**
- * Sends a leave intent to a member that is listed as `leaving` but is still up, to test whether it is really leaving.
- * If so, the member ignores the intent. If it had only missed a force-leave, it refutes the intent, and so does not
- * stay `leaving` forever.
+ * Tests whether a member that is listed as `leaving`, but is still up, is really leaving. This node sends the member
+ * its leave intent. A member that is leaving ignores the intent. A member that has missed a force-leave refutes the
+ * intent, and so does not stay `leaving` forever.
  */
 function askWhetherLeaving(ctx: Context, member: Member): void {
   const { name: node, statusTime: time } = member;

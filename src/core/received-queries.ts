@@ -124,7 +124,7 @@ function relay(ctx: Context, query: Query, message: Uint8Array): void {
     destinationName: query.sourceNode,
     message,
   });
-  // The response was already sent directly, so relaying is skipped if the wrapped response is too large.
+  // If the relay message is too large, only the relaying is skipped. The response was already sent directly.
   if (wrapped.length > ctx.options.queryResponseBytesMax) return ctx.drop('too-large');
   const through = sample(ctx.roster.names, query.relayFactor, ctx.random, (name) => {
     const member = ctx.members.get(name);

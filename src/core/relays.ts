@@ -11,8 +11,8 @@ import { pingFor } from './prober.ts';
 export const relaysMax = 1024;
 
 /**
- * A relay sends its nack after this fraction of the probe timeout (Lifeguard paper, section IV.A). If the relay waited
- * for the full timeout, the nack would reach the requesting node too late.
+ * A node that relays a ping sends its nack after this fraction of the probe timeout (Lifeguard paper, section IV.A).
+ * After the full timeout, the nack would reach the requesting node too late.
  */
 const nackShare = 0.8;
 

@@ -7,7 +7,7 @@ import { announceSelf } from './nodes.ts';
 
 /**
  * Restores the members from the checkpoint without reporting them as changes. Then announces this node with a higher
- * incarnation. Suspicions start again from zero, because the crashed engine's confirmations are lost.
+ * incarnation. Suspicion timeouts start again, because the crashed engine's confirmations are lost.
  * @returns whether there was a checkpoint that includes this node
  */
 export function resume(ctx: Context): boolean {
@@ -17,7 +17,7 @@ export function resume(ctx: Context): boolean {
   for (const member of members) {
     if (!ctx.isSelf(member.name)) restore(ctx, member);
   }
-  // The saved record includes any tags that were set after the node's first start.
+  // Uses the saved tags, because they may have changed since the node first started.
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });

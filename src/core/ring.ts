@@ -4,13 +4,13 @@
  */
 
 /**
- * Maximum cluster size at which the ring (the sorted list of live nodes) is rebuilt after every change. A node applies
- * a join or failure before it forwards the message. So all forwarding nodes use the same ring, and the broadcast
- * reaches every node.
+ * Up to this cluster size, the ring (the sorted list of live nodes) is rebuilt after every membership change. A
+ * broadcast about a join or failure then still reaches every node, because each node updates its ring before it
+ * forwards the broadcast.
  */
 export const rebuiltAtOnceMax = 64;
 
-/** A large cluster rebuilds its sorted list of live nodes when more than this fraction has come up or gone down. */
+/** A large cluster rebuilds its sorted node list when more than this fraction of the nodes has joined or gone. */
 const changedShareMax = 0.05;
 
 /** A cluster counts as settled after this long without a node coming up or going down. */
@@ -80,8 +80,8 @@ export function relayIndexes(index: number, size: number, degree: number): numbe
 }
 
 /**
- * Returns the ring index of the node that gets transmission number `step` (counted from 1) from the node at `index`.
- * Steps beyond `degree` go to additional nodes. If all nodes take equally many steps, all get equally many messages.
+ * Returns the ring index to which the node at `index` sends its transmission number `step` (counted from 1). `step` may
+ * exceed `degree`. The load is even: if all nodes send equally often, all receive equally many messages.
  */
 export function relayIndex(
   index: number,

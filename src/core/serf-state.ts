@@ -25,8 +25,8 @@ export function localSerfState(ctx: Context): Uint8Array {
   const statusTimes = new Map<string, Uint64>();
   const leftMembers: string[] = [];
   for (const member of ctx.members.values()) {
-    // A leaving member is omitted. Its `statusTime` comes from its leave intent, but receivers treat each `statusTime`
-    // as a join intent. A receiver would then ignore the real leave intent as old.
+    // A leaving member is omitted, because receivers would take its `statusTime` for the time of a join intent. They
+    // would then ignore the member's leave intent, which has the same time.
     if (member.memberState === 'none' || member.memberState === 'leaving') continue;
     statusTimes.set(member.name, member.statusTime);
     if (member.memberState === 'left') leftMembers.push(member.name);
@@ -90,8 +90,8 @@ function mergeIntents(
   retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
-    // Skips a member that has rejoined. Each push/pull raises the Lamport time of its old leave, which could override
-    // the rejoin.
+    // Skips a member that has rejoined. The code below adds 1 to the time of the old leave at every push/pull, so that
+    // leave could become newer than the rejoin.
     if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');
@@ -104,7 +104,7 @@ function mergeIntents(
   }
 }
 
-/** Updates a local Lamport clock from a remote clock. The latest time that the remote clock has seen is `time` − 1. */
+/** Advances a local Lamport clock to a remote clock's `time`. Subtracts 1, because `witness` adds 1. */
 function witnessClock(
   ctx: Context,
   clock: LamportClock,

@@ -1,6 +1,6 @@
 /**
- * The Lamport times that an engine takes over from earlier processes of its node. They give the start values of the
- * Lamport clocks, and decide which events and queries are too old.
+ * The Lamport times that an engine inherits from earlier runs of the same node. These times are the start values of the
+ * Lamport clocks. They also decide which events and queries are too old.
  */
 
 import type { Clocks, EngineOptions } from './options.ts';
@@ -20,8 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Returns the Lamport times before which events and queries are ignored, because they were already seen or came too
- * late. The times in `resume` cover only what the user has seen. The crashed engine may have received more.
+ * Returns the Lamport times below which events and queries are ignored as old. After a crash, these times cover only
+ * the events and queries that reached the user. The crashed engine may have received later ones.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

@@ -1,4 +1,4 @@
-/** The subset of `Context` that the objects inside `Context` use. It avoids an import cycle. */
+/** The part of `Context` that its own components need. They import this type to avoid an import cycle. */
 
 import type { Random } from '../model/random.ts';
 import type { DeadlineQueue } from './deadline-queue.ts';

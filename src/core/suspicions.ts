@@ -1,4 +1,4 @@
-/** Tracks the running SWIM suspicions, with the nodes that confirm each. The timeouts follow Lifeguard. */
+/** Tracks the running SWIM suspicions and the nodes that have confirmed them. The timeouts follow Lifeguard. */
 
 import type { Suspect } from '../model/message.ts';
 import type { StepScope } from './step-scope.ts';
@@ -12,12 +12,12 @@ export interface Suspicion {
   readonly incarnation: number;
   /** Whether the suspicion comes only from an on-demand probe, not a regular one. Such a suspicion has no timeout. */
   readonly isProvisional: boolean;
-  /** Number of confirmations from other nodes that shortens the timeout to its minimum. */
+  /** When this many other nodes have confirmed the suspicion, its timeout is at the minimum. */
   readonly wanted: number;
   /** `minMs` is the timeout with all `wanted` confirmations. `maxMs` is the timeout without any confirmation. */
   readonly minMs: number;
   maxMs: number;
-  /** The nodes that suspect the member. The first node started the suspicion, so it is not a confirmation. */
+  /** The nodes that suspect the member. The first entry started the suspicion; the others have confirmed it. */
   accusers: readonly string[];
   startedAt: number;
   token: number;
@@ -55,9 +55,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the suspicion if the suspected member should now be notified directly. That is the case when the minimum
-   * timeout has passed without enough confirmations. The gossiped suspect message may have been lost in a partition,
-   * and the member cannot refute a message that it never received.
+   * Returns the suspicion if it is time to send the suspect message directly to the member. This is so when the minimum
+   * timeout has passed without enough confirmations. The member may have missed the gossip because of a partition, and
+   * can refute only a message that it has received.
    */
   dueToAccuse(
     ctx: StepScope,
@@ -84,7 +84,7 @@ export class Suspicions {
     const suspicion = this.#running.get(accusation.node);
     if (suspicion === undefined) return;
     const { incarnation, isProvisional } = suspicion;
-    // Keeps the original incarnation. It must match the member's record, which a confirmation does not update.
+    // Restarts the suspicion with a timeout. The incarnation is kept, because it must match the member's record.
     if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
     suspicion.accusers = suspicion.accusers.concat(accusation.from);
     this.#arm(ctx, suspicion);

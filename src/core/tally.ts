@@ -1,6 +1,4 @@
-/**
- * Counters and measurements of an engine. They are only for `stats()`; no decision depends on them.
- */
+/** Counters and measurements of an engine. They are only for `stats()`; no decision depends on them. */
 
 import type { Fact } from '../model/fact.ts';
 import { Histogram } from '../model/histogram.ts';
@@ -96,7 +94,7 @@ export class Tally {
 
 type MessageType = 'alive' | 'suspect' | 'dead';
 
-/** The message type that causes each kind of change. As in memberlist, confirmed suspicions are not counted again. */
+/** Maps each kind of change to the message type that causes it. As in memberlist, confirmations are not counted. */
 const messageTypeOf: ReadonlyMap<Fact['kind'], MessageType> = new Map([
   ['node-joined', 'alive'],
   ['node-refreshed', 'alive'],

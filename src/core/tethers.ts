@@ -1,11 +1,11 @@
 /**
- * Tethers are idle TCP connections between Folkmoot nodes that reveal the death of a process (docs/internals/adr/0011).
- * When a process dies, the kernel closes its tethers. The nodes at the other ends then check whether the process is
- * dead ({@link ./death-checks.ts}).
+ * A tether is an idle TCP connection between two Folkmoot nodes (docs/internals/adr/0011). When a process dies, the
+ * kernel closes its tethers. The nodes at the other ends notice this at once, and check whether the process is dead
+ * ({@link ./death-checks.ts}).
  *
- * Each node dials the next Folkmoot nodes on the ring (the live nodes, sorted by name). Both ends watch the connection.
- * The dialling node asks for a tether with an ordinary TCP ping that has an extra field. A Go agent ignores that field
- * and answers as usual, so it is not asked again.
+ * Each node dials the Folkmoot nodes that follow it in name order. Both ends watch the connection. The dialling node
+ * asks for a tether with an ordinary TCP ping that has an extra field. A Go agent ignores that field and sends a plain
+ * ack, so that agent is not dialled again.
  */
 
 import { backOffMs } from '../model/back-off.ts';
@@ -25,16 +25,13 @@ const tethersVersion = 1;
 /** Number of tethers (idle TCP connections) that each node opens to other nodes. */
 export const tethersDialled = 2;
 
-/**
- * Maximum number of incoming tethers (idle TCP connections). A node usually has about {@link tethersDialled}, but more
- * during churn.
- */
+/** Maximum number of incoming tethers (idle TCP connections). The usual number is {@link tethersDialled}. */
 export const tethersAcceptedMax = 16;
 
 /**
- * Delay before a node opens its first tethers (idle TCP connections), if it joined in a burst of joins. The delay keeps
- * the connections from slowing the other joins. Any other node connects at once, because processes often die while they
- * start.
+ * A node that joined in a burst of joins waits this long before it opens its first tethers (idle TCP connections). The
+ * delay keeps the connections from slowing the other joins. Outside a burst, a new node connects at once, because
+ * processes often die during startup.
  */
 const burstDelayMs = 25;
 
@@ -42,8 +39,8 @@ const burstDelayMs = 25;
 const firstDelayMs = 200;
 
 /**
- * Delay after a membership change before a node opens new tethers (idle TCP connections), if it already has enough.
- * This delay is long, so that nodes in a growing cluster do not reconnect all the time.
+ * Delay after a membership change before a node with enough tethers (idle TCP connections) replaces any of them. The
+ * delay is long, so that nodes in a growing cluster do not reconnect all the time.
  */
 const reviewDelayMs = 1_000;
 
@@ -61,7 +58,7 @@ interface Tether {
   readonly isDialled: boolean;
 }
 
-/** A node that is not dialled before the time `until`. `until` is `Infinity` if the node does not support tethers. */
+/** A node that must not be dialled before `until`. `until` is `Infinity` if the node does not accept tethers. */
 interface PassedOver {
   readonly incarnation: number;
   readonly failures: number;
@@ -71,7 +68,7 @@ interface PassedOver {
 export class Tethers {
   readonly #held = new Map<number, Tether>();
   readonly #dialling = new Set<string>();
-  /** The nodes that are currently not dialled, keyed by name. The map has at most one entry per member. */
+  /** The nodes to skip when dialling, because an earlier attempt failed. Keyed by name; at most one per member. */
   readonly #passedOver = new Map<string, PassedOver>();
   #last = 0;
   #changesSeen = 0;
@@ -84,12 +81,15 @@ export class Tethers {
     return this.#held.size;
   }
 
-  /** Called before the reply to a join is merged. */
+  /** Notes that this node is new to the cluster, if it has no peers yet. Called before a join reply is merged. */
   joining(ctx: Context): void {
     if (!ctx.hasPeers) this.#isNewcomer = true;
   }
 
-  /** Called after each engine step. Reacts to membership changes. Closes all tethers after this node has left. */
+  /**
+   * Called after each engine step. Updates the tethers (idle TCP connections) after a membership change. Closes all
+   * tethers once this node has left.
+   */
   consider(ctx: Context): void {
     const hasLeft = ctx.localState === 'left';
     if (ctx.liveChanges === this.#changesSeen && !(hasLeft && this.#held.size > 0)) return;
@@ -111,8 +111,7 @@ export class Tethers {
     }
     const { ring } = ctx;
     const hasSettled = ring !== undefined && ctx.now - this.#changedAt >= settledMs;
-    // This node's neighbours in the sorted node list are final only when the membership is stable. Until then, any node
-    // will do.
+    // Tethers should go to the next nodes in name order (`ring`). While that order is unknown, any nodes are used.
     const wanted = this.#next(ctx, ring ?? ctx.roster.names);
     const missing = wanted.filter(({ name }) => !this.#holds(name));
     const dialled = hasSettled ? missing : missing.slice(0, this.#lacking);
@@ -162,14 +161,17 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // Closes any earlier connection from the same node. That node has lost the connection, or it would not dial again.
+    // A node dials again only if it has lost its earlier connection. So any earlier connection from it is closed.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
     return { ack: { ...ack, tethers: tethersVersion }, tether: this.#last };
   }
 
-  /** Handles a closed tether (idle TCP connection). Returns the peer's name, or `undefined` if this node closed it. */
+  /**
+   * Handles a tether (an idle TCP connection) that has closed. Returns the peer's name, or `undefined` if this node
+   * closed the tether itself.
+   */
   closed(ctx: Context, tether: number): string | undefined {
     const closed = this.#held.get(tether);
     if (closed === undefined) return undefined;
@@ -183,7 +185,7 @@ export class Tethers {
     return new Set(Array.from(this.#held.values(), ({ name }) => name));
   }
 
-  /** How many more idle TCP connections, in either direction, this node needs so that its death would be noticed. */
+  /** How many more tethers (idle TCP connections) this node needs. Incoming, outgoing and pending ones all count. */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
   }
@@ -193,7 +195,7 @@ export class Tethers {
     return false;
   }
 
-  /** The nodes to keep a connection to: the next nodes in the sorted list `ring`, except those in `#passedOver`. */
+  /** Returns the nodes to connect to: the nodes that follow this node in `ring`. Skips the nodes in `#passedOver`. */
   #next(ctx: Context, ring: readonly string[]): readonly Member[] {
     const next: Member[] = [];
     const first = indexAfter(ring, ctx.options.name);
@@ -219,7 +221,7 @@ export class Tethers {
     const { name } = member;
     if (this.#dialling.has(name)) return;
     this.#dialling.add(name);
-    // Sends this node's alive message first. The peer accepts only known nodes, and gossip may not have reached it yet.
+    // Announces this node to the peer first. The peer refuses unknown nodes, and may not know this node yet.
     if (this.#isNewcomer) sendMessages(ctx, member, [ctx.codec.encode(aliveOf(ctx, ctx.self))]);
     this.#last += 1;
     const tether = this.#last;

@@ -38,7 +38,7 @@ export type Timer =
   /** Time to tell a member directly that it is suspected. Ignored if that suspicion has ended. */
   | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
   | { readonly kind: 'gossip' }
-  /** The rate limit has passed, so new broadcasts may be sent again. */
+  /** The rate limit allows new broadcasts to be sent again. */
   | { readonly kind: 'first-gossip' }
   | { readonly kind: 'push-pull' }
   /** Time for an extra push/pull, because the cluster grows fast. */
@@ -48,7 +48,7 @@ export type Timer =
   | { readonly kind: 'reconnect' }
   /** The broadcast of a command timed out. */
   | { readonly kind: 'command-deadline'; readonly command: number; readonly stage: string }
-  /** A delegate has not answered in time. */
+  /** A delegate (a user's callback) has not answered in time. */
   | { readonly kind: 'delegate-deadline'; readonly call: number }
   /** Time for a task of the service catalogue. `put` is the id of the waiting `put-services` command, if any. */
   | { readonly kind: 'catalogue'; readonly task: CatalogueTask; readonly put?: number }
@@ -61,7 +61,7 @@ export type Timer =
   | { readonly kind: 'death-check'; readonly name: string; readonly token: number }
   /** An address check has timed out. The timer is stale if the check has already ended. */
   | { readonly kind: 'address-check'; readonly sequence: number }
-  /** Time to check a member's old address, because another address claims its name. Stale if `token` has changed. */
+  /** Time to check a member's old address, because its name has appeared at a new one. Stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
   /** Time to retry a join target, because the target still listed an earlier process of this node. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }

@@ -100,6 +100,6 @@ export class InstancePools {
 
 /** Closes a pool once its running requests have finished. */
 function closeWhenIdle(pool: Pool): void {
-  // Ignore errors here, because each request reports its own.
+  // An error on closing is ignored, because each failed request reports its own error.
   pool.close().catch(() => undefined);
 }

@@ -5,17 +5,17 @@ import type { Dispatcher } from 'undici';
 
 type Dispatch = Dispatcher['dispatch'];
 
-/** Undici's adapter for legacy handlers. Only undici 8 has it, as its dispatchers reject such handlers. */
+/** Undici's adapter for legacy handlers. It exists only in undici 8, which does not accept them directly. */
 const { Dispatcher1Wrapper } = undici as {
   readonly Dispatcher1Wrapper?: new (dispatcher: { dispatch: Dispatch }) => Dispatcher;
 };
 
-/** Whether to call this handler through the legacy interface, which is faster than the current one in undici 7. */
+/** Whether to call this handler through undici's legacy interface. In undici 7, that interface is the faster one. */
 export function isLegacy(handler: Dispatcher.DispatchHandler): boolean {
   return Dispatcher1Wrapper === undefined && typeof handler.onConnect === 'function';
 }
 
-/** An interceptor that converts legacy handlers for undici 8. Without it, their requests would never end. */
+/** An interceptor that adapts legacy handlers to undici 8. Otherwise a request with such a handler would hang. */
 export function acceptLegacyHandlers(dispatch: Dispatch): Dispatch {
   if (Dispatcher1Wrapper === undefined) return dispatch;
   const converting = new Dispatcher1Wrapper({ dispatch });

@@ -65,7 +65,7 @@ export class RegistryDispatcher extends Dispatcher {
       (at, attempt, instance) => this.#pools.for(instance, at).dispatch(at, attempt),
       (request, handler) => this.#others.dispatch(request, handler),
     );
-    // Bind these methods, because `compose` returns a proxy of this object and a proxy cannot reach private members.
+    // `compose` returns a proxy of this object. These methods are bound, because a proxy cannot reach private fields.
     this.close = this.close.bind(this);
     this.destroy = this.destroy.bind(this);
   }
@@ -82,9 +82,7 @@ export class RegistryDispatcher extends Dispatcher {
     return this.#dispatch(options, handler);
   }
 
-  /**
-   * Works like undici's `compose`, and keeps the result compatible with the built-in `fetch` of every Node.js version.
-   */
+  /** Works like undici's `compose`. The result also works with the built-in `fetch` of every Node.js version. */
   override compose(
     ...interceptors: (Interceptor | Interceptor[])[]
   ): Dispatcher.ComposedDispatcher {

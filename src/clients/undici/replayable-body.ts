@@ -12,8 +12,8 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   readonly #source: AsyncIterator<Chunk> | Iterator<Chunk>;
   readonly #keptBytesMax: number;
   /**
-   * The chunks read so far. Once they exceed `keptBytesMax`, only the last chunk is kept. `#keptFrom` is the index of
-   * the first kept chunk.
+   * The chunks read so far. After more than `keptBytesMax` bytes, only the latest chunk is kept. `#keptFrom` is the
+   * index of the first kept chunk.
    */
   #kept: Chunk[] = [];
   #keptFrom = 0;
@@ -37,17 +37,17 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     return this.#keptBytes <= this.#keptBytesMax;
   }
 
-  /** Whether reading has not begun or has finished. At other times, a pending read could exceed `keptBytesMax`. */
+  /** Whether reading has not begun or has finished. During reading, the next chunk could exceed `keptBytesMax`. */
   get isAtRest(): boolean {
     return this.#taken === 0 || this.#isDone;
   }
 
-  /** Iterates from the first chunk. This is safe even while an abandoned attempt is still reading the body. */
+  /** Iterates from the first chunk. This is safe even while an earlier, failed attempt is still reading the body. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Chunk, void, undefined> {
     for (let at = 0; ; at += 1) {
       while (at >= this.#taken && !this.#isDone) await this.#next();
-      // An abandoned attempt read past `keptBytesMax`, so the first chunks are gone. Throw, because returning would
-      // send a truncated body.
+      // The first chunks are gone, because an earlier attempt has read more than `keptBytesMax`. Returning instead of
+      // throwing would send a truncated body.
       if (at < this.#keptFrom)
         throw new Error('The body is too long to be sent again. Raise replayBytesMax.');
       const chunk = this.#kept[at - this.#keptFrom];
@@ -97,11 +97,14 @@ export function replayable(body: unknown, keptBytesMax: number): unknown {
 /** Whether the body can be sent from its beginning now. */
 export function canSend(body: unknown): boolean {
   if (body instanceof ReplayableBody) return body.canReplay;
-  // A stream that was not read from is still complete.
+  // A stream can be sent only if nothing has been read from it yet.
   return !isStream(body) || (!Readable.isDisturbed(body) && !isErrored(body));
 }
 
-/** Whether the body can still be resent after a running attempt is aborted. Undici destroys a stream body on abort. */
+/**
+ * Whether the body could be sent again if the running attempt were aborted. This is false for a Node.js stream, because
+ * undici destroys the stream on abort.
+ */
 export function canMove(body: unknown): boolean {
   return body instanceof ReplayableBody ? body.canReplay && body.isAtRest : !isStream(body);
 }

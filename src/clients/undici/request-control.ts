@@ -13,8 +13,8 @@ interface Aborted {
 }
 
 /**
- * Forwards `abort`, `pause` and `resume` to the attempt whose response the caller receives. Calls that were made before
- * the response are applied when it begins.
+ * Forwards `abort`, `pause` and `resume` to the attempt that delivers the response. A call that comes before the
+ * response is applied when the response begins.
  */
 export class RequestControl implements Controller {
   #attempt: AttemptControl | undefined;

@@ -14,8 +14,8 @@ import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
   /**
-   * Where a request's key for rendezvous hashing comes from: a header or a function. For a request without a key, the
-   * other options choose the instance.
+   * The header or function that supplies a request's key for rendezvous hashing. For a request without a key, the other
+   * options choose the instance.
    */
   readonly rendezvousKey?:
     | { readonly header: string }
@@ -32,7 +32,7 @@ export interface RegistryInterceptorOptions extends ClientOptions {
   readonly hedging?: HedgingOptions | false;
   /**
    * The value of the `Host` header. `service` (the default) uses the host in the URL, and `instance` uses the
-   * instance's address. A function returns the value itself. A request's own `Host` header is always kept.
+   * instance's address. You can also give a function that returns the value. A request's own `Host` header is kept.
    */
   readonly host?:
     'service' | 'instance' | ((instance: ServiceInstance, url: ServiceHost) => string);
@@ -92,10 +92,7 @@ export function resolveServiceOptions(
   };
 }
 
-/**
- * Validates the non-numeric options. Otherwise a bad value would fail only during a request, or silently have the wrong
- * effect.
- */
+/** Validates the non-numeric options, so that a bad value fails now and not during a request. */
 function demandForms(options: RegistryInterceptorOptions): void {
   const { rendezvousKey: key, host, servername } = options;
   const isHeader = typeof key === 'object' && typeof key?.header === 'string';

@@ -30,7 +30,7 @@ export function epochOfMember(ctx: Context, member: Member): number | undefined 
   return epoch !== undefined && isCarried(ctx, member.name) ? epoch : undefined;
 }
 
-/** Returns an error if this node's name or the epoch does not fit the wire format. */
+/** Returns an error if this node's name or its catalogue epoch (run number) does not fit the wire format. */
 export function openingRefusal(
   ctx: Context,
   { epoch }: Pick<OwnerHead, 'epoch'>,

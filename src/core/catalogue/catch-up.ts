@@ -1,7 +1,7 @@
 /**
- * Tracks the peers whose services are still unknown, and completes the commands that wait for those services. The peer
- * that answers a pull may itself be new and lack some data. So its answer lists the owners whose services it may lack.
- * This node then asks those owners directly.
+ * Tracks the peers whose services have not arrived yet, and completes the commands that wait for those services. This
+ * node requests the whole catalogue from one peer. That peer may be new too, so its answer names the members whose
+ * services it may lack. This node then asks those members directly.
  */
 
 import type { OwnerHead } from '../../model/catalogue-message.ts';
@@ -13,14 +13,14 @@ import type { CatalogueState } from './state.ts';
 const failuresMax = 3;
 
 /**
- * Number of answers needed from peers that run a release before 0.3.0, until the catalogue counts as complete. One
- * answer is not enough, because those releases do not say which members' services they may lack.
+ * Releases before 0.3.0 do not say whose services their answer may lack. So this many answers from such releases are
+ * needed before a member's services count as known.
  */
 const olderAnswersWanted = 2;
 
 /**
- * How long to wait for a peer's services. The stream timeout applies instead if it is longer. By then, pushes and
- * digests have delivered the services of any working peer.
+ * How long to wait for a peer's services, or `streamTimeoutMs` if that is longer. After this time, the services of a
+ * working peer have arrived by gossip or by a catalogue comparison.
  */
 const settleMsMin = 10_000;
 
@@ -31,13 +31,13 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** Describes whose services are included in the answer to a request for the whole catalogue. */
+/** A peer has answered a request for the whole catalogue. This type says whose services the answer includes. */
 export interface Coverage {
-  /** The service owners that the request listed, each with the latest version that this node knew. */
+  /** The members that the request listed, each with the latest version of its services that this node knew. */
   readonly asked: readonly OwnerHead[];
-  /** The owners whose services may be missing from the answer. Releases before 0.3.0 do not send this list. */
+  /** The members whose services may be missing from the answer. Releases before 0.3.0 do not send this list. */
   readonly unsure: readonly string[] | undefined;
-  /** The owners whose services have arrived only in part, because releases before 0.3.0 have lower size limits. */
+  /** The members whose services arrived incomplete, because of the lower size limits of releases before 0.3.0. */
   readonly narrowed: readonly string[];
 }
 
@@ -54,12 +54,12 @@ export class CatalogueCatchUp {
     this.#pulls = pulls;
   }
 
-  /** Called when a member has become a catalogue peer, or has restarted its catalogue with a new epoch. */
+  /** Starts waiting for a peer's services. Called when the peer is new, or has restarted its catalogue. */
   met(peer: string): void {
     this.#unknown.set(peer, { since: this.#state.ctx.now, failures: 0, olderAnswers: 0 });
   }
 
-  /** Stops waiting for a peer, because its services have arrived or it is no longer a peer. */
+  /** Stops waiting for a peer's services, because they have arrived or the peer is gone. */
   settled(peer: string): void {
     this.#unknown.delete(peer);
   }
@@ -96,13 +96,13 @@ export class CatalogueCatchUp {
     if (unknown !== undefined) unknown.failures += 1;
   }
 
-  /** Called by the timer. Requests the services from another peer, so that a hanging peer does not delay commands. */
+  /** Called by the timer. Asks another peer for the missing services, in case the first peer hangs. */
   due(): void {
     this.#isArmed = false;
     this.proceed();
   }
 
-  /** Completes the commands whose awaited services have arrived. Requests the services that are still missing. */
+  /** Completes each command that has all the services it waited for. Requests the services that are still missing. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

@@ -22,7 +22,7 @@ const answerPacketsMax = 4;
 const comparersWanted = 3;
 /** Maximum random delay before this node compares catalogues with a member that has rejoined. */
 const comparisonDelayMsMax = 300;
-/** Maximum number of rejoined members that wait for a catalogue comparison. Periodic comparisons cover the rest. */
+/** Maximum number of rejoined members that wait for a catalogue comparison. Others wait for a periodic one. */
 const returnedMax = 64;
 
 export class CatalogueDigests {
@@ -69,14 +69,14 @@ export class CatalogueDigests {
     const back = [...this.#returned].filter((name) => peers.has(name));
     this.#returned.clear();
     const peer = back[randomInteger(ctx.random, Math.max(1, back.length))];
-    // The chance that this node starts a comparison grows with the number of members that have rejoined.
+    // The comparison starts only by chance, so that about `comparersWanted` nodes contact each rejoined member.
     if (peer === undefined || ctx.random() * peers.size > comparersWanted * back.length) return;
     this.#compareWith(peer);
   }
 
   /**
-   * Handles another node's digest (one hash per bucket of service owners). For each bucket whose hash differs, replies
-   * with the latest known versions of the owners in that bucket.
+   * Handles another node's digest. The digest splits the members into buckets, and has one hash of each bucket's
+   * services. For each bucket whose hash differs, replies with the catalogue versions of that bucket's members.
    */
   received(hashes: Uint8Array, from: Address): void {
     const { peers, ctx } = this.#state;
@@ -91,7 +91,7 @@ export class CatalogueDigests {
     return this.#send(from, [packets[randomInteger(ctx.random, packets.length)] as Uint8Array]);
   }
 
-  /** Compares another node's version numbers with the local ones. Fetches missing changes, and sends newer changes. */
+  /** Compares another node's catalogue versions with this node's. Each node then gets the changes that it lacks. */
   noticed({ heads, isReply }: CatalogueNotice, from: Address): void {
     const { catalogue, peers } = this.#state;
     const peer = peers.at(from);
@@ -121,8 +121,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Sends the changes that the other node lacks, as many as fit into the packets. For the remaining service owners it
-   * sends only the version numbers, so that the other node fetches the changes itself.
+   * Sends the changes that the other node lacks, in up to `packetsMax` packets. For changes that do not fit, sends only
+   * the version number, so that the other node can fetch them.
    */
   #answer(
     to: Address,
@@ -155,7 +155,7 @@ export class CatalogueDigests {
     this.#send(to, this.#noticePackets(announced, true).slice(0, room));
   }
 
-  /** Splits a list of version numbers (one per service owner) into messages that each fit into one packet. */
+  /** Splits a list of catalogue versions (one per member) into messages that each fit into one packet. */
   #noticePackets(heads: readonly OwnerHead[], isReply: boolean): Uint8Array[] {
     const state = this.#state;
     const { codec } = state.ctx;

@@ -26,7 +26,7 @@ import type { Timer } from '../timer.ts';
 /** Interval at which old tombstones (records of deleted services) are removed. */
 const collectEveryMs = 60_000;
 
-/** Minimum interval between two messages that tell a restarted member that its epoch (run number) is outdated. */
+/** Minimum interval between two notices that tell a restarted member to raise its epoch (run number). */
 const notifyEveryMsMin = 100;
 
 export class OpenCatalogue implements CatalogueView {
@@ -95,9 +95,7 @@ export class OpenCatalogue implements CatalogueView {
     };
   }
 
-  /**
-   * Announces the catalogue in this node's tags, restores any saved state and starts the timers. May return an error.
-   */
+  /** Announces the catalogue in this node's tags, restores any saved state and starts the timers. Returns any error. */
   begin(resume: readonly OwnerDelta[] | undefined): ErrorRecord | undefined {
     const state = this.#state;
     const { ctx } = state;
@@ -227,10 +225,7 @@ export class OpenCatalogue implements CatalogueView {
     return undefined;
   }
 
-  /**
-   * Warns that this node has not stored some services, because its size limits are lower than those of their owner.
-   * Without the warning, the cause would be hard to find.
-   */
+  /** Warns that this node has skipped some services of `owner`, because they exceed this node's size limits. */
   #warnOfLeftOut(owner: string): void {
     const { ctx, catalogue } = this.#state;
     const services = catalogue.logs.get(owner)?.leftOut ?? 0;
@@ -244,8 +239,8 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Warns that a peer lacks some of this node's services, because they exceed the size limits of releases before 0.3.0.
-   * The peer runs such an old release, so it cannot log the warning itself.
+   * Warns that a peer with a release before 0.3.0 lacks some of this node's services, because of that release's size
+   * limits. Such old releases do not log this warning themselves.
    */
   #warnOfOlderPeer(name: string | undefined): void {
     const text =
@@ -260,7 +255,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Tells a member to raise its epoch (run number), if it has restarted with a lower epoch than it had before. */
+  /** If a member has restarted with a lower epoch (run number) than before, tells that member to raise its epoch. */
   #notifyOwner(head: OwnerHead): void {
     const state = this.#state;
     const { now } = state.ctx;
@@ -305,7 +300,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Updates the catalogue after a member has changed its tags, its epoch or its status. */
+  /** Updates the catalogue after a member has changed its tags or its status, or has restarted. */
   #refresh(name: string): void {
     const { ctx, catalogue, peers } = this.#state;
     if (ctx.isSelf(name)) return;
@@ -340,7 +335,7 @@ export class OpenCatalogue implements CatalogueView {
     this.#state.changed(owner);
   }
 
-  /** Refills the catalogue from the main thread's copy after an engine crash. Skips data from outdated epochs. */
+  /** Refills the catalogue from the main thread's copy after an engine crash. Skips data from members' earlier runs. */
   #restore(known: readonly OwnerDelta[]): void {
     const { ctx, catalogue } = this.#state;
     const { owner, epoch } = this.self;

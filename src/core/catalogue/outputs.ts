@@ -1,6 +1,4 @@
-/**
- * Fetches the outputs of health checks from a service's owner over TCP. Also answers such requests from other nodes.
- */
+/** Fetches health check outputs over TCP from the member that runs a service. Also answers such requests. */
 
 import type { ErrorRecord } from '../../model/error.ts';
 import type { StreamMessage } from '../../model/message.ts';
@@ -15,7 +13,7 @@ const requestsMax = 256;
 
 export class CatalogueOutputs {
   readonly #ctx: Context;
-  /** The pending requests. A remote request is stored as its stream id, and a local one as its negated command id. */
+  /** The ids of the pending requests: the stream id for a remote request, and minus the command id for a local one. */
   readonly #requests = new Set<number>();
 
   constructor(ctx: Context) {

@@ -1,7 +1,7 @@
 /**
- * Manages this node's own services. Changes are applied at once and then published, in batches if they come too fast.
- * This module also completes the commands that wait for a change to spread. It raises this node's epoch if the cluster
- * knows a later epoch.
+ * Manages this node's own services. Changes apply locally at once. They are then published, in batches if they come too
+ * fast. This module also completes the commands that wait for a change to spread. If the cluster remembers a higher
+ * epoch (run number) for this node, this module raises the epoch.
  */
 
 import { capabilityKey, capabilityOf } from '../../catalogue/capability.ts';
@@ -23,12 +23,12 @@ import type { CommandResult } from '../output.ts';
 /** Maximum number of commands that can wait until their service change has been sent to the cluster. */
 const putsWaitingMax = 1024;
 
-/** Minimum interval between two increases of this node's epoch (run number), because all members are told of each. */
+/** Minimum interval between increases of this node's epoch (run number). Each increase causes a broadcast. */
 const raiseEveryMsMin = 1_000;
 
 /**
- * Maximum random amount that is added when the epoch is raised. It avoids a collision with an earlier process of this
- * node. That process may have raised its epoch from the same value, without every node hearing of it.
+ * A raised epoch (run number) gets a random addition of up to this value. Without it, this process could pick the same
+ * epoch as an earlier process of this node, which some nodes may still remember.
  */
 const raiseSkipMax = 2 ** 20;
 
@@ -36,9 +36,9 @@ export class CatalogueOwner {
   readonly #state: CatalogueState;
   readonly #push: CataloguePush;
   readonly #changeSets: TokenBucket;
-  /** The catalogue version that must be sent out before each waiting command completes, keyed by command id. */
+  /** For each waiting command id, the catalogue version that must have been sent before the command completes. */
   readonly #puts = new Map<number, number>();
-  /** The version of this node's services after which the unpublished changes begin. */
+  /** The last published version of this node's services. `undefined` if no change is waiting to be published. */
   #unpublishedSince: number | undefined;
   #isPublishArmed = false;
   #raisedAt = -Infinity;
@@ -86,8 +86,8 @@ export class CatalogueOwner {
   }
 
   /**
-   * Handles another node's report of the latest version of this node's services. A version above the current version
-   * must come from an earlier process of this node. In that case, this node raises its epoch above the reported epoch.
+   * Handles the version of this node's services that another node knows. If that version is ahead of this node's own,
+   * it comes from an earlier process of this node. This node then raises its epoch (run number) to override it.
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;
@@ -177,7 +177,7 @@ export class CatalogueOwner {
   }
 }
 
-/** Writes the epoch (run number) of this node's catalogue into the node's tags, unless the tags already have it. */
+/** Writes the catalogue's epoch (run number) into this node's tags, if it is not there yet. */
 export function announceEpoch(state: CatalogueState): ErrorRecord | undefined {
   const { ctx, catalogue } = state;
   const capability = capabilityOf(catalogue.own.head.epoch);

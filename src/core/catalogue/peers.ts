@@ -69,9 +69,9 @@ export class CataloguePeers {
   }
 
   /**
-   * Returns the peer to which a change is sent on its transmission number `step` (counted from 1). If all nodes choose
-   * their peers this way, the change reaches every node. Returns `undefined` if the membership is unstable or that peer
-   * is gone. The caller may then choose any peer.
+   * Returns the peer that gets transmission number `step` (counted from 1) of a change. The peers are chosen so that
+   * the change reaches every node. Returns `undefined` if the membership is unstable or that peer is gone. The caller
+   * may then choose any peer.
    */
   next({
     step,

@@ -12,14 +12,14 @@ import { randomInteger } from '../../model/random.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum size of the answer to a request for catalogue data. Each member's data is included completely or not at all.
- * Data that did not fit is detected by the next catalogue comparison.
+ * Maximum size of the answer to a request for catalogue data. A member's services that do not fit are left out
+ * completely. The next catalogue comparison finds the missing services.
  */
 const answerBytesMax = 16 * 1024 * 1024;
 
 /**
- * Builds the answer to a request for catalogue data. `isKnown` says whether this node has received a member's services,
- * or knows that the member has none.
+ * Builds the answer to a request for catalogue data. `isKnown` says whether this node has learnt which services a
+ * member has, if any.
  */
 export function answerToPull(
   state: CatalogueState,
@@ -38,12 +38,15 @@ export function answerToPull(
   return { kind: 'catalogue-deltas', deltas, unsure };
 }
 
-/** Returns the changes that the requesting node lacks, as many as fit. An owner's changes are never split. */
+/**
+ * Returns the service changes that the requester lacks, up to the size limit. A member's changes are included
+ * completely or not at all.
+ */
 function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull): OwnerDelta[] {
   const { catalogue, ctx } = state;
   const asked = new Map(heads.map((head) => [head.owner, head]));
   const owners = isComplete ? [...catalogue.logs.keys()] : [...asked.keys()];
-  // Starts at a random service owner, so that a full answer omits different owners each time.
+  // Starts at a random member. If the answer reaches its size limit, different members are then left out each time.
   const start = randomInteger(ctx.random, Math.max(1, owners.length));
   const deltas: OwnerDelta[] = [];
   let bytesFree = answerBytesMax;
@@ -53,7 +56,7 @@ function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull)
     const delta = owedDelta(state, owner, asked.get(owner));
     if (delta === undefined) continue;
     const bytes = ctx.codec.deltaBytes(delta);
-    // Reserves one entry for the marker that says that some entries are too large for old releases (narrow-part.ts).
+    // Reserves one extra entry for a marker. It flags data that is too large for old releases (narrow-part.ts).
     const entries = delta.entries.length + 1;
     if (bytes > bytesFree || entries > entriesFree) continue;
     bytesFree -= bytes;

@@ -1,7 +1,4 @@
-/**
- * Fetches missing catalogue data from peers over TCP. Each pull is delayed briefly, because a push may bring the data
- * first.
- */
+/** Fetches (pulls) missing catalogue data from peers over TCP, after a short delay in case it still arrives by UDP. */
 
 import { catalogueBounds } from '../../model/catalogue-message.ts';
 import type { CatalogueDeltas, OwnerHead } from '../../model/catalogue-message.ts';
@@ -17,13 +14,16 @@ const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * The pause before a member's services are requested again, after an answer larger than a packet. A larger answer
- * causes a longer pause. Without the pause, all nodes would send requests nonstop while a member keeps registering
- * services.
+ * After an answer larger than a packet, this node pauses before it requests the same member's services again. The pause
+ * grows with the size of the answer. Otherwise a member that keeps registering services would cause nonstop requests
+ * from all nodes.
  */
 const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
-/** Number of requests for the whole catalogue that must succeed at startup, and the maximum number of peers to try. */
+/**
+ * At startup, this node fetches the whole catalogue from `completePulls` peers. It tries at most `completeAttemptsMax`
+ * peers.
+ */
 const completePulls = 2;
 const completeAttemptsMax = 6;
 
@@ -33,7 +33,7 @@ interface Wanted {
   readonly peer: string | undefined;
 }
 
-/** What a pull asks for: the whole catalogue, the owners whose versions differ, or specific announced versions. */
+/** What to request: the whole catalogue, all data that differs from the peer's, or specific newer versions. */
 type Purpose = 'all' | 'difference' | 'wanted';
 
 interface Running {
@@ -46,21 +46,21 @@ interface Started extends Running {
   readonly heads: readonly OwnerHead[];
 }
 
-/** The answer to a pull. */
+/** A peer's answer to a request for catalogue data. */
 export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
-  /** The version of each owner's services that the request listed. Set only when requesting the whole catalogue. */
+  /** The catalogue versions that this node sent in its request. Set only for a request for the whole catalogue. */
   readonly asked: readonly OwnerHead[] | undefined;
-  /** Whether to forward the received changes. False after a full pull or a comparison, because most nodes have them. */
+  /** Whether to gossip the received changes. False after a full fetch or a comparison, as most nodes have them. */
   readonly shouldForward: boolean;
 }
 
 export class CataloguePulls {
   readonly #state: CatalogueState;
-  /** The versions that still have to be fetched, keyed by service owner. There is at most one entry per member. */
+  /** The catalogue versions that are still to be fetched, keyed by the member whose services they describe. */
   readonly #wanted = new Map<string, Wanted>();
   readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
-  /** The time before which a member's services must not be requested again, keyed by member name. */
+  /** For each member name, the earliest time at which this node may request that member's services again. */
   readonly #resting = new Map<string, number>();
   #completeLeft = completePulls;
   #isArmed = false;
@@ -79,14 +79,14 @@ export class CataloguePulls {
     return this.#running.has(peer);
   }
 
-  /** Starts a pull of the whole catalogue, unless too many pulls are running. */
+  /** Requests the whole catalogue from `peer`, unless too many requests are running. */
   askForAll(peer: string): void {
     const heads = [...this.#state.catalogue.heads()];
     const isStarted = this.#start(peer, heads, { purpose: 'all', wanted: [] });
     if (isStarted && this.#completeLeft > 0) this.#askedForAll.add(peer);
   }
 
-  /** Schedules a pull of a newer version of an owner's services, preferably from `peer`. */
+  /** Schedules a request for the version `head` of a member's services. The request goes to `peer` if possible. */
   want(head: OwnerHead, peer: string | undefined): void {
     const state = this.#state;
     if (!state.catalogue.isWanted(head, state.ctx.now)) return;
@@ -97,7 +97,7 @@ export class CataloguePulls {
     this.#arm();
   }
 
-  /** Schedules a pull of the whole catalogue, if such a pull is still needed and a peer exists. */
+  /** Schedules a request for the whole catalogue, if this node still needs it and has a peer to ask. */
   consider(): void {
     if (this.#completeLeft > 0 && this.#running.size === 0 && this.#state.peers.size > 0) {
       this.#arm();
@@ -116,19 +116,19 @@ export class CataloguePulls {
     this.#start(peer, heads, { purpose: 'difference', wanted: [] });
   }
 
-  /** Fetches all services of a member again, because services that were omitted due to a local limit may fit now. */
+  /** Fetches all services of a member again. Some were skipped because of a size limit, and may fit now. */
   refill({ owner, epoch }: OwnerHead): void {
     const known = [{ owner, epoch, version: 0 }];
     this.#start(owner, known, { purpose: 'difference', wanted: [] });
   }
 
-  /** Handles the answer to a pull. Returns `undefined` if the answer cannot be decoded. */
+  /** Handles a peer's answer to a request for catalogue data. Returns `undefined` if the answer cannot be decoded. */
   replied(peer: string, message: StreamMessage): PullAnswer | undefined {
     const running = this.#end(peer);
     const answer = this.#read(message);
     const owners = new Set(answer?.deltas.map(({ owner }) => owner));
     for (const { head } of running?.wanted ?? []) {
-      // A peer that has stored only some of an owner's services sends none of them. So this node asks the owner itself.
+      // If the answer lacks a member's services, asks that member directly. The peer may hold only some of them.
       const { owner } = head;
       if (!owners.has(owner) && owner !== peer && this.#state.peers.has(owner)) {
         this.want(head, owner);
@@ -150,7 +150,7 @@ export class CataloguePulls {
     this.#end(peer);
   }
 
-  /** Schedules the next pulls, after a pull has succeeded or failed. */
+  /** Schedules the next requests for catalogue data, after a request has succeeded or failed. */
   proceed(): void {
     if (this.#wanted.size > 0) this.#arm();
     this.consider();
@@ -174,7 +174,7 @@ export class CataloguePulls {
     }
     const isNew = (name: string): boolean => !this.#askedForAll.has(name);
     const [peer] = peers.sample(1, ctx.random, isNew);
-    // All current peers have been asked. Periodic comparisons cover the peers that join later.
+    // Stops if every current peer has been asked. Periodic comparisons fetch the data of peers that join later.
     if (peer === undefined && this.#askedForAll.size > 0) this.#completeLeft = 0;
     if (peer !== undefined) this.askForAll(peer);
   }
@@ -204,14 +204,17 @@ export class CataloguePulls {
     }
   }
 
-  /** Chooses the peer to fetch from. Prefers the peer that announced the version, then the owner, then any peer. */
+  /** Chooses whom to ask for the services of `owner`: `peer` if possible, else `owner` itself, else a random peer. */
   #holder(owner: string, peer: string | undefined): string | undefined {
     const { peers, ctx } = this.#state;
     if (peer !== undefined && peers.has(peer)) return peer;
     return peers.has(owner) ? owner : peers.sample(1, ctx.random)[0];
   }
 
-  /** Starts a pull (a request for catalogue data). If too many pulls are running, it waits until one of them ends. */
+  /**
+   * Sends a request for catalogue data. Returns false and sends nothing if `peer` is gone, if a request to `peer` is
+   * running, or if too many requests are running.
+   */
   #start(peer: string, known: readonly OwnerHead[], running: Running): boolean {
     const state = this.#state;
     const { ctx } = state;
@@ -237,7 +240,7 @@ export class CataloguePulls {
     return true;
   }
 
-  /** Ends the request to `peer`, and forgets the requested versions. Later comparisons find any missing data. */
+  /** Ends the request to `peer`. The request is not retried, because a later comparison finds any missing data. */
   #end(peer: string): Started | undefined {
     const running = this.#running.get(peer);
     this.#running.delete(peer);

@@ -1,10 +1,10 @@
 /**
- * Pushes changes of the catalogue in UDP packets. The first round is sent at once, and then one round per gossip
- * interval. A change is sent as many times as a memberlist broadcast, along a ring that reaches every node. This node's
- * own changes come first. If a change does not fit into a packet, only its version is announced.
+ * Sends catalogue changes in UDP packets: first at once, then once per gossip interval. A change is sent as many times
+ * as a memberlist broadcast, on a route that reaches every node. This node's own changes go first. If a change does not
+ * fit into a packet, only its version number is sent.
  *
- * When a fleet starts, the initial states of all owners (the _bulk_) far exceed the bandwidth budget. The bulk may use
- * only a part of the budget, so that later changes overtake it. The rest is found by digests and pulled over TCP.
+ * When a cluster starts, the members' initial service lists (the _bulk_) far exceed the bandwidth budget. The bulk may
+ * use only part of the budget, so later changes are not delayed. Nodes fetch any missing lists over TCP.
  */
 
 import type { EncodedPush, PendingPush } from '../../catalogue/pending-pushes.ts';
@@ -16,7 +16,8 @@ import type { CatalogueState } from './state.ts';
 const firstPushMsMax = 15;
 
 /**
- * Maximum number of other members' full service lists in the send queue. The most-sent and oldest are dropped first.
+ * Maximum number of other members' full service lists in the send queue. Beyond this, the lists that were sent most
+ * often are dropped, oldest first.
  */
 const bulkMax = 64;
 
@@ -24,7 +25,10 @@ export class CataloguePush {
   readonly #state: CatalogueState;
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
-  /** Whether other members' changes go first in a packet. Alternates while local changes fill most of a packet. */
+  /**
+   * Whether other members' changes go first in a packet. If this node's own changes fill more than half a packet, the
+   * flag alternates, so that both kinds of changes are sent.
+   */
   #areOthersFirst = false;
 
   constructor(state: CatalogueState) {
@@ -35,7 +39,7 @@ export class CataloguePush {
     this.#rounds.start(this.#state.ctx);
   }
 
-  /** Starts pushing an owner's changes after version `from`. If `from` is 0, pushes the complete state. */
+  /** Queues the service changes of member `owner` after version `from` for sending. `from` = 0 means all services. */
   spread(owner: string, from: number): void {
     const state = this.#state;
     state.pendingPushes.add(owner, from);
@@ -126,7 +130,7 @@ export class CataloguePush {
     return this.#areOthersFirst ? [...others, own] : [own, ...others];
   }
 
-  /** Encodes an owner's changes. If they do not fit into a packet, encodes only the owner's latest version number. */
+  /** Encodes one member's service changes. If they do not fit into a packet, encodes only their version number. */
   #encoded(push: PendingPush): EncodedPush | undefined {
     const { catalogue, packetBytesMax, ctx } = this.#state;
     const head = catalogue.head(push.owner);
@@ -136,7 +140,7 @@ export class CataloguePush {
     const before = push.encoded;
     if (before?.from === from && before.epoch === epoch && before.to === to) return before;
     if (from === to) return undefined;
-    // `delta` is `undefined` if this node has stored only some of the owner's services. Then only the version is sent.
+    // If this node holds only some of the member's services, `delta` is `undefined` and only the version is sent.
     const delta = catalogue.sendableSince(push.owner, { epoch, version: from });
     const frame = ctx.codec.catalogueFrameBytes('catalogue-deltas', 1);
     const isFitting =

@@ -52,7 +52,10 @@ export class CatalogueState {
     return this.budget.available(this.ctx.now) > 0;
   }
 
-  /** Whether other members' full service lists may be sent now. Half the burst budget is kept for later changes. */
+  /**
+   * Whether this node may forward other members' full service lists now. These lists may use only half of the bandwidth
+   * budget's burst. The other half is reserved for later changes.
+   */
   get hasBudgetForBulk(): boolean {
     return this.budget.available(this.ctx.now) > this.catalogue.limits.burstBytesMax / 2;
   }

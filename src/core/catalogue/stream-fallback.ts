@@ -8,8 +8,8 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Number of digest intervals without a UDP packet after which UDP counts as blocked. On average, one digest (a peer's
- * catalogue hashes) arrives per interval. So the chance of a false alarm is 1 in 22,000.
+ * UDP counts as blocked after this many digest intervals without a UDP packet. Normally about one digest (a peer's
+ * catalogue hashes) arrives per interval, so the chance of a false alarm is 1 in 22,000.
  */
 const silentTicksMax = 10;
 
@@ -33,9 +33,9 @@ export class StreamFallback {
   }
 
   /**
-   * Compares the catalogue with a peer over TCP when needed. Called once per digest interval. A node that receives no
-   * UDP packets compares at every call. Other nodes compare once per push/pull interval, because UDP may be blocked
-   * between two parts of a cluster.
+   * Called once per digest interval. If no UDP packets arrive at all, compares the catalogue with a peer over TCP at
+   * every call. Otherwise it does so once per push/pull interval, because UDP may be blocked between two parts of a
+   * cluster.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;
