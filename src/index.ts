@@ -1,6 +1,5 @@
 /**
- * The public exports of `folkmoot`. State machines are in `folkmoot/machines`, the simulator in
- * `folkmoot/testing`.
+ * The public exports of `folkmoot`. See also `folkmoot/machines` (state machines) and `folkmoot/testing` (simulator).
  */
 
 export { FolkmootError } from './model/error.ts';

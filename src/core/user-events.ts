@@ -28,7 +28,7 @@ export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean 
   return true;
 }
 
-/** Handles a user event from another node. During a join with `ignoreOld`, holds the event until the join ends. */
+/** Handles a user event from another node. While a join with `ignoreOld` runs, the event is queued instead. */
 export function receiveUserEvent(
   ctx: Context,
   event: UserEventMessage,
@@ -38,12 +38,12 @@ export function receiveUserEvent(
   else if (!ctx.heldEvents.hold(event, settle)) ctx.drop('overload');
 }
 
-/** Processes the held events after a join with `ignoreOld`. Only then is it known which events are new. */
+/** Handles the events that were queued during a join with `ignoreOld`. The join's reply shows which are old. */
 export function releaseHeldEvents(ctx: Context): void {
   for (const { event, settle } of ctx.heldEvents.joinEnded()) settle(handleUserEvent(ctx, event));
 }
 
-/** The content of a user event of this node. */
+/** A user event that this node is asked to send. */
 export interface UserEventRequest {
   readonly name: string;
   readonly payload: Uint8Array;
@@ -65,7 +65,7 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
     userEventBytesHardMax,
     gossipBytesMax(ctx),
   );
-  // An event that fits into no packet would stay in the queue forever.
+  // Refuse an event that is too large for a packet, because it would stay in the gossip queue forever.
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
   handleUserEvent(ctx, event);

@@ -1,9 +1,9 @@
 /**
- * Checks whether a remote state and the local state can form one cluster. Every node must speak protocol versions that
- * all other nodes understand.
+ * Checks that the nodes in a remote member list and the local members have compatible protocol versions. Every node
+ * must speak a version that all other nodes understand.
  *
- * memberlist tolerates a missing version vector. Folkmoot requires all six bytes of the vector, and version ranges that
- * overlap. A memberlist application that fails these rules could not join a Serf cluster either.
+ * Folkmoot is stricter than memberlist: each node must send all six version bytes, and the version ranges must overlap.
+ * A memberlist application that breaks these rules could not join a Serf cluster either.
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -12,7 +12,7 @@ import type { NodeEntry } from '../model/message.ts';
 import { ownVersions, versionsFromBytes } from '../model/versions.ts';
 import type { Context } from './context.ts';
 
-/** Minimum length of a node's list of protocol versions for it to include version ranges (memberlist's rule). */
+/** As in memberlist, a node's version ranges count only if the node sent at least this many version bytes. */
 const rangeBytesMin = 5;
 
 interface Speaker {
@@ -21,20 +21,20 @@ interface Speaker {
 }
 
 /**
- * Applies memberlist's version check. The allowed range goes from the highest minimum version to the lowest maximum
- * version of all alive nodes, remote and local. The current version of every node, alive or not, must be in that range.
- * The rule applies to both the memberlist protocol and the Serf (delegate) protocol.
- * @returns why the states are incompatible, or `undefined` if they are compatible
+ * Applies memberlist's version check, to both the memberlist protocol and the Serf (delegate) protocol. The allowed
+ * range is the intersection of the version ranges of all alive nodes, remote and local. The current version of every
+ * node, alive or not, must be in that range.
+ * @returns why the nodes are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
-  // The lists start with this node's versions. Nodes with the same versions (nearly all nodes) are not added again.
+  // Almost all nodes have the same versions as this node. They are skipped, as the first entry stands for them.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];
   for (const { name, state, versions: bytes } of remote) {
     const versions = versionsFromBytes(bytes);
     if (versions === ownVersions) continue;
     const speaker = { name, versions };
-    // Stops at the first unsupported version, because an untrusted sender may send a very long list.
+    // Return at the first unsupported version. This limits the work on a very long list from an untrusted sender.
     const conflict = outside(speaker, ownRange);
     if (conflict !== undefined) return conflict;
     speakers.push(speaker);

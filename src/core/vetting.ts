@@ -14,8 +14,8 @@ import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 
 /**
- * Passes an alive message to `take`. If the node is new, has returned, has moved or has changed its tags, the delegate
- * (a user's callback) must accept the node first.
+ * Passes an alive message to `take`. If the node is new, has returned, has moved or has new tags, the user's delegate
+ * (a callback) is asked first, and can reject the message.
  */
 export function vetAlive(
   ctx: Context,
@@ -43,8 +43,8 @@ export function vetAlive(
 }
 
 /**
- * Returns why the member list of a join does not belong to this node's Consul pool. Returns `undefined` if the list
- * belongs to the pool, or if this node is in no pool.
+ * Checks that the member list received in a join belongs to this node's Consul gossip pool. Returns the reason if it
+ * does not, and otherwise `undefined`. Without the option `consul`, every list passes.
  */
 export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
   const { consulPool } = ctx.options;
@@ -55,12 +55,12 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
   return foreignPool(consulPool, found);
 }
 
-/** Approximate memory size of a node's data, including tags, while the data waits for a delegate's answer. */
+/** Estimated memory that one node's data, including tags, takes while a user's callback decides on that node. */
 const nodeBytes = 1024;
 
 /**
- * Asks the delegate whether a remote member list may be merged. As in Serf, this applies only to joins. `settle` gets a
- * copy of the list, because the receive buffer is reused in the meantime.
+ * Asks the user's delegate (a callback) whether a remote member list may be merged. As in Serf, only joins are checked.
+ * The answer comes later, when the receive buffer has been reused, so `settle` gets a copy of `remote`.
  */
 export function vetMerge(
   ctx: Context,

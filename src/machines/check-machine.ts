@@ -37,16 +37,16 @@ export interface CheckMachineInput {
   /** Number of consecutive critical results after which a check becomes critical. */
   readonly fall: number;
   /**
-   * Number of consecutive critical results after which a passing check changes to `warning`. The check becomes critical
-   * when `fall` is reached. Default: never.
+   * Number of consecutive critical results after which a passing check changes to `warning`. After `fall` such results,
+   * the check becomes critical. By default, there is no `warning` stage.
    */
   readonly fallToWarning?: number | undefined;
   /**
-   * Maximum number of quick retries, {@link checkRetryMs} apart, while the check has never been passing or warning.
-   * Default 0.
+   * Maximum number of quick retries of a new check, {@link checkRetryMs} apart. They stop as soon as the check is
+   * passing or warning. Default 0.
    */
   readonly startRuns?: number | undefined;
-  /** The status before the first result. The first result replaces it at once, regardless of `rise` and `fall`. */
+  /** The status until the first result arrives. That result sets the status at once, ignoring `rise` and `fall`. */
   readonly initialStatus: CheckStatus;
   /** After this long in `critical`, the machine ends in the state `expired`. `undefined` means never. */
   readonly deregisterCriticalAfterMs: number | undefined;
@@ -55,11 +55,11 @@ export interface CheckMachineInput {
    * `undefined` for a check that runs by itself.
    */
   readonly ttlMs: number | undefined;
-  /** How long to wait for the first report, if a part of the TTL has passed already. Default `ttlMs`. */
+  /** The remaining TTL at the start, which is how long to wait for the first report. Default `ttlMs`. */
   readonly ttlLeftMs?: number | undefined;
   /** Maximum timer delay that the clock of the XState actor system supports. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
-  /** The last status of a check that is resumed. The check starts as if its own results had led to this status. */
+  /** To resume an earlier check, pass its last status. `rise` and `fall` then apply from the first result on. */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */
   readonly seed: number;
@@ -108,7 +108,7 @@ const configured = setup({
   actors: {
     /** Resolves when a run may start. Provide this actor to limit how many checks run at once. */
     turn: fromPromise<void, CheckRunInput>(() => Promise.resolve()),
-    /** Executes one run. The actor's signal is aborted at the timeout. A rejection counts as critical. */
+    /** Runs the check once. The actor's signal is aborted after `timeoutMs`. A rejection counts as critical. */
     run: fromPromise<CheckOutcome, CheckRunInput>(() =>
       Promise.reject(new Error('the check has no run')),
     ),
@@ -128,7 +128,7 @@ const configured = setup({
     wasCritical: ({ context }) => context.resumed === 'critical',
     isCritical: ({ event }) => event.type === 'judged' && event.status === 'critical',
     isWarning: ({ event }) => event.type === 'judged' && event.status === 'warning',
-    /** The result is critical, but there are too few consecutive critical results to change the status. */
+    /** Whether the result is critical, but fewer than `fall` consecutive results have been critical. */
     isBorne: ({ context, event }) =>
       event.type === 'judged' && event.status === 'critical' && context.badInRow + 1 < context.fall,
     /** There are enough consecutive critical results for `warning`, but too few for `critical`. */
@@ -138,7 +138,7 @@ const configured = setup({
       context.badInRow + 1 < context.fall &&
       context.badInRow + 1 >= (context.fallToWarning ?? context.fall),
     isStarting: ({ context }) => !context.hasPassed && context.results <= (context.startRuns ?? 0),
-    /** The result is critical, or there were too few good results in a row to recover. */
+    /** Whether a critical check stays critical: the result is critical, or `rise` good results are not reached yet. */
     isHeldDown: ({ context, event }) =>
       event.type === 'judged' &&
       (event.status === 'critical' || context.goodInRow + 1 < context.rise),
@@ -154,7 +154,7 @@ const configured = setup({
   },
 });
 
-/** The region that schedules the check: it alternates between waiting and running. A TTL check awaits reports. */
+/** The parallel state that decides when the check runs. A TTL check never runs, and waits for reports instead. */
 const activity = configured.createStateConfig({
   initial: 'choosing',
   states: {
@@ -178,7 +178,7 @@ const activity = configured.createStateConfig({
         },
       },
     },
-    // One run plus the wait for the next. It ends when both the run and the interval are over, so runs never overlap.
+    // A round is one run of the check. The next round starts when both the run and the interval have ended.
     round: {
       type: 'parallel',
       onDone: { target: 'round', reenter: true },
@@ -243,7 +243,7 @@ const activity = configured.createStateConfig({
   },
 });
 
-/** The region that tracks the check's status, based on the results of its runs. */
+/** The parallel state that holds the check's status, which follows from the results of the runs. */
 const verdict = configured.createStateConfig({
   initial: 'choosing',
   states: {
@@ -301,9 +301,9 @@ const verdict = configured.createStateConfig({
 });
 
 /**
- * The machine of one health check, of any kind. It has two parallel regions: `activity` (waiting, running, judged) and
- * `verdict` (initial, passing, warning, critical). The actor `run`, set with `provide`, does the actual checking.
- * Timers use the clock of the actor system. See docs/CHECKS.md.
+ * The state machine of one health check, of any kind. It has two parallel states: `activity` schedules the runs, and
+ * `verdict` holds the status (initial, passing, warning, critical). Use `provide` to set the actor `run`, which does
+ * the actual checking. Timers use the clock of the actor system. See docs/CHECKS.md.
  */
 export const checkMachine = configured.createMachine({
   id: 'check',

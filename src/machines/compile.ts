@@ -6,7 +6,7 @@
 import { and, not, or } from 'xstate';
 import type { AnyStateMachine, ContextFrom, EventFrom, StateMachine, StateValueFrom } from 'xstate';
 
-/** A transition in the lookup table. It is allocated once, and returned each time the transition is taken. */
+/** A transition in the lookup table. `step` always returns the same object for it, and so allocates no memory. */
 export interface Step<S extends string, F extends string> {
   readonly target: S;
   /** The names of the transition's actions, in order. Each names a kind of fact (a recorded change) to emit. */
@@ -139,7 +139,7 @@ interface Source {
 /** A part of the machine's configuration that has not been validated yet. */
 type Config = Readonly<Record<string, unknown>>;
 
-// The allowed keys of a machine's config. An allow-list also rejects features that later XState versions add.
+// The allowed keys of a machine's config. All other keys are refused, including those of future XState versions.
 const machineKeys = new Set(
   'id version description meta types schemas initial context states'.split(' '),
 );

@@ -20,11 +20,11 @@ export interface FollowedMemberContext {
   readonly change: StatusChange | undefined;
 }
 
-/** The events that the node sends about the member. The actor subscribes to them, so users send nothing. */
+/** The events about the followed member. The actor gets them from the node, so you need not send any. */
 export type FollowedMemberEvent =
   | { readonly type: 'changed'; readonly change: StatusChange }
   | { readonly type: 'updated'; readonly member: Member | undefined }
-  /** The member's state changed between the creation and the start of the actor. */
+  /** Sent when the actor starts, if the member's status has changed since the actor was created. */
   | { readonly type: 'found'; readonly member: Member | undefined }
   | { readonly type: 'closed' };
 
@@ -46,7 +46,7 @@ const entered = (): void => {};
 const configured = setup({
   types,
   actors: {
-    /** Forwards the node's events about the member. The input is the member's last known record. */
+    /** Forwards the local node's events about the followed member. The input is the member's last known record. */
     news: fromCallback<FollowedMemberEvent, Member | undefined>(() => {}),
   },
   guards: {
@@ -65,7 +65,7 @@ const configured = setup({
     tell: enqueueActions(({ event, enqueue }) => {
       if (event.type === 'changed') enqueue.emit({ type: event.change.to, ...event.change });
     }),
-    /** Skips `onNone` if the member exists, because the machine then only passes through `none`. */
+    /** Runs `onNone` only if the member does not exist. For an existing member, `none` is only a transient state. */
     enterNone: enqueueActions(({ context, enqueue }) => {
       if (context.member === undefined) enqueue('onNone');
     }),

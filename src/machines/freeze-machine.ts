@@ -2,13 +2,13 @@
  * Decides when the registry freezes and when the freeze ends. A frozen registry keeps the service instances of members
  * that fail.
  *
- * When many members fail at once, the cause is often the network or the observing node, such as a broken switch or a
- * laptop that slept. Dropping the instances of all those members would send all traffic to the few instances that
- * remain, and overload them. A client loses little time on a dead instance, but it can do nothing with an empty list.
+ * When many members seem to fail at once, the real cause is often the network or this node, such as a broken switch or
+ * a laptop that slept. Dropping all their instances would overload the few instances that remain. Also, a client can
+ * quickly skip a dead instance, but can do nothing with an empty list.
  *
- * Once one member has failed, suspected members also count as failed. This is because a node that is cut off gets few
- * confirmations, so its suspicions time out slowly. If a cluster of 20 loses 18 members, the first is declared failed
- * after half a minute and the last after two minutes.
+ * After the first failure, suspected members count as failed too, so that the freeze starts early. An isolated node
+ * gets few confirmations, so its suspicions time out slowly. If 18 of 20 members disappear, the first is declared
+ * failed after half a minute, and the last only after two minutes.
  *
  * A freeze has a maximum duration, so that a real loss of many servers becomes visible. Netflix Eureka has no such
  * limit: it keeps all instances until their heartbeats recover.
@@ -20,15 +20,15 @@ export type FreezeState = 'steady' | 'frozen';
 
 /** Why the registry is frozen. */
 export type FreezeReason =
-  /** More than the fraction `freezeShare` of the members failed within `freezeWindowMs`, or are about to fail. */
+  /** More than `freezeShare` (a fraction) of the members failed or became suspect within `freezeWindowMs`. */
   | 'mass-failure'
-  /** This process was paused, so members may wrongly appear to have failed. */
+  /** This process was paused, so healthy members may look as if they had failed. */
   | 'paused';
 
 export interface FreezeOptions {
   /** The registry freezes if more than this fraction of the members fails. The value 1 turns freezing off. */
   readonly freezeShare: number;
-  /** The time window in which failures are added up. A freeze ends after this long without a failure or a suspicion. */
+  /** Failures within this time are counted together. A freeze ends after this long with no failure or suspicion. */
   readonly freezeWindowMs: number;
   /** Maximum duration of a freeze. */
   readonly freezeMsMax: number;
@@ -50,8 +50,8 @@ export interface FreezeContext extends FreezeOptions {
 /** The events of `freezeMachine`. All times are in milliseconds, and must come from the same clock. */
 export type FreezeEvent =
   /**
-   * A member has failed. The field `failed` counts all failures within the window. It includes the currently suspected
-   * members, because they will probably fail next. `members` is the member count at the start of the window.
+   * A member has failed. `failed` counts the failures within `freezeWindowMs`, plus the suspected members, which will
+   * probably fail next. `members` is the size of the cluster at the start of that time window.
    */
   | {
       readonly type: 'failed';
@@ -60,15 +60,15 @@ export type FreezeEvent =
       readonly members: number;
     }
   /**
-   * A failed or suspected member has returned or was forgotten. The field `failed` counts the members that are still
-   * failed or suspected.
+   * A failed or suspected member is alive again, or was forgotten. `failed` counts the members that are still failed or
+   * suspected.
    */
   | { readonly type: 'returned'; readonly failed: number }
-  /** Some members are still suspected, so the failures have not stopped. */
+  /** Some members are still suspected. This event extends the current freeze. */
   | { readonly type: 'suspected'; readonly at: number }
   /** This process was paused for so long that its member list may be wrong. */
   | { readonly type: 'paused'; readonly at: number }
-  /** The time {@link thawsAt} has come. The caller must send this event, because the machine has no timer. */
+  /** Tells the machine the current time. The machine has no timer, so send this event at the time {@link thawsAt}. */
   | { readonly type: 'time-passed'; readonly at: number };
 
 /** Minimum number of failures that count as a mass failure, even in the smallest cluster. */

@@ -29,10 +29,11 @@ const effects = {
 };
 
 /**
- * Tracks the status of one member: alive, suspect, leaving, left or failed, or `none` for a node that is not a member.
- * Send the machine the messages about that member. It follows the rules of `nodeMachine` and `memberMachine`, as the
- * engine does. Alive, suspect and dead messages are ordered by incarnation. Join and leave intents are ordered by
- * Lamport time. The machine has no timers, so you must send timeouts as events.
+ * Tracks the status of one member: alive, suspect, leaving, left, failed, or `none` (not a member). It applies the same
+ * rules as a running node (`nodeMachine` and `memberMachine`). Send it the gossip messages about the member as events.
+ * The machine has no timers, so send timeouts as events too.
+ *
+ * Alive, suspect and dead messages are ordered by incarnation. Join and leave intents are ordered by Lamport time.
  */
 export const lifecycleMachine = setup({
   types,
@@ -41,7 +42,7 @@ export const lifecycleMachine = setup({
     isBelieved: ({ context, event }) => heardBySwim(context, event)?.remembers === true,
     isNewer: ({ context, event }) => isIntent(event) && isNewerIntent(event.time, context),
     isLatest: ({ context, event }) => isIntent(event) && isLatestIntent(event, context.intent),
-    /** Whether the member had announced its leave (a leave intent) before it became known. */
+    /** Whether the node's leave intent arrived before the node became a member. */
     isLeaveKept: ({ context }) =>
       memberTable.step('none', joinedWith(context), context)?.target === 'leaving',
     isSuspected: ({ context }) => context.node === 'suspect',

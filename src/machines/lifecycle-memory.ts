@@ -19,9 +19,9 @@ export interface LifecycleContext {
   readonly address: string | undefined;
   /** Lamport time of the last accepted join or leave intent; 0 if there was none. */
   readonly statusTime: LamportTime;
-  /** The latest join or leave intent received before the node became a member. It applies when the node joins. */
+  /** The latest join or leave intent that arrived before the node was a member. It is applied when the node joins. */
   readonly intent: { readonly kind: 'join' | 'leave'; readonly time: LamportTime } | undefined;
-  /** Whether the member is removed as soon as it is gone, instead of staying listed as `left`. */
+  /** Whether a leave intent had `prune`. The member is then removed as soon as it is gone, not listed as `left`. */
   readonly isPruned: boolean;
 }
 
@@ -39,13 +39,13 @@ export type LifecycleEvent =
     }
   /** A suspect message: another node could not reach the member. */
   | { readonly type: 'suspect'; readonly incarnation: number }
-  /** A dead message. `isOwn` means that the member sent it itself, which is how SWIM signals a leave. */
+  /** A dead message. `isOwn` means that the member sent the message about itself, which signals a leave in SWIM. */
   | {
       readonly type: 'dead';
       readonly incarnation: number;
       readonly isOwn?: boolean | undefined;
     }
-  /** Nobody refuted the suspicion of this incarnation in time. */
+  /** The suspicion timed out: the member did not refute it. `incarnation` is the suspected incarnation. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
   /** The member joins, or announces that it is not leaving. */
   | { readonly type: 'join-intent'; readonly time: LamportTime }
@@ -62,7 +62,7 @@ export type LifecycleEvent =
   | { readonly type: 'forget' }
   /** The member has been gone for longer than the retention time. */
   | { readonly type: 'reap' }
-  /** An intent that arrived before the node became a member has expired. */
+  /** A stored join or leave intent has expired, because its node did not become a member in time. */
   | { readonly type: 'intent-expired' };
 
 /** A join or leave intent: a member's announcement that it joins or leaves. Intents are ordered by Lamport time. */
@@ -72,7 +72,7 @@ export function isIntent(event: LifecycleEvent): event is Intent {
   return event.type === 'join-intent' || event.type === 'leave-intent';
 }
 
-/** The fields of a join or leave intent that are stored until its node becomes a member. */
+/** Converts a join or leave intent to the form in which it is stored until its sender becomes a member. */
 export function keptOf({ type, time }: Intent): LifecycleContext['intent'] {
   return { kind: type === 'leave-intent' ? 'leave' : 'join', time };
 }

@@ -50,7 +50,7 @@ const types = {} as {
   output: LocalNodeEnd | undefined;
 };
 
-/** The events that shut the node down in any state. A later `started` event is ignored. */
+/** The events that shut the node down in any state, even while it is starting. */
 const ends = {
   shutdown: { target: '.shutdown', actions: 'end' },
   'name-lost': { target: '.shutdown', actions: 'end' },
@@ -58,9 +58,9 @@ const ends = {
 } as const;
 
 /**
- * The lifecycle of the local node: starting → alive → leaving → left → shutdown. The node is `restarting` between the
- * crash of a worker thread and the start of the next thread. A node that has left is not restarted, because it would
- * have to join again to answer other nodes. The machine's output is a {@link LocalNodeEnd}.
+ * The lifecycle of the local node: starting → alive → leaving → left → shutdown. While a crashed worker thread is being
+ * replaced, the state is `restarting`. A crash in the state `left` shuts the node down, because a restart would mean
+ * joining the cluster again. The machine's output is a {@link LocalNodeEnd}.
  */
 export const localNodeMachine = setup({
   types,

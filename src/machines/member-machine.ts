@@ -13,17 +13,17 @@ export interface MemberMachineContext {
 /** The events of a member: reports from SWIM, join and leave intents, and the removal of its record. */
 export type MemberMachineEvent =
   /**
-   * SWIM reports that the node is up. `intent` is the latest intent that arrived before the member was known.
-   * `intentTime` is the Lamport time of that intent, or 0 if there was none.
+   * SWIM reports that the node is up. If a join or leave intent of the node arrived earlier, `intent` is the kind of
+   * the latest such intent, and `intentTime` is its Lamport time. Otherwise `intentTime` is 0.
    */
   | {
       readonly type: 'node-joined';
       readonly intent: 'join' | 'leave' | undefined;
       readonly intentTime: LamportTime;
     }
-  /** SWIM reports new tags. */
+  /** SWIM reports that the node's tags have changed. */
   | { readonly type: 'node-updated' }
-  /** SWIM reports that the node is gone. It counts as left after a leave intent, and otherwise as failed. */
+  /** SWIM reports that the node is gone. The member becomes `left` if it had announced its leave, or else `failed`. */
   | { readonly type: 'node-gone' }
   | { readonly type: 'leave-intent'; readonly time: LamportTime }
   | { readonly type: 'join-intent'; readonly time: LamportTime }
@@ -35,10 +35,7 @@ export type MemberMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: MemberMachineContext; events: MemberMachineEvent };
 
-/**
- * The default action, which does nothing. The engine only reads each action's name, as the kind of change to record.
- * Users can replace the actions with `provide`.
- */
+/** A placeholder action. Folkmoot uses only its name, as the kind of change. Replace actions with `provide`. */
 const emitted = (): void => {};
 
 const facts = {
@@ -101,7 +98,7 @@ export const memberMachine = setup({
         'node-joined': { target: 'alive', actions: 'member-joined' },
         'node-updated': { actions: 'member-updated' },
         'node-gone': { target: 'left', actions: 'member-left' },
-        // The Lamport time must advance even without a change of state. Otherwise the intent would be gossiped forever.
+        // Store the intent's Lamport time. Otherwise each copy of the intent would look new, and be gossiped again.
         'leave-intent': { guard: 'isNewer', actions: ['member-time-advanced', 'remember'] },
         'join-intent': {
           guard: 'isNewer',

@@ -5,15 +5,15 @@ import { memberStatus } from '../model/member.ts';
 import type { MemberState, MemberStatus, NodeState } from '../model/member.ts';
 import type { MemberMachineEvent } from './member-machine.ts';
 
-/** A state of `nodeMachine` and the simultaneous state of `memberMachine`. */
+/** The two states that one member has at the same time: in `nodeMachine` (SWIM) and in `memberMachine` (Serf). */
 export interface MemberPair {
   readonly node: NodeState;
   readonly member: MemberState;
 }
 
 /**
- * The combinations of SWIM state and Serf state that can occur, out of 25. A node that is gone for SWIM is also gone
- * for Serf. A node that is up is normally a member. The exception is a pruned member (`none`) that SWIM still knows.
+ * The pairs of SWIM state and Serf state that can occur, out of all 25. If SWIM considers a node gone, so does Serf. If
+ * SWIM considers a node up, Serf lists it as a member, unless a forced leave with `prune` has removed it (`none`).
  */
 export const reachablePairs: readonly MemberPair[] = [
   { node: 'unknown', member: 'none' },
@@ -40,17 +40,14 @@ export function isReachable(pair: MemberPair): boolean {
   return reachablePairs.some(({ node, member }) => node === pair.node && member === pair.member);
 }
 
-/**
- * The status that users see for a pair of states. `undefined` if Serf does not know the member, which is then hidden
- * from users.
- */
+/** Combines the SWIM and Serf states into the status that users see; `undefined` if Serf does not list the member. */
 export function statusOf(pair: MemberPair): MemberStatus | undefined {
   return pair.member === 'none' ? undefined : memberStatus(pair.node, pair.member);
 }
 
 /**
- * Maps a fact (a recorded change) of `nodeMachine` to an event type of `memberMachine`, if there is one. The engine
- * adds the intent to `node-joined`. The engine also sends `node-updated` when an alive message changes the tags.
+ * Returns the type of the event that `memberMachine` must get after a change in `nodeMachine`, or `undefined` if there
+ * is none. The caller must add any stored intent to `node-joined`, and send `node-updated` when the tags change.
  */
 export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {

@@ -12,9 +12,9 @@ export interface NodeMachineContext {
 /** The messages and timeouts that concern a node. The machine decides whether to accept a message. */
 export type NodeMachineEvent =
   /**
-   * An alive message. `addressChanged` means that its address differs from the known address. `mayMove` means that the
-   * new address is acceptable. It is acceptable if the node had left, had failed long ago, or had failed and does not
-   * answer at its old address.
+   * An alive message. `addressChanged` means that the message's address differs from the known address. `mayMove` means
+   * that the node may change its address. That is allowed in three cases: the node has left, it failed long ago, or it
+   * has failed and does not answer at its old address.
    */
   | {
       readonly type: 'alive';
@@ -26,7 +26,7 @@ export type NodeMachineEvent =
   | { readonly type: 'suspect'; readonly incarnation: number; readonly isNewAccuser: boolean }
   /** A dead message. `isOwn` means that the node sent it about itself, to announce that it is leaving. */
   | { readonly type: 'dead'; readonly incarnation: number; readonly isOwn: boolean }
-  /** Nobody refuted the suspicion of this incarnation in time. */
+  /** The suspicion timed out: the node did not refute it. `incarnation` is the suspected incarnation. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
   /** The node has been gone for so long that SWIM can forget it. */
   | { readonly type: 'forget' };
@@ -34,10 +34,7 @@ export type NodeMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: NodeMachineContext; events: NodeMachineEvent };
 
-/**
- * The default action, which does nothing. The engine only reads each action's name, as the kind of change to record.
- * Users can replace the actions with `provide`.
- */
+/** A placeholder action. Folkmoot uses only its name, as the kind of change. Replace actions with `provide`. */
 const emitted = (): void => {};
 
 const facts = {
@@ -53,16 +50,16 @@ const facts = {
 } satisfies Record<NodeFactKind, () => void>;
 
 /**
- * Tracks by memberlist's rules whether a node is alive, suspect, failed or left. An alive message needs a higher
- * incarnation than the known one. A suspect or dead message needs at least the known incarnation. The action `remember`
- * stores the incarnation. Every other action names a fact (a recorded change).
+ * Tracks whether a node is alive, suspect, failed or left, by memberlist's rules. An alive message is accepted if its
+ * incarnation is higher than the stored incarnation. For a suspect or dead message, an equal incarnation is enough. The
+ * action `remember` stores the incarnation. Every other action is named after the change that it reports.
  */
 export const nodeMachine = setup({
   types,
   guards: {
     // The message has a new address, but the name still belongs to the node at the old address.
     isConflict: ({ event }) => event.type === 'alive' && event.addressChanged && !event.mayMove,
-    // Whether the node has validly changed its address. Any incarnation is accepted, as the node may have lost its own.
+    // The node is back at a new address. Any incarnation is accepted, because a restarted node may count from 0 again.
     hasMoved: ({ event }) => event.type === 'alive' && event.addressChanged && event.mayMove,
     isNewer: ({ context, event }) => event.type !== 'forget' && isNewerIncarnation(event, context),
     isCurrent: ({ context, event }) =>
@@ -113,7 +110,7 @@ export const nodeMachine = setup({
           { guard: 'isConflict', actions: 'name-conflicted' },
           { guard: 'isNewer', target: 'alive', actions: ['node-refuted', 'remember'] },
         ],
-        // As in memberlist, a suspect message confirms the running suspicion even if its incarnation is newer.
+        // A newer incarnation does not start a new suspicion. As in memberlist, it only confirms the current suspicion.
         suspect: { guard: and(['isCurrent', 'isNewAccuser']), actions: 'suspicion-confirmed' },
         dead: [
           {

@@ -3,7 +3,7 @@
 import type { LamportTime } from '../model/lamport.ts';
 import type { NodeState } from '../model/member.ts';
 
-/** Whether an alive message has a higher incarnation than the known one. Only a node itself raises its incarnation. */
+/** Whether the received incarnation is higher than the known incarnation, as an alive message requires. */
 export function isNewerIncarnation(
   received: { readonly incarnation: number },
   known: { readonly incarnation: number },
@@ -11,7 +11,7 @@ export function isNewerIncarnation(
   return received.incarnation > known.incarnation;
 }
 
-/** Whether a join or leave intent is later than the last accepted intent. Only then is it accepted. */
+/** Whether a join or leave intent has a higher Lamport time than the member's last accepted intent. */
 export function isNewerIntent(
   time: LamportTime,
   known: { readonly statusTime: LamportTime },
@@ -19,7 +19,7 @@ export function isNewerIntent(
   return time > known.statusTime;
 }
 
-/** Whether an intent is later than the one stored for a node that is not a member yet. Only the latest is kept. */
+/** Whether `intent` should replace `kept`, the join or leave intent stored for a node that is not a member yet. */
 export function isLatestIntent(
   intent: { readonly time: LamportTime },
   kept: { readonly time: LamportTime } | undefined,
@@ -28,8 +28,8 @@ export function isLatestIntent(
 }
 
 /**
- * Whether a failed or left node may return at another address. `isReclaimable` means that the node failed so long ago
- * that its name is free.
+ * Whether a node may return at another address. A node that has left always may. A failed node may only if
+ * `isReclaimable` is true, which means that it failed long enough ago.
  */
 export function mayTakeAddress(state: NodeState, isReclaimable: boolean): boolean {
   return state === 'left' || (state === 'failed' && isReclaimable);

@@ -45,9 +45,9 @@ const types = {} as {
 };
 
 /**
- * Supervises the worker thread. The machine goes from `starting` to `running`. After a crash of the worker, it goes
- * through `backing-off` to `starting` again. A failed first start is not retried, because the user must see the error,
- * such as a port in use. The machine has no timer, so the caller must wait for `context.backoffMs` and then send
+ * Decides when to restart the worker thread. The normal path is `starting` → `running`. After a crash, the path is
+ * `backing-off` → `starting`. If the very first start fails, there is no retry, because the user must see the error
+ * (such as a port in use). The machine has no timer: in `backing-off`, wait `context.backoffMs`, then send
  * `backoff-elapsed`.
  */
 export const supervisionMachine = setup({

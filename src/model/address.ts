@@ -1,4 +1,4 @@
-/** Network addresses as the protocol compares them: a canonical IP string and a port. */
+/** Network addresses, each a canonical IP string and a port, and functions to parse and compare them. */
 
 import ipaddr from 'ipaddr.js';
 

@@ -2,9 +2,9 @@
  * The messages by which Folkmoot nodes exchange their services (docs/internals/REGISTRY-PROTOCOL.md). Serf agents never
  * receive these messages.
  *
- * The owner of a service is the node that offers it. Only the owner can change the service. Changes are ordered by
- * `(epoch, version)`: the epoch identifies one run of the owner, and the version counts the changes in that run.
- * Records are opaque bytes, so an older node can forward fields that it does not know.
+ * The "owner" of a service is the node that offers it. Only the owner can change the service. Changes are ordered by
+ * `(epoch, version)`. The epoch identifies one run of the owner, from start to stop. The version counts the changes in
+ * that run. Service records travel as opaque bytes, so an older release can forward fields that it does not know.
  */
 
 import type { LamportTime } from './lamport.ts';
@@ -12,7 +12,7 @@ import type { Bytes } from './message.ts';
 
 /** The hard limits of catalogue messages, by which nodes exchange their services. No option can raise them. */
 export const catalogueBounds = {
-  /** Maximum size of the name of an owner (the node that offers a service), and of a service instance's id. */
+  /** Maximum size of a node's name, and of a service instance's id. */
   nameBytesMax: 255,
   /** Maximum size of the encoded record of one service instance. */
   recordBytesMax: 4096,
@@ -26,24 +26,24 @@ export const catalogueBounds = {
   tombstonesMax: 1024,
   /** Maximum number of entries (changed service instances) in one message, summed over all nodes in it. */
   messageEntriesMax: 262_144,
-  /** Maximum number of nodes whose changes (`OwnerDelta`) or versions (`OwnerHead`) one message may list. */
+  /** Maximum number of nodes that one message may describe, each in an `OwnerDelta` or an `OwnerHead`. */
   messageOwnersMax: 65_536,
 } as const;
 
 /**
- * A threshold for the version number of a node's services. The version jumps above it when the node first publishes a
- * "wide" entry: one too large for releases before 0.3.0. Those releases drop wide entries when they forward changes. So
- * a version above the threshold tells the receiver to check for missing entries.
+ * Marks a node that has published a "wide" entry: a service record too large for releases before 0.3.0. With its first
+ * wide entry, the node raises the version of its services above this value. Old releases drop wide entries when they
+ * forward changes, so such a version tells the receiver to check for missing entries.
  */
 export const wideVersion = 2 ** 40;
 
-/** The latest known version number of the services that one node (their "owner") offers. */
+/** The latest known version of one node's list of services. That node is called the owner. */
 export interface OwnerHead {
   /** The name of the node that offers the services. */
   readonly owner: string;
-  /** Identifies one run of the owner node. It is at least the run's start time in Unix ms. The highest epoch wins. */
+  /** Identifies one run of the node: its start time in Unix ms, or higher. A higher epoch replaces a lower one. */
   readonly epoch: number;
-  /** The number of times that the owner node has changed its services in this epoch (one run of the node). */
+  /** Counts the changes of the node's services during its current run (`epoch`). */
   readonly version: number;
 }
 
@@ -51,9 +51,9 @@ export interface OwnerHead {
 export interface CatalogueEntry {
   /** The id of the service instance, unique on the node that offers it. */
   readonly id: string;
-  /** The version number of the owner node's services after this change. It is unique within an epoch. */
+  /** The version that the node's services have after this change. It is unique within one run of the node. */
   readonly version: number;
-  /** The Lamport time of the change, from the owner's clock for user events. It is for display, not for ordering. */
+  /** When the change happened, as a Lamport time of the node's user event clock. Used only for display. */
   readonly time: LamportTime;
   /** The encoded record of the service instance, or `null` if the instance was deleted. */
   readonly body: Bytes | null;
@@ -62,9 +62,8 @@ export interface CatalogueEntry {
 }
 
 /**
- * All changes to one node's services between the versions `from` and `to`. Applying the changes to version `from` gives
- * exactly version `to`. If `from` is 0, the delta holds all of that node's services, and replaces what the receiver has
- * stored for that node.
+ * All changes to one node's services from version `from` to version `to`. If `from` is 0, the delta is a full snapshot:
+ * it replaces all services that the receiver has stored for that node.
  */
 export interface OwnerDelta {
   readonly owner: string;
@@ -73,24 +72,24 @@ export interface OwnerDelta {
   readonly to: number;
   /** The changed entries in order of version, at most one per id. If `from` is 0, there are no deletions. */
   readonly entries: readonly CatalogueEntry[];
-  /** Whether large entries (see `isWide`) are missing, because a node older than 0.3.0 forwarded this delta. */
+  /** Whether entries may be missing, because a release before 0.3.0 forwarded this delta and dropped large entries. */
   readonly isNarrowed?: boolean;
 }
 
-/** A message with changes of services. It is pushed to a few peers by UDP, or sent by TCP in reply to a pull. */
+/** A message with changes of services. It is gossiped by UDP, or sent by TCP in reply to a `CataloguePull`. */
 export interface CatalogueDeltas {
   readonly kind: 'catalogue-deltas';
   readonly deltas: readonly OwnerDelta[];
   /**
-   * The nodes whose services may be missing from this message. Set only in the reply to a pull that has `isComplete`,
-   * and only by releases since 0.3.0.
+   * The nodes whose services may be missing from this message. Set only in the reply to a `CataloguePull` with
+   * `isComplete`. Releases before 0.3.0 never set this field.
    */
   readonly unsure?: readonly string[];
 }
 
 /**
- * A message of hashes, by which two nodes compare the services that they know. The nodes that offer services are
- * divided into 16 buckets, and each bucket has an 8-byte hash.
+ * A message with hashes of all services that the sender knows, so that two nodes can detect differences. The services
+ * are grouped by their node into 16 buckets, and each bucket has an 8-byte hash.
  */
 export interface CatalogueDigest {
   readonly kind: 'catalogue-digest';
@@ -99,8 +98,8 @@ export interface CatalogueDigest {
 }
 
 /**
- * A message that lists, for each node, the latest version of its services that the sender knows. A receiver that is
- * behind answers with a pull. A receiver that is ahead answers with the changes, unless `isReply` is set.
+ * A message that lists the latest version of each node's services, as the sender knows them. A receiver with older
+ * versions requests the changes (`CataloguePull`). A receiver with newer versions sends them, unless `isReply` is set.
  */
 export interface CatalogueNotice {
   readonly kind: 'catalogue-notice';
@@ -109,8 +108,8 @@ export interface CatalogueNotice {
 }
 
 /**
- * A request, sent by TCP, for all changes of services that are newer than the versions in `heads`. With `isComplete`,
- * it also requests the services of all nodes that `heads` does not list.
+ * A request by TCP for the changes of services since the versions in `heads`. With `isComplete`, it also requests all
+ * services of the nodes that are missing from `heads`.
  */
 export interface CataloguePull {
   readonly kind: 'catalogue-pull';

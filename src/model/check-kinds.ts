@@ -1,18 +1,18 @@
 /**
- * The table of the kinds of health checks. To add a kind, add a row. The compiler then reports what is missing: the
+ * The table of the kinds of health checks. To add a kind, add a row. The compiler then shows what else to extend: the
  * types (`CheckInput`, `CheckProbe`), the parser (`registry/probe-options.ts`) and the runner (`checks/`).
  */
 
 /**
  * Where a check's result comes from: a network connection, a child process, a function on the main thread, or a
- * measurement in the engine's thread. A `report` check is never run, because its status is reported from outside.
+ * measurement in the engine's thread. `report` means that nothing is run: other code sets the status.
  */
 type CheckSource = 'network' | 'process' | 'main' | 'engine' | 'report';
 
 interface CheckKindRow {
   /** The name of the option that selects this kind of health check, such as `http`. */
   readonly key: string;
-  /** The names of the other options that only this kind of health check has. */
+  /** The names of further options that are specific to this kind of health check. */
   readonly options: readonly string[];
   readonly source: CheckSource;
 }

@@ -9,10 +9,7 @@ export type ErrorCode =
    * `details`: `{ address, reason }`.
    */
   | 'ERR_BIND'
-  /**
-   * None of the given addresses could be joined. `details`: `{ failures }`, with a reason and a remedy for each
-   * address.
-   */
+  /** No address could be joined. `details`: `{ failures }`, with a reason and a remedy for each address. */
   | 'ERR_JOIN'
   /**
    * The call is not possible in the current state, for example because the node has left or the registry is closed.
@@ -36,8 +33,7 @@ export type ErrorCode =
   /** The service has no usable instance. `details`: `{ service, known }`. */
   | 'ERR_NO_INSTANCE'
   /**
-   * An instance stopped answering during a request, and its node has failed. `details`: `{ service, id, node, address
-   * }`.
+   * During a request, an instance stopped answering and its node failed. `details`: `{ service, id, node, address }`.
    */
   | 'ERR_INSTANCE_LOST'
   /** An agent answered an RPC command with an error. `details`: `{ command, error }`. */
@@ -52,10 +48,7 @@ export type ErrorCode =
   | 'ERR_OVERLOAD'
   /** An operation did not finish in time. `details`: `{ timeoutMs }`. */
   | 'ERR_TIMEOUT'
-  /**
-   * Another node has the same name, and the members voted to let that node keep it. `details`: `{ name, matching,
-   * responses }`.
-   */
+  /** Another node has the same name, and won the members' vote on it. `details`: `{ name, matching, responses }`. */
   | 'ERR_NAME_CONFLICT'
   /** The node's worker thread did not start, or has died. `details`: `{ restarts }`. */
   | 'ERR_WORKER';

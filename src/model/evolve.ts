@@ -1,6 +1,6 @@
 /**
- * Applies facts (recorded membership changes) to the map of members. The engine and the main thread both use this
- * module, so their member lists always agree.
+ * Applies facts (recorded membership changes) to the map of members. The protocol engine and the main thread each keep
+ * such a map. Both use this module, so the two maps agree.
  */
 
 import type { Fact, NodeDescription } from './fact.ts';
@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. Confirmed suspicions and name conflicts do not,
- * because records do not store them. Nor does `member-updated`, because an earlier fact has already stored the tags.
+ * Whether a fact (a recorded change) alters the member's record. Records do not store confirmations or name conflicts.
+ * `member-updated` alters nothing either, because the fact before it has already stored the new tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,7 +108,7 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // A forced leave keeps the time of the failure, so that it does not delay the removal of the member's record.
+      // After a forced leave, `goneSince` stays the time of the failure. A later time would delay the member's removal.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

@@ -33,7 +33,7 @@ export interface Grounds {
   readonly accusers?: readonly string[];
   /** The node that suspects the member or declared it failed. */
   readonly by?: string;
-  /** The member's earlier announcement that it leaves: its Lamport time, and the `ip:port` that forwarded it. */
+  /** The member's earlier leave announcement: its Lamport time, and the `ip:port` from which it arrived. */
   readonly intent?: { readonly time: LamportTime; readonly via: string | undefined };
   /** Whether `forceLeave` caused this change. */
   readonly forced?: boolean;
@@ -48,7 +48,7 @@ type CauseKind =
   | { readonly kind: 'push-pull'; readonly via: string }
   /** This node probed the member, and got no answer. */
   | { readonly kind: 'probe'; readonly report: ProbeReport }
-  /** A suspicion has timed out. `wanted` is the number of confirmations that would have given the shortest timeout. */
+  /** A suspicion has timed out. `wanted` is how many confirmations were needed to reach the minimum timeout. */
   | {
       readonly kind: 'suspicion-timeout';
       readonly accusers: readonly string[];
@@ -58,8 +58,8 @@ type CauseKind =
       readonly awareness: number;
     }
   /**
-   * The member's process has died. `witnesses` are the nodes that checked this, starting with this node. Within
-   * `checkedForMs`, each witness had two connections refused and got no answer to its pings.
+   * The member's process has died. `witnesses` are the nodes that verified the death; the first is this node. Within
+   * `checkedForMs`, each witness saw two refused TCP connections to the member, and got no answer to its pings.
    */
   | {
       readonly kind: 'process-gone';
@@ -71,17 +71,17 @@ type CauseKind =
       readonly kind: 'command';
       readonly command: 'create' | 'join' | 'leave' | 'force-leave' | 'set-tags';
     }
-  /** A member's announcement that it joins or leaves arrived from the address `via`, by gossip or push/pull. */
+  /** A join or leave intent (a member's announcement) arrived by gossip or push/pull. `via` is the sender's address. */
   | { readonly kind: 'intent'; readonly time: LamportTime; readonly via: string }
   /** This node refuted a false message about itself. */
   | { readonly kind: 'refutation'; readonly accuser: string; readonly claim: NodeState }
   /** The record of a member was removed `afterMs` after the member had failed or left. */
   | { readonly kind: 'expiry'; readonly afterMs: number }
-  /** The main thread missed the original change, and inferred it by comparing the old and the new member list. */
+  /** The main thread missed this change, and inferred it later by comparing two member lists. */
   | { readonly kind: 'checkpoint' }
   /**
-   * The change follows from an earlier change of the same node. This cause occurs only inside the engine. `member$`,
-   * `status$` and the journal report the cause of the earlier change instead.
+   * The change was caused by the previous change of the same node. Users never see this cause: `member$`, `status$` and
+   * the journal replace it with the cause of that previous change.
    */
   | { readonly kind: 'consequence' };
 
@@ -181,13 +181,13 @@ export interface MemberStayed extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a newer join or leave message only advanced `statusTime`. Messages older than that time are ignored. */
+/** Serf: a join or leave message raised `statusTime`, but changed no state. Older messages are then ignored. */
 export interface MemberTimeAdvanced extends FactAbout {
   readonly kind: 'member-time-advanced';
   readonly statusTime: LamportTime;
 }
 
-/** Serf: the member has left. `forced` means that it had failed, and `forceLeave` changed its status. */
+/** Serf: the member has left. If `forced` is true, the member had failed, and `forceLeave` marked it as left. */
 export interface MemberLeft extends FactAbout {
   readonly kind: 'member-left';
   readonly statusTime: LamportTime;

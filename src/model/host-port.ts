@@ -10,8 +10,8 @@ export interface HostPort {
 }
 
 /**
- * Whether a host is an incomplete IPv4 address. The system would silently read `7946` (a port without its colon) as
- * 0.0.31.10, and `10.0.1` as 10.0.0.1. `127.1` counts as complete, because it is a common short form.
+ * Whether `host` is an incomplete IPv4 address, which is usually a typo. The operating system would silently read
+ * `7946` as 0.0.31.10, and `10.0.1` as 10.0.0.1. The common short form `127.1` counts as complete.
  */
 export function isPartOfAddress(host: string | undefined): boolean {
   return host !== undefined && /^(?!127\.)\d{1,10}(?:\.\d+){0,2}$/.test(host);

@@ -3,19 +3,19 @@
 declare const lamportTime: unique symbol;
 
 /**
- * A logical time: a non-negative safe integer. Serf sends 64-bit times, so {@link LamportClock.accepts} refuses times
- * that are too large.
+ * A logical time: a non-negative safe integer. Serf's times have 64 bits and can exceed that range, so check received
+ * times with {@link LamportClock.accepts}.
  */
 export type LamportTime = number & { readonly [lamportTime]?: never };
 
 /**
- * Maximum amount by which a received time may exceed this node's clock. Without this limit, one malicious packet with a
- * time near 2^63 would break every clock permanently. The limit does not apply during a join, because a long-running
- * cluster may really be that far ahead.
+ * Maximum amount by which a received Lamport time may exceed this node's clock. Without this limit, one malicious
+ * packet with a time near 2^63 would break every clock permanently. The limit does not apply during a join, because the
+ * clocks of an old cluster may really be that far ahead of a new node.
  */
 export const lamportJumpMax = 2 ** 32;
 
-/** Maximum Lamport time that is accepted. It leaves a clock room to keep counting within the safe integers. */
+/** Highest Lamport time that is accepted. The margin lets a clock keep counting within the safe integers. */
 export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
 /** A clock that only moves forward. Starts at 0, like Serf's. */
@@ -41,7 +41,7 @@ export class LamportClock {
     if (seen >= this.#time) this.#time = seen + 1;
   }
 
-  /** Whether a Lamport time from the network is in the range that may be passed to `witness`. */
+  /** Whether a received Lamport time is small enough to be passed to `witness`. See {@link lamportJumpMax}. */
   accepts(seen: number | bigint): seen is LamportTime {
     return (
       typeof seen === 'number' && seen <= Math.min(this.#time + lamportJumpMax, lastLamportTime)

@@ -3,7 +3,7 @@
 /** Maximum size of a user event in Serf. No configuration can raise it. */
 export const userEventBytesHardMax = 9216;
 
-/** Maximum number of members that each relay a copy of an answer to a query. The count is encoded in one byte. */
+/** Maximum number of members that relay a copy of a query's answer. The number is encoded in one byte. */
 export const relayFactorMax = 255;
 
 /** Maximum number of parts in a compound message. The count is encoded in one byte. */

@@ -9,7 +9,7 @@ export type Bytes = Uint8Array;
 /** An unsigned 64-bit number. It is a `bigint` only if it is too large for a safe integer. */
 export type Uint64 = number | bigint;
 
-/** The address to which the ack of a ping goes. With an empty address or port 0, it goes to the packet's source. */
+/** Where to send the ack of a ping. If the address is empty or the port is 0, the ack goes to the packet's source. */
 export interface ReplyTo {
   readonly sourceAddress: Bytes;
   readonly sourcePort: number;
@@ -24,8 +24,8 @@ export interface Ping extends ReplyTo {
   /** Pads the packet to a given size. All receivers ignore this field, including Serf. */
   readonly padding?: Bytes;
   /**
-   * Asks to keep this TCP connection open, so that a crash of either node is noticed. The value is the version of this
-   * feature ("tethers"). Serf ignores the field.
+   * Asks the receiver to keep this TCP connection open, so that each node notices when the other crashes. Folkmoot
+   * calls such a connection a "tether". The value is the version of this feature. Serf ignores the field.
    */
   readonly tethers?: number;
 }
@@ -45,7 +45,7 @@ export interface Ack {
   readonly kind: 'ack';
   readonly sequence: number;
   readonly payload: Bytes | null;
-  /** The reply to `tethers` in a ping: the feature's version, or 0 if this node has too many such connections. */
+  /** The reply to `Ping.tethers` (keep this connection open): the version of that feature, or 0 if at the limit. */
   readonly tethers?: number;
 }
 
@@ -62,13 +62,13 @@ export interface Suspect {
   readonly node: string;
   readonly from: string;
   /**
-   * Set if the suspicion comes from an on-demand probe, which a client requested. Folkmoot starts no timeout for such a
-   * suspicion. Serf ignores the field.
+   * Set if the suspicion comes from an extra probe that a client requested. Such a suspicion has no timeout in
+   * Folkmoot, so it cannot by itself make the node fail. Serf ignores the field.
    */
   readonly isProvisional?: true;
 }
 
-/** Announces that `node` is alive. Only this message, with a higher incarnation, can make a node alive again. */
+/** Announces that `node` is alive. To revive a suspected or dead node, it must have a higher incarnation. */
 export interface Alive {
   readonly kind: 'alive';
   readonly incarnation: number;
@@ -127,7 +127,7 @@ export type StreamMessage = Ping | Ack | PushPull | UserMessage | StreamError;
 /** Any memberlist message. */
 export type Message = PacketMessage | StreamMessage;
 
-/** Whether the TCP connection stays open after this reply, so that a crash of the peer is noticed. */
+/** Whether this reply agrees to keep the TCP connection open (a "tether"), which is used to detect crashes. */
 export function holdsTether(reply: StreamMessage): boolean {
   return reply.kind === 'ack' && (reply.tethers ?? 0) > 0;
 }

@@ -2,10 +2,7 @@
 
 import { FolkmootError } from './error.ts';
 
-/**
- * Creates an `ERR_OPTION` that names the option, its value and the remedy. If the value is a secret, pass `'(hidden)'`
- * instead.
- */
+/** Creates an `ERR_OPTION` that names the option, its value and the remedy. For a secret value, pass `'(hidden)'`. */
 export function optionError(option: string, value: unknown, remedy: string): FolkmootError {
   const message = `Option ${option} is not valid: ${show(value)}. ${remedy}`;
   return new FolkmootError('ERR_OPTION', message, { option, value });

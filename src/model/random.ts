@@ -20,10 +20,10 @@ export function shuffle<T>(items: T[], random: Random): T[] {
 }
 
 /**
- * Chooses up to `count` distinct items that `accept` allows, each with the same probability.
+ * Chooses `count` distinct random items that pass `accept`, each with the same probability. Unlike memberlist's
+ * kRandomNodes, it returns fewer items only if too few pass.
  *
- * It first tries random items, and scans the whole array only if too few of them were accepted. So choosing 3 of 10,000
- * items does not take 10,000 steps. It always returns `count` items if enough exist, unlike memberlist's kRandomNodes.
+ * For speed, it first tries a few random positions. It scans the whole array only if those give too few items.
  */
 export function sample<T>(
   items: readonly T[],

@@ -1,8 +1,8 @@
-/** Defines the message by which a node reports that another node's process seems dead. Serf agents never get it. */
+/** The message that reports that a node's process seems dead. It is never sent to Serf agents. */
 
 /**
- * A report that `node` refuses TCP connections. Receivers then try to connect too. If two nodes are refused, `node` is
- * declared failed.
+ * Reports that `node` refuses TCP connections. Each receiver then tries to connect to `node` too. When two different
+ * nodes have seen their connections refused, `node` is declared failed.
  */
 export interface RefusalReport {
   readonly kind: 'refusal-report';

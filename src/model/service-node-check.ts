@@ -1,14 +1,14 @@
 /**
- * Encodes the field `nodeHealth` (the status of the node's own health checks) as one extra check of each service.
- * Releases before 0.3.0 do not know that field. The extra check makes them stop using the services of a critical node.
+ * Encodes the field `nodeHealth` (the status of the node's own health checks) as an extra pseudo-check of each service.
+ * Releases before 0.3.0 do not know the field, but do see the check. So they too avoid the services of a critical node.
  */
 
 import type { CheckSummary, ServiceRecord } from './service.ts';
 
-/** The value of both `name` and `kind` in the extra health check that carries `nodeHealth`. */
+/** The `name` and the `kind` of the pseudo-check that transports the field `nodeHealth`. */
 const nodeCheck = 'node';
 
-/** Returns the health checks to encode for a service record: its own, plus one extra that carries `nodeHealth`. */
+/** Returns the service's health checks for encoding. If `nodeHealth` is set, adds a pseudo-check that transports it. */
 export function writtenChecks({
   checks,
   nodeHealth,
@@ -20,12 +20,12 @@ export function writtenChecks({
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];
 }
 
-/** Whether a decoded health check is the extra one that only carries the field `nodeHealth`. */
+/** Whether a decoded health check is a pseudo-check, which exists only to transport the field `nodeHealth`. */
 export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
   return kind === nodeCheck;
 }
 
-/** Restores the field `nodeHealth` of a decoded service record from the extra health check that carried it. */
+/** Removes the pseudo-check from a decoded service record, and restores the field `nodeHealth` from its status. */
 export function withNodeHealth(read: ServiceRecord): ServiceRecord {
   const ofNode = read.checks.find(isOfNode);
   if (ofNode === undefined || ofNode.status === 'passing') return read;

@@ -1,6 +1,6 @@
 /** The record that describes a service instance. The instance's node announces it to the cluster. */
 
-/** The status of a health check, listed from best to worst as in Consul. */
+/** The status of a health check, as in Consul. The values are in order from best to worst. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
 /** The description and status of a health check, as all nodes see them. For its output, call `registry.outputs`. */
@@ -58,13 +58,13 @@ export interface ServiceRecord {
   readonly warningWeight?: number;
   /** Consul's `EnableTagOverride`. Folkmoot stores the value, but does not act on it. */
   readonly enableTagOverride?: boolean;
-  /** How long other nodes keep the instance while its node restarts, in milliseconds. Absent means 0. */
+  /** While the instance's node restarts, other nodes keep the instance for this many milliseconds. Absent means 0. */
   readonly restartGraceMs?: number;
-  /** The reason why this instance is in maintenance, which may be empty. Absent outside of maintenance. */
+  /** Why this instance is in maintenance. The text may be empty. Absent if the instance is not in maintenance. */
   readonly maintenanceReason?: string;
-  /** The reason why the instance's whole node is in maintenance, which may be empty. Absent outside of maintenance. */
+  /** Why the instance's node is in maintenance. The text may be empty. Absent if the node is not in maintenance. */
   readonly nodeMaintenanceReason?: string;
-  /** The worst status among the node-level health checks of the instance's node. Absent while they all pass. */
+  /** The worst status among the health checks of the node itself. Absent if all those checks pass. */
   readonly nodeHealth?: Exclude<CheckStatus, 'passing'>;
 }
 
@@ -72,8 +72,8 @@ export interface ServiceRecord {
 export const reservedIdPrefix = '_folkmoot-';
 
 /**
- * The service name and the id of the "node record", which a node publishes next to its services. That record carries
- * the health checks and the maintenance state of the node itself. It is never resolved or listed as a service.
+ * The service name and the id of the "node record". A node publishes this pseudo-service to announce its own health
+ * checks and maintenance state. The record is never resolved or listed as a service.
  */
 export const nodeRecordService = '';
 export const nodeRecordId = `${reservedIdPrefix}node`;

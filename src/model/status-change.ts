@@ -8,7 +8,7 @@ export type LifecycleState = MemberStatus | 'none';
 
 /** A change of a member's status, as `status$` emits it. */
 export interface StatusChange {
-  /** The member after the change. If `to` is `none`, this is its last record. */
+  /** The member's record after the change. If the member was removed (`to` is `none`), its last record. */
   readonly member: Member;
   readonly from: LifecycleState;
   readonly to: LifecycleState;
@@ -17,7 +17,7 @@ export interface StatusChange {
   readonly cause: Cause;
 }
 
-/** The status of the member with this record. It is `none` without a record, or if Serf does not list the node. */
+/** Returns the member's status, or `none` if there is no record or Serf does not list the member. */
 export function lifecycleStateOf(member: Member | undefined): LifecycleState {
   return member === undefined || member.memberState === 'none' ? 'none' : member.status;
 }

@@ -3,7 +3,7 @@
 import { sameBytes } from './bytes.ts';
 import type { Versions } from './member.ts';
 
-/** The protocol versions of Folkmoot. Like Serf, it understands memberlist's versions 1 to 5, and sends version 2. */
+/** Folkmoot's protocol versions. Like Serf, Folkmoot understands memberlist versions 1 to 5, and sends version 2. */
 export const ownVersions: Versions = {
   protocolMin: 1,
   protocolMax: 5,
@@ -15,7 +15,7 @@ export const ownVersions: Versions = {
 
 const ownBytes = write(ownVersions);
 
-/** Decodes the protocol versions. Missing bytes are 0, as in memberlist. Returns `ownVersions` if they equal it. */
+/** Decodes the six version bytes; missing bytes count as 0. Folkmoot's own versions give the shared `ownVersions`. */
 export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   if (sameBytes(bytes, ownBytes)) return ownVersions;
   const at = (index: number): number => bytes?.[index] ?? 0;

@@ -23,13 +23,10 @@ export function admitSignal(signal: AbortSignal | null | undefined): void {
   signal.throwIfAborted();
 }
 
-/**
- * Settles like the promise, or rejects with the signal's reason as soon as the signal is aborted. The
- * operation behind the promise is not cancelled.
- */
+/** Waits for `promise`, but rejects as soon as `signal` is aborted. The underlying operation is not cancelled. */
 export async function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
   if (!signal) return promise;
-  // After an abort, a later failure of the promise must not become an unhandled rejection.
+  // `admitSignal` may throw before `promise` is awaited. Prevent an unhandled rejection in that case.
   promise.catch(() => undefined);
   admitSignal(signal);
   const aborted = new Deferred<never>();

@@ -47,7 +47,7 @@ const joinAddressesMax = 1_024;
 /** Maximum number of IP addresses that are tried for one host name. A name may list thousands of machines. */
 export const hostAddressesMax = 64;
 
-/** How long resolved addresses wait for slower DNS look-ups, so that all addresses can be joined in one batch. */
+/** How long to wait for the remaining DNS look-ups after one has finished, so that the results form one batch. */
 const batchMs = 100;
 
 /** Matches `_service._tcp.domain`. Ordinary host names do not contain such underscores. */

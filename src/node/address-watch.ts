@@ -11,7 +11,7 @@ export class AddressWatch {
   #isGone = false;
   readonly #timer: NodeJS.Timeout | undefined;
 
-  /** Starts checking the address periodically, unless the machine lacks it from the start (as behind a NAT). */
+  /** Starts the periodic check. Does nothing if the address is not on a local interface, as behind a NAT. */
   constructor(advertised: string, interfaces: () => Interfaces, log: NodeLogger) {
     const ip = unmapIp(advertised);
     if (isLoopback(ip) || !ipsOf(interfaces).has(ip)) return;

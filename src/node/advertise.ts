@@ -18,12 +18,12 @@ export type Interfaces = NodeJS.Dict<readonly NetworkInterfaceInfo[]>;
 const privateRanges: readonly string[] = ['private', 'carrierGradeNat', 'uniqueLocal'];
 
 /**
- * Other IP ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Pod networks use
- * them when private addresses run out. Private ranges are preferred, because VPNs and proxies use these ranges too.
+ * Reserved IP ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Some pod
+ * networks use them. They are the second choice after private ranges, because VPNs and proxies also use them.
  */
 const reservedRanges: readonly string[] = ['reserved', 'benchmarking', 'deprecatedSiteLocal'];
 
-/** IP ranges that the internet cannot reach. An address in them causes no warning about being public. */
+/** IP ranges that the internet cannot reach. Every other address counts as public. */
 const unroutedRanges: ReadonlySet<string> = new Set([
   ...privateRanges,
   ...reservedRanges,
@@ -33,9 +33,9 @@ const unroutedRanges: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Chooses the address to advertise if the node is bound to a wildcard and `advertise` is not set. Like memberlist, it
- * takes a private address of an interface. It never takes a public address, because that would open an unencrypted
- * cluster to the internet.
+ * Chooses the address to advertise when the node listens on a wildcard address and `advertise` is not set. Like
+ * memberlist, it picks a private IP address of this machine. It never picks a public address, because that could expose
+ * an unencrypted cluster to the internet.
  *
  * @throws FolkmootError `ERR_OPTION` if no interface has a private address.
  */
@@ -75,7 +75,7 @@ function remedyFor(publicIps: readonly string[]): string {
   );
 }
 
-/** Lists the network interfaces. The default route's interface comes first, because the others are often virtual. */
+/** Lists the network interfaces. The one with the default route comes first, as other interfaces are often virtual. */
 function systemInterfaces(): Interfaces {
   const interfaces = networkInterfaces();
   const name = defaultInterface();

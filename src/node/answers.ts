@@ -46,9 +46,9 @@ export interface AnswerApi {
   /** Emits each query that is addressed to this node, including the node's own queries. Completes at shutdown. */
   readonly query$: Observable<IncomingQuery>;
   /**
-   * Registers the handler for the queries with one name. The handler's result, or the value of its promise, is sent as
-   * the answer. No answer is sent if the result is `undefined`. If the handler throws, the error is logged and counted,
-   * and no answer is sent.
+   * Registers the handler for all queries with the given name. The handler's return value is awaited and sent as the
+   * answer. If the value is `undefined`, no answer is sent. If the handler throws, the error is logged and counted, and
+   * no answer is sent.
    *
    * The handler runs on the main thread, so a blocked main thread delays answers. Acks do not wait for the handler.
    *
@@ -98,7 +98,7 @@ export class Answers {
     if (this.#answerers.has(name)) {
       throw optionError('query', name, 'It has a handler already; unsubscribe that one first.');
     }
-    // The overloads of AnswerApi ensure that the handler fits the definition.
+    // The cast is safe: the overloads in `AnswerApi` ensure that the handler's types match the query definition.
     const answerer = answererOf(query, handler as Answerer['handler']);
     this.#answerers.set(name, answerer);
     const unsubscribe = (): void => {
@@ -168,7 +168,7 @@ export class Answers {
     enginesLost: number,
     payload: Uint8Array,
   ): Promise<void> {
-    // A restarted engine reuses query ids, so this id may belong to another query.
+    // If the engine has restarted since the query arrived, the id may belong to another query, because ids are reused.
     if (enginesLost !== this.#inbox.enginesLost) {
       const message = `The query ${name} came before the thread of this node was restarted, and cannot be answered any more.`;
       throw new FolkmootError('ERR_QUERY_CLOSED', message, { id });

@@ -40,7 +40,7 @@ export interface ForceLeaveOptions extends WaitOptions {
   readonly prune?: boolean | undefined;
 }
 
-/** The options of `stop` on a node, a registry or a served service. */
+/** The options of `node.stop`, of `registry.stop`, and of `stop` on the result of `registry.serve`. */
 export interface StopOptions {
   /** Maximum time for the whole stop, in milliseconds. Default 25,000. */
   readonly timeoutMs?: number | undefined;
@@ -81,8 +81,8 @@ export interface NodeStats extends RuntimeStats, MessageStats {
 /**
  * A running node of the cluster, as `createNode` returns it.
  *
- * Once the node is leaving, has left or is shut down, its commands reject with `ERR_STATE`. If `ERR_NAME_CONFLICT` or
- * `ERR_WORKER` ended the node, they reject with that error. `stop` and `shutdown` can be called in any state.
+ * When the node is leaving, has left or is shut down, its commands reject with `ERR_STATE`. After a fatal error
+ * (`ERR_NAME_CONFLICT` or `ERR_WORKER`), they reject with that error instead. `stop` and `shutdown` work in any state.
  */
 export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /** The name of this node. */
@@ -112,7 +112,7 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    */
   readonly member$: Observable<MemberEvent>;
   /**
-   * Emits each change of a member's status, just before `member$` emits. The status `none` means that the node is not
+   * Emits each change of a member's status, just before `member$` emits. The status `none` means that the member is not
    * in the member list. Completes at shutdown.
    */
   readonly status$: Observable<StatusChange>;
@@ -129,9 +129,9 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /**
    * Whether this node knows its cluster. While this is `false`, `members` may be incomplete.
    *
-   * A node is ready when it has joined a cluster, or has tried all seeds and found that it is the first member. It must
-   * also know `minMembers` live members. A node is ready at once if it has no seeds, no snapshot and no `minMembers`.
-   * The value stays `true` after the node has left, so read `state` to detect a leave.
+   * Two conditions make a node ready. First, it has joined a cluster, or has tried all seeds and found that it is the
+   * first member. Second, it knows `minMembers` live members. A node with no seeds, no snapshot and no `minMembers` is
+   * ready at once. The value stays `true` after the node has left, so read `state` to detect a leave.
    */
   readonly isReady: boolean;
 
@@ -148,17 +148,17 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * `nodename/`. The default port is this node's own port, or 8301 with the option `consul`. The node tries every IP
    * address of every name. It skips its own addresses, so all machines can use the same list.
    *
-   * Resolves if at least one node answered. If the list contains this node, the call resolves even without an answer,
-   * because this node may be the first member. `joined` is then empty. If a registry is open, the call also waits for
-   * the cluster's services.
+   * Resolves if at least one node answered. If no node answered but the list contains this node, the call also
+   * resolves, with an empty `joined`: this node may be the first member. If a registry is open, the call also waits
+   * until the cluster's services have arrived.
    *
    * @throws FolkmootError `ERR_JOIN` if no node answered and the list does not contain this node; `details.failures`
    * has a {@link FailedAddress} for each address. `ERR_OPTION` if an address is invalid; then no address is tried.
    */
   join(addresses: readonly string[], options?: JoinOptions): Promise<JoinResult>;
   /**
-   * Calls the function `follower` once for each other member, current or future. The signal that `follower` receives is
-   * aborted when that member fails or leaves, and when this node leaves. `follower` is called again if the member's
+   * Calls `follower` once for each other member, including members that join later. `follower` gets an abort signal,
+   * which fires when that member fails or leaves, or when this node leaves. `follower` is called again if the member's
    * address changes. If `follower` throws, it is retried with back-off.
    */
   follow(follower: Follower<Member>, options?: FollowOptions): Following<Member>;
@@ -169,16 +169,16 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    */
   leave(options?: WaitOptions): Promise<LeaveResult>;
   /**
-   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. This is
-   * faster than `leave`: once every member has been notified directly, `stop` does not wait for gossip. If a step fails
-   * or takes too long, the problem is logged and the stop continues. Further calls wait for the same stop.
+   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. The leave
+   * is faster than with `leave()`: once every member has been notified directly, `stop` does not wait for gossip. If a
+   * step fails or takes too long, `stop` logs the problem and continues. Further calls wait for the same stop.
    */
   stop(options?: StopOptions): Promise<void>;
   /** Stops at once, without leaving the cluster. The other members see a crash. It is safe to call this twice. */
   shutdown(): Promise<void>;
   /**
-   * Changes the status of a failed member to `left`. A member that is in fact alive refutes the leave, and stays. As in
-   * Serf, the leave message is broadcast even for an unknown name. The result then has `known: false`.
+   * Changes the status of a failed member to `left`. If the member is in fact alive, it refutes the leave and stays. If
+   * the name is unknown, the result has `known: false`, but the leave message is still broadcast, as in Serf.
    *
    * @throws FolkmootError `ERR_TIMEOUT` if the message was not sent within `broadcastTimeoutMs`.
    */

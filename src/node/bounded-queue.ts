@@ -2,7 +2,7 @@
 
 import { Deferred } from '../model/deferred.ts';
 
-/** An async iterator for a single consumer. All iterators of a queue share the same items. */
+/** An async iterator for a single consumer. If two loops iterate over one queue, each item goes to only one loop. */
 export class BoundedQueue<T> implements AsyncIterableIterator<T> {
   readonly #itemsMax: number;
   readonly #abandoned: () => void;
@@ -19,7 +19,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
     this.#abandoned = abandoned;
   }
 
-  /** Adds an item. Returns `false`, and drops the item, if the queue is full. An ended queue ignores the call. */
+  /** Adds an item. If the queue is full, drops the item and returns `false`. After `end`, the call does nothing. */
   push(item: T): boolean {
     if (this.#hasEnded) return true;
     const waiting = this.#waiting.shift();
@@ -81,10 +81,7 @@ export class BoundedQueue<T> implements AsyncIterableIterator<T> {
     return this;
   }
 
-  /**
-   * Takes the next item. The array is compacted only when half of its items have been taken, so that the average cost
-   * per item is constant.
-   */
+  /** Takes the next item. Taken items are removed from the array in bulk, which keeps the average cost at O(1). */
   #take(): T {
     const item = this.#items[this.#taken] as T; // The caller checked that there is an item.
     this.#taken += 1;

@@ -72,8 +72,8 @@ function parseNodeId(input: unknown): string {
 }
 
 /**
- * Derives a version 8 UUID (RFC 9562) from the node's name. Names are unique in a pool, so the UUIDs are too. This
- * matters because Consul agents refuse to join a pool in which two members have the same id.
+ * Derives a version 8 UUID (RFC 9562) from the datacenter and the node's name. Unique names give unique UUIDs. Consul
+ * agents need that: they refuse to join a gossip pool in which two members have the same id.
  */
 function nodeIdOf(datacenter: string, nodeName: string): string {
   const digest = createHash('sha256').update(`${datacenter}\0${nodeName}`).digest();

@@ -40,14 +40,13 @@ export function advertiseFinding(
   if (self === undefined) return { check, verdict: 'ok', text: `${whose}, and leads here` };
   const able = visitors(tests);
   if (able.some(({ report }) => report.udp > 0)) {
-    // This is no fault, because many routers do not let a machine reach itself by its external address.
+    // Many routers do not let a machine reach its own external address (no hairpin NAT), so this is not a fault.
     const text = `${whose}; this node does not reach itself there, but members do`;
     return { check, verdict: 'ok', text };
   }
   const text = `${whose}, and does not lead here: ${inWords(self)}`;
   const isHeard = tests.some(({ out }) => out.udp > 0);
-  // Members send acks to the advertised address. If acks arrive, the address works for those
-  // members.
+  // Members send their acks to the advertised address, so an ack proves that the address works.
   if (isHeard) return { check, verdict: 'ok', text: `${whose}, and acks of members arrive there` };
   const isProven = tests.length > 0 || isTaken(self);
   return { check, verdict: isProven ? 'fail' : 'warn', text, remedy: anotherRemedy };

@@ -1,11 +1,11 @@
-/** Records every name conflict since the agent started, so that `folkmoot doctor` can report the conflicts. */
+/** Records the name conflicts since the agent started, so that `folkmoot doctor` can report them. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { FolkmootNode, NameConflict } from '../../index.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 
-/** A name conflict counts as resolved after this long, because each push/pull would report an unresolved one again. */
+/** A conflict that is not reported again for this long is probably resolved: each push/pull would report it again. */
 const freshMs = 5 * 60_000;
 
 export class Disputes {

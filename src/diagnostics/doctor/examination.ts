@@ -8,7 +8,7 @@ export interface Finding {
   readonly verdict: FindingVerdict;
   /** What was found. */
   readonly text: string;
-  /** What to do about it. */
+  /** How to fix the problem. */
   readonly remedy?: string;
 }
 

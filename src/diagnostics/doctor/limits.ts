@@ -21,7 +21,7 @@ export const watchMs = 2_500;
 export const pingMsMax = 1_000;
 /** Maximum number of pings of each size. Some loss is normal, so the check fails only if all are lost. */
 export const pingTriesMax = 3;
-/** Maximum time to wait for the answer to an echo query. Most answers take one or two gossip rounds. */
+/** Maximum time to wait for the answer to `echoQuery`, a trivial test query. One or two gossip rounds are usual. */
 export const echoMsMax = 2_500;
 /** Maximum time to wait for another member to test its connection to this node and report the result. */
 export const visitMsMax = 12_000;

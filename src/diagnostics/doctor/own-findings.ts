@@ -4,18 +4,15 @@ import type { NodeStats } from '../../index.ts';
 import type { Freeze } from '../../registry/api.ts';
 import type { Finding } from './examination.ts';
 
-/**
- * The statistics before and after the tests. A counter that rose in between shows a problem that
- * still exists.
- */
+/** The node's statistics before and after the tests. If an error counter rose in between, the problem still exists. */
 export interface Numbers {
   readonly before: NodeStats;
   readonly after: NodeStats;
 }
 
-/** Minimum process pause that is reported. It equals the LAN probe timeout, so it can make this node look failed. */
+/** Shortest process pause that causes a warning. It equals the LAN probe timeout, so probes of this node can fail. */
 const pauseMsBad = 500;
-/** Lowest Lifeguard health score that counts as bad (8 is the worst). At 4, probes take several times longer. */
+/** The check fails at this Lifeguard health score or higher (0 is best, 8 worst). Probes are much slower by then. */
 const healthScoreBad = 4;
 
 const wireDrops = {
@@ -41,7 +38,7 @@ export function hasStrangers({ wireDrops: drops }: NodeStats): boolean {
 
 /** Reports whether other nodes send packets with a wrong encryption key or label to this node. */
 export function wireFindings({ before, after }: Numbers): readonly Finding[] {
-  const kinds = Object.keys(wireDrops) as (keyof typeof wireDrops)[]; // `Object.keys` loses their type.
+  const kinds = Object.keys(wireDrops) as (keyof typeof wireDrops)[]; // `Object.keys` returns `string[]`.
   const findings = kinds.flatMap((kind): Finding[] => {
     const count = after.wireDrops[kind] ?? 0;
     if (count === 0) return [];
@@ -57,7 +54,7 @@ export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   return [{ check: 'keys', verdict: 'ok', text }];
 }
 
-/** Checks the size of the receive buffer against `wanted` (bytes). Size 0 means the kernel does not report it. */
+/** Checks that the UDP receive buffer has at least `wanted` bytes. A size of 0 means unknown, and passes. */
 export function bufferFinding({ receiveBufferBytes }: NodeStats, wanted: number): Finding {
   const check = 'receive-buffer';
   const size = `${receiveBufferBytes} bytes`;

@@ -39,7 +39,7 @@ function tcpOut(tests: readonly PeerTest[]): Finding {
   return { check: 'tcp-out', verdict: 'fail', text, remedy };
 }
 
-/** Returns the tests of those members that were able to test the connection back to this node. */
+/** Returns the tests in which the other member also tested its connection to this node. */
 export function visitors(tests: readonly PeerTest[]) {
   return tests.flatMap(({ name, out, report }) =>
     report === undefined || report.busy ? [] : [{ name, out, report }],
@@ -97,8 +97,8 @@ function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
 
 function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-in';
-  // An ack proves that inbound UDP works. A missing ack proves the opposite only if the member has received this node's
-  // packets.
+  // An ack proves that inbound UDP works. A missing ack counts only if this node's packets are known to reach the
+  // member.
   const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
   if (known.length === 0) return [];
   const unheard = known.filter(({ out }) => out.udp === 0);
@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** The phrase for the packet size. It is built on demand, because loading a locale would delay start-up by 20 ms. */
+/** Returns the phrase about the packet size. A constant would load the locale at start-up, which takes 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }

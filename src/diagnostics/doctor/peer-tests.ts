@@ -16,7 +16,7 @@ export interface PeerTest {
   readonly out: Reachability;
   /** Whether the member acknowledged or answered this node's query, directly or through a relay. */
   readonly isHeard: boolean;
-  /** The member's report on its connection to this node; `undefined` if the member cannot test it or did not answer. */
+  /** The member's report on its connection to this node; `undefined` if the member sent no report. */
   readonly report: VisitReport | undefined;
 }
 
@@ -32,8 +32,8 @@ export async function testPeer(node: TestingNode, member: Member): Promise<PeerT
 }
 
 /**
- * Asks a member to test the connection back to this node. A quick echo query is sent first, to avoid a long wait for a
- * member that does not support the test.
+ * Asks a member to test its connection to this node. That test is slow, so a quick echo query first finds out whether
+ * the member supports it.
  */
 async function askToVisit(
   node: TestingNode,

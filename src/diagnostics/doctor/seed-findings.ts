@@ -1,4 +1,4 @@
-/** Reports how this node finds its cluster, and whether the node still has its own address. */
+/** Reports on the node's seeds, and on whether the machine still has the node's advertised IP address. */
 
 import type { NodeStats, SeedStats } from '../../index.ts';
 import { formatAddress } from '../../model/address.ts';

@@ -20,7 +20,7 @@ const settledMs = 10 * 60_000;
 /** The catalogue counts as nearly full at this fraction of its limit. */
 const fullShare = 0.8;
 
-/** The resources that are checked. Usage is reported if it exceeds `factor` times the usage of an idle node. */
+/** The resources to check. A warning is given if the usage exceeds `factor` times the usage of an idle node. */
 const costs = {
   memoryMb: {
     unit: 'MB of memory',

@@ -1,7 +1,7 @@
 /**
- * Runs a connection test for another member's `folkmoot doctor`, and reports the result. The request travels by gossip,
- * and the response is also sent through relays. So both can arrive even if the direct route works in only one
- * direction.
+ * Tests the connection to another member on request of that member's `folkmoot doctor`, and reports the result. The
+ * request travels by gossip, and other members relay the response. So both arrive even if the direct route is broken in
+ * one direction.
  */
 
 import type { FolkmootNode } from '../../index.ts';
@@ -20,8 +20,8 @@ export interface VisitReport extends Omit<Reachability, 'stream'> {
   /** Why sending a large message by TCP failed; empty if it succeeded. */
   readonly stream: string;
   /**
-   * Whether the reporting member receives packets from the examined node. If it does, but none of its pings was
-   * acknowledged, the examined node cannot receive UDP.
+   * Whether the reporting member receives UDP packets from the examined node. If this is true while `udp` is 0, only
+   * the direction towards the examined node is blocked.
    */
   readonly hears: boolean;
   /** Whether the member declined the test, because it is already running too many tests for others. */
@@ -55,8 +55,8 @@ export function receiveVisits(node: VisitingNode): void {
 }
 
 /**
- * Tests the connection to a member. It uses only the address that this node already knows, so that nobody can make
- * members connect to a third party.
+ * Tests the connection to the member that asked. The address comes from the member list, not from the request. So an
+ * attacker cannot use the request to make this node connect to a third party.
  */
 async function visit(node: VisitingNode, name: string): Promise<VisitReport> {
   const asker = node.members.get(name);
@@ -72,10 +72,7 @@ async function isEchoed(node: VisitingNode, name: string): Promise<boolean> {
   return responses.length > 0;
 }
 
-/**
- * Parses a member's report. Returns `undefined` for any other response, because another program might answer queries of
- * the same name.
- */
+/** Parses a member's report. Returns `undefined` if it is invalid, as when another program answers the same query. */
 export function readReport(answer: Uint8Array): VisitReport | undefined {
   let value: unknown;
   try {

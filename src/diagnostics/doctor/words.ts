@@ -7,7 +7,7 @@ export function goodOf(bad: readonly unknown[], all: readonly unknown[]): string
   return `${all.length - bad.length} of ${all.length} members tried`;
 }
 
-/** Formats the faults as a suffix for a sentence; empty if there are none. */
+/** Formats the first few items of `bad` as `; a; b`, to append to a sentence. Returns `''` if `bad` is empty. */
 export function listed<T>(bad: readonly T[], show: (one: T) => string): string {
   if (bad.length === 0) return '';
   const more = bad.length > shown ? `; and ${bad.length - shown} more` : '';

@@ -23,7 +23,7 @@ export class AddressBook {
     return (this.#addressesOf.get(name)?.size ?? 0) > 1;
   }
 
-  /** Removes all addresses of a node, except those that another node has taken since. */
+  /** Forgets all addresses of a node. An address that another node has taken over stays mapped to that other node. */
   forget(name: string): void {
     for (const address of this.#addressesOf.get(name) ?? []) {
       if (this.#names.get(address) === name) this.#names.delete(address);
@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. If only one node has that IP address, the port need not match,
-   * because TCP connections come from an unknown port.
+   * Returns the name of the node at an `ip:port`. If no node has that port, returns the only node at that IP address,
+   * if there is exactly one. This is needed because TCP connections come from random source ports.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

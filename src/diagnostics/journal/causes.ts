@@ -1,23 +1,21 @@
 /**
- * Adds details to the cause of each fact (recorded change): who suspected the member, and which leave intent was
- * received. The engine records only the immediate cause, so these details come from earlier facts. They are added when
- * facts are read, so that the facts in the engine and in recordings stay unchanged.
+ * Adds details to the cause of each fact (recorded change): which nodes suspected the member, and which leave intent
+ * was received. The engine records only the immediate cause, so this module collects the details from earlier facts. It
+ * returns copies, and leaves the facts in the engine and in recordings unchanged.
  */
 
 import type { Cause, Fact, Grounds } from '../../model/fact.ts';
 
-/** Adds details to the cause of each fact (recorded change). Pass it the facts of one node's engine, in order. */
+/** Adds details to the causes of facts (recorded changes). Pass all facts of one node to `complete`, in order. */
 export class Causes {
   /** For each suspected member, the names of the nodes that suspect it. */
   readonly #accusers = new Map<string, readonly string[]>();
   /** The leave intent of each member that is leaving. */
   readonly #leaves = new Map<string, Grounds>();
-  /**
-   * The cause of the latest fact (recorded change). The consequences of that fact follow it, and get the same cause.
-   */
+  /** The cause of the previous fact. A fact with the cause `consequence` inherits this cause. */
   #last: Cause = { kind: 'checkpoint' };
 
-  /** Returns the fact with the details added to its cause. */
+  /** Returns the fact with a fuller cause, which names the suspecting nodes and any leave intent. */
   complete(fact: Fact): Fact {
     const known = fact.cause.kind === 'consequence' ? this.#last : fact.cause;
     const grounds = this.#groundsOf(fact, known);
@@ -38,8 +36,7 @@ export class Causes {
         return {
           ...this.#acquit(name),
           ...this.#leaves.get(name),
-          // `from` is empty if this change was inferred from a copy of the member list, which does not say who reported
-          // it.
+          // `from` is empty if the change was inferred by comparing member lists.
           ...(fact.from !== '' && { by: fact.from }),
         };
       case 'node-left':
@@ -74,9 +71,9 @@ export class Causes {
   }
 
   #accuse(name: string, before: readonly string[], by: string): Grounds | undefined {
-    // The suspecting node is unknown, because this change was inferred from a checkpoint (a copy of all members).
+    // `by` is empty if the change was inferred by comparing member lists. The suspecting node is then unknown.
     if (by === '') return undefined;
-    // The suspecting node may be listed already, because an on-demand probe can confirm that node's own suspicion.
+    // `by` may be listed already: a node can suspect a member after an on-demand probe, and again after a regular one.
     const accusers = before.includes(by) ? before : [...before, by];
     this.#accusers.set(name, accusers);
     return { accusers, by };
@@ -99,8 +96,8 @@ export class Causes {
 }
 
 /**
- * Whether a member was removed on request (pruned). A removal that was inferred from a checkpoint (a copy of all
- * members) does not count, because its reason `prune` is only a guess.
+ * Whether a member was removed on request (pruned). A removal with the cause `checkpoint` does not count: it was
+ * inferred by comparing two member lists, so its `reason` is only a guess.
  */
 function isPrune(fact: Extract<Fact, { kind: 'member-reaped' }>, { kind }: Cause): boolean {
   return fact.reason === 'prune' && kind !== 'checkpoint';

@@ -1,6 +1,6 @@
 /**
- * Derives facts (change records) from the difference between the known members and a checkpoint (a copy of all
- * members). Subscribers then see missed changes as ordinary facts, so any state computed from facts stays correct.
+ * Reconstructs membership changes that the main thread has missed. It compares the known members with a checkpoint (the
+ * engine's full member list), and turns the differences into ordinary facts (change records).
  */
 
 import { evolve } from '../../model/evolve.ts';
@@ -13,8 +13,8 @@ import { sameDescription, sameTags } from './same-member.ts';
  * Returns the shortest sequence of facts (change records) that turns `known` into `members`. All these facts have the
  * cause `checkpoint`.
  *
- * Changes that left no trace, such as a refuted suspicion, are not reconstructed. A member that both joined and
- * departed between the two states still gets a join fact first. Times come from the member records where possible, and
+ * Changes that left no trace in the records, such as a refuted suspicion, are not reconstructed. A new member that is
+ * already gone gets a join fact, and then a leave or failure. Times come from the member records where possible, and
  * otherwise from `at`. The names of suspecting nodes are unknown, so those fields are empty.
  */
 export function factsBetween(
@@ -37,10 +37,10 @@ export function factsBetween(
 
 const cause: Cause = { kind: 'checkpoint' };
 
-/** A fact (change record) without the fields that `NodeFacts` fills in. `Omit` is applied to each kind of fact. */
+/** A `Fact` without the fields `name` and `cause`. The conditional type applies `Omit` to each member of the union. */
 type FactParts<F extends Fact> = F extends Fact ? Omit<F, 'name' | 'cause'> : never;
 
-/** Collects the inferred facts (change records) about one node, and tracks the node's state after those facts. */
+/** Collects the inferred changes of one node, and applies each change to a copy of the node's record. */
 class NodeFacts {
   readonly #name: string;
   readonly #facts: Fact[];
@@ -95,14 +95,14 @@ function addChange(facts: NodeFacts, before: Member | undefined, now: Member, at
 }
 
 /**
- * Whether the member joined or rejoined between the two states. A changed `goneSince` shows that it rejoined and
- * departed again.
+ * Whether the member joined or rejoined between `before` and `now`. If the member is gone in both records, a different
+ * `goneSince` shows that it was back in between.
  */
 function hasMemberJoined(before: Member | undefined, now: Member): boolean {
   if (!isListed(now)) return false;
   if (before === undefined || !isListed(before)) return true;
   if (!isGone(before)) return false;
-  // A forced leave changes `failed` to `left` but keeps `goneSince`, so it is not mistaken for a rejoin.
+  // Compare `goneSince`, not the state: a forced leave turns `failed` into `left` without a rejoin.
   return !isGone(now) || before.goneSince !== now.goneSince;
 }
 
@@ -110,21 +110,18 @@ function hasMemberJoined(before: Member | undefined, now: Member): boolean {
 function hasNodeJoined(before: Member | undefined, now: Member): boolean {
   if (before === undefined) return true;
   if (isUp(before.nodeState)) {
-    // If a node that was not suspected has a new `nodeStateSince`, it must have restarted.
+    // Between two `alive` records, a different `nodeStateSince` is taken as a restart.
     const isSame = before.nodeStateSince === now.nodeStateSince;
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // The departed node was simply forgotten. If it had rejoined before that, its member record would show the rejoin.
+  // The node was gone and has been forgotten. `hasMemberJoined` detects any rejoin in between.
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);
 }
 
-/**
- * Adds a fact (change record) for a node that stayed up and sent a newer alive message. If the node was suspected, the
- * fact is a refutation.
- */
+/** If a node stayed up but sent a newer alive message, adds `node-refreshed`, or `node-refuted` after a suspicion. */
 function addDescription(facts: NodeFacts, now: Member, at: number): void {
   const before = facts.member;
   if (before === undefined || !isUp(before.nodeState)) return;
@@ -133,7 +130,7 @@ function addDescription(facts: NodeFacts, now: Member, at: number): void {
     facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
     return;
   }
-  // If the node's state changes too, keep the old incarnation here, because the state change records the new one.
+  // If a suspicion, failure or leave follows, that fact sets the new incarnation. So keep the old incarnation here.
   const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
   const described = isNext ? { ...now, incarnation: before.incarnation } : now;
   if (!sameDescription(before, described)) {
@@ -160,7 +157,7 @@ function addNodeState(facts: NodeFacts, now: Member): void {
   }
 }
 
-/** Records that a node left or failed, which must happen before it is forgotten. The member's state says which. */
+/** Adds the leave or failure of a node that was up and has since been forgotten. `memberState` tells which it was. */
 function addDeparture(facts: NodeFacts, now: Member): void {
   if (!isUp(facts.nodeState)) return;
   const at = now.goneSince ?? now.nodeStateSince;

@@ -6,15 +6,15 @@ import type { Journal, JournalEntry } from './journal.ts';
 import { isMissed, Narrator } from './narrator.ts';
 import type { KnownStatus, NarratedFact } from './narrator.ts';
 
-/** Maximum number of steps in an explanation. Beyond this, the oldest step after the join is dropped. */
+/** Maximum number of steps in an explanation. Beyond this, old steps are dropped, but the first step is kept. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts, and of this node's own refutations, in an explanation. The latest are kept. */
+/** An explanation keeps at most this many name conflicts, and this many refutations by the local node (the latest). */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
 export interface Step {
-  /** The time of the step, in milliseconds since the Unix epoch, on the node's clock. */
+  /** When the step happened, in Unix milliseconds by the local node's clock. */
   readonly at: number;
   /** The fact (recorded change) of this step, and its direct consequences. */
   readonly entries: readonly JournalEntry[];
@@ -30,16 +30,16 @@ export interface Reasons {
   readonly status: KnownStatus;
   /** When the member got this status, by the observer's clock; `undefined` if that is unknown. */
   readonly since: number | undefined;
-  /** The steps that led to the status since the member last joined, oldest first. */
+  /** The steps from the member's last join to its current status, oldest first. */
   readonly chain: readonly Step[];
-  /** Number of earlier suspicions that the member refuted since it last joined. `chain` does not list them. */
+  /** How many earlier suspicions the member has refuted since its last join. `chain` omits those suspicions. */
   readonly refutedBefore: number;
   /**
    * Why steps are missing. `dropped`: the journal is full and has dropped its oldest entries. `checkpoint`: some
    * changes never reached this thread, so their causes are unknown.
    */
   readonly gaps: readonly ('dropped' | 'checkpoint')[];
-  /** The time at which the journal begins; `undefined` if it has dropped nothing yet. */
+  /** The earliest time that the journal still covers; `undefined` if the journal has dropped no entries. */
   readonly journalSince: number | undefined;
 }
 
@@ -97,14 +97,14 @@ class Story {
     this.#shorten();
   }
 
-  /** Discards the collected steps when the member joins, because earlier steps do not explain its current status. */
+  /** Restarts the explanation at the member's join. Steps before the join do not explain the current status. */
   #beginWith(narrated: NarratedFact): void {
     this.#steps = [narrated];
     this.hasBeginning = true;
     this.refutedBefore = 0;
   }
 
-  /** On a new suspicion or leave, removes the steps of the previous suspicion or leave. Refutations stay counted. */
+  /** When a new suspicion or leave begins, removes the steps of the previous one, and counts any refutations. */
   #forgetWhatIsSettled(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;

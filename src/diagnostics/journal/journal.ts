@@ -1,6 +1,6 @@
 /**
- * Keeps the latest facts (recorded changes) in order. It also keeps the base, which is the state of the members before
- * those facts. Applying the facts to the base gives the current members.
+ * The journal keeps the latest facts (recorded membership changes) in order. It also keeps the "base": the member list
+ * as it was before the oldest of those facts. Applying the facts to the base gives the current member list.
  */
 
 import { evolve } from '../../model/evolve.ts';
@@ -9,8 +9,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
 /**
- * The default number of facts (recorded changes) to keep. They take a few megabytes, and cover at least an hour in a
- * busy cluster.
+ * The default size of the journal. This many entries take a few megabytes, and cover an hour or more of a busy cluster.
  */
 export const journalEntriesMaxDefault = 10_000;
 
@@ -21,14 +20,11 @@ export interface JournalEntry {
 }
 
 export interface JournalOptions {
-  /** Maximum number of facts to keep, at least 1. Older facts are applied to the base state and dropped. */
+  /** Maximum number of entries to keep, at least 1. Older entries are merged into `base` and dropped. */
   readonly journalEntriesMax?: number;
 }
 
-/**
- * Keeps the latest facts (recorded changes). An old fact is applied to a base state before it is dropped, so `replay()`
- * gives the same result as applying all facts from the start.
- */
+/** Keeps the latest facts (recorded changes). Older facts are merged into the member list `base`, and dropped. */
 export class Journal {
   readonly #entriesMax: number;
   /** A ring buffer. Once it is full, the oldest entry is at `#oldest`. */
@@ -53,8 +49,7 @@ export class Journal {
   }
 
   /**
-   * The earliest time that {@link Journal.at} accepts, which is the time of the last entry that the journal dropped. It
-   * is `undefined` if no entry was dropped.
+   * The time of the newest dropped entry, or `undefined` if none was dropped. {@link Journal.at} works from then on.
    */
   get baseAt(): number | undefined {
     return this.#baseAt;
@@ -85,10 +80,7 @@ export class Journal {
     return entry;
   }
 
-  /**
-   * The entries after `index`, oldest first. If the first result is not `index + 1`, the entries in between were
-   * dropped.
-   */
+  /** Returns the entries after `index`, oldest first. They begin at `index + 1`, unless that entry was dropped. */
   since(index: number): readonly JournalEntry[] {
     const wanted = Math.min(this.#ring.length, Math.max(0, this.#lastIndex - index));
     const from = this.#oldest - wanted;
@@ -108,8 +100,8 @@ export class Journal {
   }
 
   /**
-   * Returns the members as they were at `time`, in a new map. `time` is in Unix epoch ms, and must not be before {@link
-   * Journal.baseAt}. A change that this thread learnt of late counts from the time when it happened.
+   * Returns the members as they were at `time` (Unix ms), in a new map. `time` must not be before
+   * {@link Journal.baseAt}. Each change counts from when it happened, even if it reached the journal later.
    */
   at(time: number): Members {
     const wanted = this.entries.filter(({ fact }) => fact.at <= time);
@@ -117,7 +109,7 @@ export class Journal {
   }
 }
 
-/** Applies journal entries to the members that were known before those entries. */
+/** Returns the member list that results from applying `entries` to the starting list `checkpointMembers`. */
 export function replay(
   entries: Iterable<JournalEntry>,
   checkpointMembers: Iterable<Member> = [],

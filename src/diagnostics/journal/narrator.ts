@@ -1,4 +1,4 @@
-/** Describes the facts (recorded changes) about one node in English. A step is one fact plus its consequences. */
+/** Describes the changes of one node in English. Each "step" of the text covers a change and its consequences. */
 
 import { evolve } from '../../model/evolve.ts';
 import type { Members } from '../../model/evolve.ts';
@@ -12,16 +12,16 @@ import type { Setting } from './sentences.ts';
 /** A member's status, or else `reaped` (the member has been removed) or `unknown` (nothing is known about it). */
 export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
 
-/** A fact (recorded change) and the facts that it caused. Those are appended as they arrive. */
+/** One step of the description: a change, followed by the changes that it caused, and the text for all of them. */
 export interface NarratedFact {
   readonly entries: JournalEntry[];
   text: string;
 }
 
 export interface NarratorOptions {
-  /** The node's state before the first fact. */
+  /** The node's record before the first change to describe. */
   readonly before: Member | undefined;
-  /** The node that keeps the journal. */
+  /** The name of the local node, whose journal is being described. */
   readonly observer: string;
   readonly book: AddressBook;
 }
@@ -31,7 +31,7 @@ export class Narrator {
   readonly #observer: string;
   readonly #book: AddressBook;
   readonly #members: Members = new Map();
-  /** The latest step of the description. Changes that this step caused may still be added to it. */
+  /** The latest step of the description. If the next change is a consequence of this step, it is added here. */
   #open: NarratedFact | undefined;
   #suspectedAt: number | undefined;
   #confirmations = 0;
@@ -49,24 +49,24 @@ export class Narrator {
     if (before.nodeState === 'suspect') this.#suspectedAt = before.nodeStateSince;
   }
 
-  /** The node's state after the facts so far; `undefined` once the node is forgotten. */
+  /** The node's record after all changes narrated so far; `undefined` if the node has been forgotten. */
   get member(): Member | undefined {
     return this.#members.get(this.#name);
   }
 
-  /** The node's status after the facts so far. */
+  /** The node's status after all changes narrated so far. */
   get status(): KnownStatus {
     const member = this.#members.get(this.#name);
     if (member !== undefined && isListed(member)) return member.status;
     return this.#wasListed ? 'reaped' : 'unknown';
   }
 
-  /** When the node got this status; `undefined` if that is unknown. */
+  /** When the node got its current status; `undefined` if that is unknown. */
   get since(): number | undefined {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
-  /** Returns the step that a journal entry belongs to. An entry that the latest step caused is added to that step. */
+  /** Adds a journal entry to the description. A consequence extends the latest step; any other entry starts a step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);
@@ -142,8 +142,8 @@ function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
 }
 
 /**
- * Whether a fact (recorded change) about a Serf member was directly caused by the previous fact. The cause can be a
- * SWIM state change, or a leave intent with `prune`.
+ * Whether `fact` is a direct consequence of the previous fact. For example, `node-failed` (SWIM) causes `member-failed`
+ * (Serf).
  */
 function isConsequence(fact: Fact, { kind }: Fact): boolean {
   switch (fact.kind) {

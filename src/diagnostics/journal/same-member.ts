@@ -1,4 +1,4 @@
-/** Compares member records, either completely or only by what the node announces about itself. */
+/** Compares member records: either all fields, or only the fields of an alive message. */
 
 import { sameAddress } from '../../model/address.ts';
 import { sameBytes } from '../../model/bytes.ts';

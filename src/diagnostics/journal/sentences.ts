@@ -7,11 +7,11 @@ import type { LamportTime } from '../../model/lamport.ts';
 import type { Member, Tags } from '../../model/member.ts';
 import { durationText } from './time-text.ts';
 
-/** The context needed to describe a change: the node that observed it, and the member's state before it. */
+/** The context that is needed to describe a change of a member. */
 export interface Setting {
-  /** The node that keeps the journal. */
+  /** The name of the local node, whose journal is being described. */
   readonly observer: string;
-  /** The member's state before the fact. */
+  /** The member's record before the change. */
   readonly before: Member | undefined;
   /** When the current suspicion began; `undefined` if there is none. */
   readonly suspectedAt: number | undefined;
@@ -65,7 +65,7 @@ export function sentenceOf(fact: Fact, setting: Setting): string {
   }
 }
 
-/** Returns the sentence to append for a change that `first` caused; empty if that change is obvious. */
+/** Returns a sentence about `fact`, which is a consequence of `first`. Returns `''` if `fact` needs no mention. */
 export function consequenceText(fact: Fact, first: Fact): string {
   if (fact.kind === 'member-joined' && fact.memberState === 'leaving') {
     return ` Its leave intent (Lamport time ${fact.statusTime}) had been heard before, so it is leaving at once.`;
@@ -98,14 +98,14 @@ function tagsText(before: Tags, after: Tags): string {
   ].join('');
 }
 
-/** The keys of the user's tags that differ. */
+/** Returns the keys of the tags that were added, removed or changed. Ignores Folkmoot's own tag `rg`. */
 export function changedTags(before: Tags, after: Tags): readonly string[] {
   return [...new Set([...after.keys(), ...before.keys()])].filter(
     (key) => key !== capabilityKey && before.get(key) !== after.get(key),
   );
 }
 
-/** Describes the observer's own Lifeguard health score. */
+/** Describes the Lifeguard health score (`awareness`) of the node named `observer`. */
 export function healthText(observer: string, awareness: number): string {
   const meaning = awareness === 0 ? 'healthy' : 'it may itself be slow to hear';
   return `local health of ${observer}: ${awareness} (${meaning})`;
@@ -236,7 +236,7 @@ function probeText(report: ProbeReport, observer: string): string {
   return `${observer} probed it and had no answer within ${durationText(timeoutMs)}: ${parts.join('; ')}.`;
 }
 
-/** The end of a sentence that says how the observer learnt of the change. It may be empty. */
+/** Returns a phrase such as `, heard by gossip from a`, which says how the change arrived. It may be empty. */
 function heardText(cause: Cause, setting: Setting): string {
   switch (cause.kind) {
     case 'gossip':

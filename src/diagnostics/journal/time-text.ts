@@ -21,7 +21,7 @@ export function timeText(at: number): string {
   return new Date(at).toISOString();
 }
 
-/** Formats an age, such as `12 s ago`. A time in the future, which can come from another clock, gives `now`. */
+/** Formats the age of the time `at`, such as `12 s ago`. A future time, caused by clock skew, gives `now`. */
 export function agoText(at: number, now: number): string {
   const ms = now - at;
   return ms < 1 ? 'now' : `${durationText(ms)} ago`;

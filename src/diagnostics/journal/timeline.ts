@@ -11,11 +11,11 @@ import { changedTags } from './sentences.ts';
 export interface TimelineStep {
   /** The journal index of the step's first entry. It identifies the step, and orders the steps. */
   readonly index: number;
-  /** The time of the step, in milliseconds since the Unix epoch, on the node's clock. */
+  /** When the step happened, in Unix milliseconds by the local node's clock. */
   readonly at: number;
   /** The name of the node that the step is about. */
   readonly name: string;
-  /** The status of that node after the step. */
+  /** The status of the node `name` after the step. */
   readonly status: KnownStatus;
   readonly text: string;
 }
@@ -28,7 +28,7 @@ export class Timeline {
   readonly #narrators = new Map<string, Narrator>();
   #lastIndex = 0;
 
-  /** `observer`: the node that keeps the journal. */
+  /** `observer` is the name of the node that the journal belongs to. */
   constructor(journal: Pick<Journal, 'base' | 'since'>, observer: string) {
     this.#journal = journal;
     this.#observer = observer;
@@ -68,8 +68,8 @@ export class Timeline {
   }
 
   /**
-   * Frees a node's old addresses, or all its data if the node is forgotten. This limits memory, because the web page
-   * that shows the timeline may stay open for months.
+   * Forgets a node's old addresses. If the node itself is forgotten, drops all its data. Otherwise memory would keep
+   * growing while a web page shows the timeline, which can be for months.
    */
   #dropPast(name: string): void {
     const member = this.#narrators.get(name)?.member;
@@ -86,7 +86,7 @@ export class Timeline {
   }
 }
 
-/** Whether a fact (recorded change) is worth showing. `first` is the first fact of the same timeline step. */
+/** Whether the timeline should show this change. `first` is the change that began the same timeline step. */
 function isNoteworthy(fact: Fact, first: Fact): boolean {
   switch (fact.kind) {
     case 'member-updated':

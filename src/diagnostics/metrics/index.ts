@@ -15,8 +15,8 @@ export interface MetricsText {
 }
 
 /**
- * The current metrics of a node as text. Pass the request's `Accept` header to get OpenMetrics if the client prefers
- * it; the default is Prometheus's format.
+ * Returns the current metrics of a node as text, in Prometheus's format by default. Pass the request's `Accept` header
+ * as `accept`. The format is then OpenMetrics if the client prefers that.
  *
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node.
  */

@@ -1,4 +1,4 @@
-/** Measures the event loop lag of this thread. Measuring needs a timer, so it stops when nobody reads the result. */
+/** Measures the event loop lag of this thread. The measuring timer runs only while somebody reads the results. */
 
 import { Histogram } from '../../model/histogram.ts';
 import type { HistogramCounts } from '../../model/histogram.ts';

@@ -11,7 +11,7 @@ export interface MetricDescription {
   readonly labels: readonly string[];
 }
 
-/** One value of a metric, with its label values. Those are in the order of the metric's label names. */
+/** One value of a metric. `labels` holds the label values, in the same order as the metric's label names. */
 export interface Sample {
   readonly labels: readonly string[];
   readonly value: number | HistogramCounts;

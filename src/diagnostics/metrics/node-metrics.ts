@@ -37,7 +37,7 @@ export class NodeMetrics {
     try {
       this.#stats = await this.#node.stats();
     } catch (error) {
-      // Keep the last statistics, which stay valid while the engine's thread restarts and after shutdown.
+      // `stats()` fails while the worker thread restarts, and after shutdown. Use the previous statistics then.
       if (!FolkmootError.is(error)) throw error;
     }
     const { requests, openRegistry } = this.#internals;
@@ -45,7 +45,7 @@ export class NodeMetrics {
       name: this.#node.name,
       members: this.#node.members.values(),
       stats: this.#stats,
-      services: servicesOf(openRegistry as Registry | undefined), // The registry stores itself there.
+      services: servicesOf(openRegistry as Registry | undefined), // Only a `Registry` is stored there.
       requests,
       lag: this.#lag.read(),
     };
@@ -53,10 +53,7 @@ export class NodeMetrics {
   }
 }
 
-/**
- * Returns the metrics of a node. Throws `ERR_OPTION` if the node was not created by `createNode`, or was created by
- * another installed copy of Folkmoot.
- */
+/** Returns the metrics of a node. Throws `ERR_OPTION` unless `node` is from `createNode` of this copy of Folkmoot. */
 export function metricsOf(node: FolkmootNode): NodeMetrics {
   const internals = internalsOf(node);
   internals.metrics ??= new NodeMetrics(node);

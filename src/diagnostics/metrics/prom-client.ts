@@ -6,14 +6,14 @@ import type { NodeMetrics } from './node-metrics.ts';
 import { metrics } from './table.ts';
 import type { Metric } from './table.ts';
 
-/** A prom-client `Registry`. Its metrics are left untyped here, because they are classes with private members. */
+/** A prom-client `Registry`. `metric` is `never`, because prom-client's metric classes have private members. */
 export interface PromRegistry {
   registerMetric(metric: never): void;
 }
 
 /** The part of a metric's interface that a prom-client registry uses. */
 class Collector {
-  /** The metric's name. It is mutable, because for OpenMetrics prom-client removes `_total` and reads the name back. */
+  /** The metric's name. It must be writable: in OpenMetrics mode, prom-client strips `_total` from this field. */
   name: string;
   readonly help: string;
   readonly type: MetricDescription['type'];
@@ -23,8 +23,8 @@ class Collector {
   readonly #source: NodeMetrics;
 
   constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
-    // Use `max` if several processes report the same value, because a sum would count it repeatedly. This applies to
-    // cluster-wide gauges and to the counters of a shared node.
+    // If all processes report the same value, a sum would count it several times, so use `max`. Such values are the
+    // gauges about the cluster, and the counters of a node that the processes share.
     this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;
@@ -34,16 +34,14 @@ class Collector {
   }
 
   async get(): Promise<object> {
-    // The registry collects all metrics at the same time, so these calls share one read of the node.
+    // prom-client calls `get` on all metrics at once. Concurrent calls of `read` share one result.
     const values = await this.#source.read();
     const own = values.find(({ name }) => name === this.#own);
     const { name, help, type, aggregator } = this;
     return { name, help, type, aggregator, values: own === undefined ? [] : this.#valuesOf(own) };
   }
 
-  /**
-   * Called by `register.resetMetrics()`, typically in tests. It does nothing, because the counters belong to the node.
-   */
+  /** Called by `register.resetMetrics()`. It does nothing, because the counters belong to the node. */
   reset(): void {
     // There is no state to reset.
   }

@@ -10,9 +10,9 @@ import type { MetricDescription, Sample } from './metric.ts';
 import type { Reading, Services } from './reading.ts';
 
 export interface Metric extends MetricDescription {
-  /** Whether each process has its own value, even if several processes share a node. */
+  /** Set if each process measures its own value for this metric, even when several processes share one node. */
   readonly isOfProcess?: true;
-  /** The current values; empty if the measured part, such as the registry, does not exist. */
+  /** Returns the metric's current values. Returns none if its source is missing, for example an open registry. */
   readonly read: (reading: Reading) => readonly Sample[];
 }
 

@@ -20,7 +20,7 @@ export function textOf(metrics: readonly MetricValues[], format: TextFormat): st
 
 function familyText(metric: MetricValues, format: TextFormat): string {
   const { name, type, help } = metric;
-  // In OpenMetrics `_total` belongs to the samples of a counter, but not to its name.
+  // OpenMetrics omits a counter's suffix `_total` in the HELP and TYPE lines, but keeps it in the sample lines.
   const family = format === 'openmetrics' ? name.replace(/_total$/, '') : name;
   const lines = flatSamples(metric).map((sample) => lineOf(name, sample, format));
   return `# HELP ${family} ${helpText(help, format)}\n# TYPE ${family} ${type}\n${lines.join('')}`;

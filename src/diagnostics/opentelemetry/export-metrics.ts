@@ -23,7 +23,7 @@ export function exportMetrics(
   const collect: BatchObservableCallback = async (result) => {
     const values = new Map((await source.read()).map((metric) => [metric.name, metric]));
     for (const { metric, instrument, valueOf } of instruments) {
-      const { labels, samples } = values.get(metric) as MetricValues; // Both are of the same table.
+      const { labels, samples } = values.get(metric) as MetricValues; // The same table defines both.
       for (const sample of samples) {
         const attributes = Object.fromEntries(
           labels.map((label, index) => [label, sample.labels[index]]),
@@ -47,9 +47,7 @@ interface Instrument {
   readonly valueOf: (sample: Sample) => number;
 }
 
-/**
- * Creates a metric's instruments. A histogram becomes a count and a sum, as OpenTelemetry cannot observe histograms.
- */
+/** Creates the instruments for a metric. OpenTelemetry has no observable histogram, so a count and a sum are used. */
 function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instrument[] {
   const { name, type, help: description } = metric;
   const base = baseName(name);
@@ -67,10 +65,7 @@ function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instru
   return [{ metric: name, instrument, valueOf: sumOf }];
 }
 
-/**
- * Turns `folkmoot_received_bytes_total` into `folkmoot.received`. Prometheus exporters add the unit and the suffix
- * again.
- */
+/** Turns `folkmoot_received_bytes_total` into `folkmoot.received`. Prometheus exporters restore `_bytes_total`. */
 function baseName(name: string): string {
   return name
     .replace(/_total$/, '')

@@ -23,7 +23,7 @@ const kinds: Readonly<Record<OperationInfo['kind'], SpanKind>> = {
  */
 export function exportSpans(tracer: Tracer = trace.getTracer('folkmoot')): () => void {
   const begin = (message: unknown): void => {
-    const operation = message as ObservedOperation; // Nothing else is published there.
+    const operation = message as ObservedOperation; // The channel carries only this type.
     const { name, kind, attributes } = operation.info;
     const outer = context.active();
     const span = tracer.startSpan(name, { kind: kinds[kind], attributes }, outer);
@@ -51,7 +51,7 @@ function end(span: Span, { failure, attributes = {} }: Outcome): void {
   span.end();
 }
 
-/** The error type, which is used to group failures. Error messages vary too much for that. */
+/** Returns the error's code or name, for grouping failures. Error messages vary too much to group by. */
 function typeOf(failure: Error | string): string {
   if (typeof failure === 'string') return failure;
   const { code } = failure as NodeJS.ErrnoException;

@@ -11,7 +11,7 @@ export interface RecorderBounds {
   readonly bytesMax: number;
 }
 
-/** These defaults hold two to three hours of an idle node's inputs. */
+/** The default limits. They are enough to record an idle node for two to three hours. */
 export const recorderDefaults: RecorderBounds = {
   inputsMax: 100_000,
   bytesMax: 16 * 1024 * 1024,

@@ -6,9 +6,9 @@ const offsetBasis = 0x811c9dc5;
 const prime = 0x01000193;
 
 /**
- * Returns a 32-bit FNV-1a hash of plain data. It skips `undefined` properties and treats all types of byte arrays
- * alike, so a value has the same hash after it is written to a recording and read back. Known encryption keys are
- * hashed as the dummy values that replace them in recordings.
+ * Returns a 32-bit FNV-1a hash of plain data. A value must keep its hash when it is written to a recording and read
+ * back. So `undefined` properties are skipped, all types of byte arrays are treated alike, and known encryption keys
+ * are replaced by their dummy values.
  */
 export function digestOf(value: unknown, guard: KeyGuard): number {
   const digest = new Digest(guard);

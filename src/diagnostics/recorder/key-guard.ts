@@ -1,7 +1,7 @@
 /**
- * Keeps encryption keys out of recordings. This is needed because Serf's key management queries pass through the
- * engine. Each key is always replaced by the same dummy value of equal length, so that a replay behaves like the
- * original run.
+ * Keeps encryption keys out of recordings. Keys would otherwise get there through Serf's key management queries, which
+ * are engine inputs. Each key is replaced by its own fixed dummy value of the same length, so that a replay behaves
+ * like the original run.
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
@@ -11,10 +11,10 @@ import type { Input } from '../../core/input.ts';
 import type { PacketMessage, StreamMessage } from '../../model/message.ts';
 import { isKeyQuery, serfTypes } from '../../wire/message-types.ts';
 
-/** Maximum number of encryption keys to remember. Beyond this, the oldest is forgotten until it is seen again. */
+/** Maximum number of encryption keys to hide. Beyond this, the oldest key is not hidden until it is seen again. */
 export const guardedKeysMax = 256;
 
-/** Minimum length of an encryption key to hide. Shorter values would often match other data by chance. */
+/** Shorter keys are not hidden, because so few bytes would often match other data by chance. */
 const keyBytesMin = 8;
 
 interface Secret {
@@ -24,11 +24,11 @@ interface Secret {
 
 export class KeyGuard {
   readonly #codec: Codec;
-  /** A secret salt that is never recorded, so that nobody can test guessed keys against the substitute values. */
+  /** A secret salt for the dummy values that replace keys. Without it, a recording could confirm a guessed key. */
   readonly #salt = randomBytes(32);
   /**
-   * The encryption keys to hide. Each key has two entries: one for its raw bytes, and one for its base64 text. An entry
-   * is indexed by the base64 of its bytes.
+   * The encryption keys to hide. Each key has two entries: one for its raw bytes, and one for its base64 text. The
+   * map's key is `bytes` of the entry, encoded as base64.
    */
   readonly #secrets = new Map<string, Secret>();
 
@@ -67,8 +67,8 @@ export class KeyGuard {
   }
 
   /**
-   * Remembers the encryption keys in an engine input, and returns the input to record. {@link KeyGuard.bytes} replaces
-   * the keys later. If a message may carry keys but cannot be read, its payload is zeroed.
+   * Finds the encryption keys in an engine input and remembers them, so that {@link KeyGuard.bytes} can replace them
+   * later. Returns the input to record. An undecodable payload that might contain keys is overwritten with zeros.
    */
   inspect(input: Input): Input {
     switch (input.kind) {
@@ -130,7 +130,7 @@ export class KeyGuard {
   #learnText(text: string): void {
     const key = Buffer.from(text, 'base64');
     if (key.toString('base64') === text) return this.learn(key);
-    // Remember the text itself: it is not canonical base64, so the re-encoded key would not match it.
+    // The text is not canonical base64, so `learn` would look for a different string. Remember this exact text.
     const bytes = Buffer.from(text);
     if (bytes.length >= keyBytesMin) this.#remember(bytes, this.#substitute(bytes));
   }

@@ -23,7 +23,7 @@ export class RecordedEngine extends Engine {
     const recorded = recorder.begin(input);
     try {
       const outputs = super.step(input, now);
-      // The engine emits no facts (change records) for members restored at the start, so record those members here.
+      // Members restored from saved state cause no facts (change records), so record the whole member list.
       const members =
         input.kind === 'start' && this.#hasResumed ? this.checkpoint().members : undefined;
       recorder.record(recorded, now, { outputs, members, error: undefined });

@@ -1,7 +1,7 @@
 /**
- * A flight recorder: keeps the latest inputs of an engine and their results, so that they can be replayed on a new
- * engine. To limit memory, old inputs are dropped. The changes that they caused are applied to a saved member list, so
- * that the members are still known at every recorded input.
+ * A flight recorder. It keeps the latest inputs of the protocol engine and their results, for replay on a new engine.
+ * Old inputs are dropped to limit memory. The recorder also keeps the member list as it was before the oldest input
+ * that remains.
  */
 
 import type { EngineDependencies } from '../../core/engine.ts';
@@ -26,7 +26,7 @@ interface Change {
   /** The number of the step, counted from 1 since the engine was created. */
   readonly number: number;
   readonly facts: readonly Fact[];
-  /** All members after the step. Set only if the change records in `facts` do not describe what changed. */
+  /** All members after the step. Set only when the engine starts from saved state, which produces no `facts`. */
   readonly members: readonly Member[] | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** Dropped changes are removed from the array in batches of this size, because each removal costs O(n). */
+/** Old items are removed from `#changes` in batches of this size, because each removal copies the array. */
 const movedUpAfter = 1_024;
 
 export class Recorder {
@@ -59,7 +59,7 @@ export class Recorder {
   readonly #tape = new Tape();
   #dropped = 0;
   #changes: Change[] = [];
-  /** The number of changes at the front of the array that were already applied to the base state. */
+  /** How many items at the front of `#changes` are already applied to `#base`, and only wait to be removed. */
   #slack = 0;
   #replies: KeyringReply[] = [];
 
@@ -107,7 +107,7 @@ export class Recorder {
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
     const { length, pieces } = this.#tape;
     const parts = { start, dropped: this.#dropped, base: [...this.#base.values()], steps: length };
-    // Replace encryption keys in the whole recording again, because a key may have been recorded before it was known.
+    // Replace the encryption keys once more: an early step may contain a key that was recognised only later.
     return new Uint8Array(this.#guard.bytes(this.#encoder.recording(parts, pieces)));
   }
 
@@ -125,7 +125,7 @@ export class Recorder {
     this.#slack = 0;
   }
 
-  /** Records the keyring's answers. The keyring is outside the engine, so its answers are inputs too. */
+  /** Wraps the keyring so that its return values are recorded. A replay needs them, because it has no real keyring. */
   #watched(keyring: KeyringAccess): KeyringAccess {
     const guard = this.#guard;
     const replied = <T extends KeyringReply>(reply: T): T => {

@@ -18,7 +18,7 @@ export interface RecordingStart {
   readonly options: EngineOptions;
   /** The seed of the engine's random number generator, `seededRandom`. */
   readonly seed: number;
-  /** When the engine was created, in milliseconds since the Unix epoch, on its own clock. */
+  /** When the engine was created, in Unix milliseconds by the engine's clock. */
   readonly at: number;
   /** Whether the engine had a keyring. The keys themselves are not recorded. */
   readonly hasKeyring: boolean;
@@ -29,11 +29,11 @@ export type KeyringReply = string | readonly string[] | undefined;
 
 /** One input to the engine, and the results of that input. */
 export interface RecordedStep {
-  /** The time passed to the engine, in milliseconds of its clock (Unix epoch). */
+  /** The current time that the engine was given with this input, in Unix milliseconds. */
   readonly at: number;
   readonly input: Input;
   readonly facts: readonly Fact[];
-  /** The digest of all outputs except facts (change records) and log entries. See {@link ./digest.ts}. */
+  /** A hash of the engine's outputs, without the `facts` and the log entries. See {@link ./digest.ts}. */
   readonly digest: number;
   readonly keyring: readonly KeyringReply[];
   /** The error message, if the engine threw. A step with an error is the last step. */
@@ -49,7 +49,7 @@ export interface Recording {
   readonly steps: readonly RecordedStep[];
 }
 
-/** A recording without its steps. Its field `structures` holds what msgpackr needs to decode the steps. */
+/** The header of an encoded recording. `steps` is a count, and msgpackr needs `structures` to decode the steps. */
 interface Header extends Omit<Recording, 'steps'> {
   readonly steps: number;
   readonly structures: readonly (readonly string[])[];
@@ -67,7 +67,7 @@ export class StepEncoder {
   readonly #structures: string[][] = [];
   readonly #packr = new Packr({ ...packing, structures: this.#structures });
 
-  /** Encodes a step. Copy the result immediately, because it is a view of a much larger buffer. */
+  /** Encodes a step. The result is a view into a much larger buffer, so copy the bytes at once. */
   encode(step: RecordedStep): Uint8Array {
     return this.#packr.pack(step);
   }

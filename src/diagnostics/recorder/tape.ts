@@ -1,4 +1,4 @@
-/** A queue of byte strings. They are stored back to back in large blocks, so small strings cost almost no overhead. */
+/** A queue of byte strings. They are packed into large buffers, so that a small string has little memory overhead. */
 
 /** The size of the big-endian length before each byte string. */
 export const lengthBytes = 4;
@@ -27,9 +27,7 @@ export class Tape {
     return this.#bytes;
   }
 
-  /**
-   * All byte strings with their length prefixes, in large buffers. Copy the buffers, because their memory is reused.
-   */
+  /** The buffers that hold all byte strings, with length prefixes. Copy them to keep them: their memory is reused. */
   get pieces(): readonly Uint8Array[] {
     return this.#blocks.map(({ bytes, begin, end }) => bytes.subarray(begin, end));
   }
