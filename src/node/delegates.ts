@@ -1,4 +1,4 @@
-/** Delegates are functions by which a program makes decisions for its node. This file validates and calls them. */
+/** Validates and calls the delegates: the user's callbacks that make decisions for a node, such as who may join. */
 
 import type {
   Candidate,
@@ -21,27 +21,28 @@ import { defaultLimits } from './profiles.ts';
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** Tells a delegate how this node learnt of the candidates (the nodes that the delegate has to decide on). */
+/** Tells the delegate `merge` or `alive` how this node learnt of the nodes that it must accept or refuse. */
 export interface CandidateOrigin {
   /** `ip:port` of the node that sent the message about the candidates. */
   readonly via: string;
 }
 
 /**
- * Functions by which a program makes decisions for its node. They all run on the main thread.
+ * The user's callbacks that make decisions for a node. They all run on the main thread.
  *
- * `merge` and `alive` may be async. Only the join or the member in question waits for the result, and the rest of the
- * protocol continues. If there is no result within `timeoutMs`, `onTimeout` decides.
+ * `merge` and `alive` may be async. A slow result delays only the join or the member that it decides on, not the rest
+ * of the protocol. If there is no result within `timeoutMs`, `onTimeout` decides.
  */
 export interface Delegates {
   /**
    * Decides whether this node may merge another node's member list with its own. It is called when this node joins
-   * another node, and when another node joins this one. It is not called for the periodic push/pulls.
+   * another node, and when another node joins this one. It is not called for the periodic push/pull syncs.
    *
    * `candidates` are the alive nodes in the other list, which may include this node. If the delegate refuses, this
    * node's `join` rejects with the reason. As in Serf, the other node is not told of the refusal.
    *
-   * A refused node can still become known by gossip. So if `alive` is not set, `merge` is also called for single nodes.
+   * If `alive` is not set, `merge` is also called for each single node that gossip announces. Otherwise a refused node
+   * could still get in by gossip.
    */
   readonly merge?:
     | ((
@@ -60,7 +61,7 @@ export interface Delegates {
         origin: CandidateOrigin,
       ) => DelegateVerdict | Promise<DelegateVerdict>)
     | undefined;
-  /** How long to wait for `merge` and `alive`, in milliseconds. Default 5,000. */
+  /** How long to wait for the result of the delegate `merge` or `alive`, in milliseconds. Default 5,000. */
   readonly timeoutMs?: number | undefined;
   /** The decision if `merge` or `alive` times out. Default `'refuse'`, which is safe because a refused node retries. */
   readonly onTimeout?: 'accept' | 'refuse' | undefined;
@@ -77,7 +78,7 @@ export interface Delegates {
    * acknowledges a query.
    */
   readonly validateMessage?: ((message: MessageToValidate) => boolean) | undefined;
-  /** Called when two nodes use the same name. It decides nothing, and gets the same reports as `conflict$`. */
+  /** Notifies you when two nodes use the same name. It gets the same reports as `conflict$`, and returns nothing. */
   readonly nameConflict?: ((conflict: NameConflict) => void) | undefined;
 }
 
@@ -102,7 +103,7 @@ export function resolveDelegates(input: unknown): {
   readonly consults: DelegateSettings;
 } {
   const known = [...functions, 'timeoutMs', 'onTimeout'] satisfies (keyof Delegates)[];
-  // The values are checked below.
+  // The cast is safe, because the code below validates each field.
   const delegates = fieldsOf('delegates', input, {
     known,
     example: '{ alive: () => true }',
@@ -129,7 +130,7 @@ export function resolveDelegates(input: unknown): {
   };
 }
 
-/** Calls the delegate (`merge` or `alive`) that the engine asks for. Never rejects: an exception is a refusal. */
+/** Calls the delegate `merge` or `alive` for the engine. Never rejects: a delegate that throws has refused. */
 export async function judge(
   delegates: Delegates,
   request: DelegateRequest,

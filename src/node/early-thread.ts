@@ -1,4 +1,4 @@
-/** Starts a node's worker thread early, so that it loads the engine while the main thread is still loading. */
+/** Starts a node's worker thread early, so that the worker and the main thread load their code in parallel. */
 
 import { threadCode } from '../workers/thread-code.ts';
 import { createPool } from '../workers/thread-pool.ts';
@@ -6,10 +6,10 @@ import type { ThreadPool } from '../workers/thread-pool.ts';
 
 export type { ThreadPool };
 
-/** Starts a thread, and passes it to `use`. The thread ends when `use` settles, even if no node has used it. */
+/** Starts a worker thread for the function `use`. The thread ends when `use` settles, even if it was never needed. */
 export async function withEarlyThread<T>(use: (pool: ThreadPool) => Promise<T>): Promise<T> {
   const pool = createPool(await threadCode());
-  // Ignore errors here. A thread that cannot start fails again when the node needs it, and is reported then.
+  // Ignore errors here. If the thread cannot start, the node gets the error later, when it needs the thread.
   pool.on('error', () => {});
   try {
     return await use(pool);

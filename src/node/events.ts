@@ -20,7 +20,7 @@ import type { PayloadInput } from './payload-codec.ts';
 
 /** The options of `node.emit`. */
 export interface EmitOptions extends WaitOptions {
-  /** Whether receivers may keep only the latest of a burst of events that have this name. Default `false`. */
+  /** If `true`, receivers may drop all but the latest event of this name in a burst. Default `false`. */
   readonly coalesce?: boolean | undefined;
 }
 

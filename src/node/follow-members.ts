@@ -57,7 +57,7 @@ function feed(followers: Followers<Member>, node: FollowedNode): Subscription {
       complete: stop,
     }),
   );
-  // Also watch `member$`, because `members$` would miss a member that fails and returns within one batch.
+  // `members$` emits only the result of a batch of changes. `member$` also shows a member that failed and came back.
   subscription.add(
     node.member$.subscribe(({ kind, members }) => {
       if (kind === 'member-join' || kind === 'member-update') return;

@@ -14,9 +14,9 @@ export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | Pe
 
 /** An argument for `follow` that has separate functions for the arrival and the departure of a peer. */
 export interface PeerHandler<Peer> {
-  /** Called for each peer, in the same way as a function that is passed to `follow`. */
+  /** Called for each peer. See {@link Follower} for when `signal` is aborted, and when the call is retried. */
   join(peer: Peer, signal: AbortSignal): unknown;
-  /** Called when the peer goes away, unless `join` threw for it. The next `join` for this peer waits for this call. */
+  /** Called when the peer goes away, unless its `join` threw. If the peer returns, `join` waits for this call. */
   leave(peer: Peer): unknown;
 }
 
@@ -36,12 +36,12 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** A call of the user's function that runs this long counts as having worked, so its failure resets the back-off. */
+/** If the user's function fails after running this long, the back-off restarts from its shortest delay. */
 const workedAfterMs = 10_000;
 
 /**
- * The number of consecutive failures at which the first warning is logged. A few failures are normal, because a
- * stopping peer closes its connections before it is reported gone.
+ * The first warning is logged after this many consecutive failures. A few failures are normal, because a peer that
+ * shuts down closes its connections before the cluster learns that it has left.
  */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
@@ -51,7 +51,7 @@ interface Run<Peer> {
   peer: Peer;
   readonly location: string;
   failures: number;
-  /** The latest call of the user's function, running or finished. `undefined` at first, and after a failure. */
+  /** The latest call of the user's function, even if it has finished. `undefined` before a call or a retry. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
   retry: NodeJS.Timeout | undefined;
 }
@@ -82,7 +82,7 @@ export class Followers<Peer> implements Following<Peer> {
     else signal.addEventListener('abort', cleanUp);
   }
 
-  /** Calls the user's function for the new peer `key`. If a known peer's `location` changed, restarts the call. */
+  /** Calls the user's function if the peer `key` is new. Restarts that call if the peer's `location` has changed. */
   present(key: string, location: string, peer: Peer): void {
     if (this.#stopped.signal.aborted) return;
     const known = this.#runs.get(key);

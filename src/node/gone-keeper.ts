@@ -5,13 +5,13 @@ import { pairwise } from 'rxjs';
 import type { Member } from '../model/member.ts';
 import type { NodeParts } from './node-parts.ts';
 
-/** Maximum number of concurrent `keep-gone` commands. Each tells the engine how long to keep one gone member. */
+/** Maximum number of concurrent `keep-gone` commands. Each sets how long a failed or left member stays listed. */
 const sendingMax = 32;
 
 /** Calls the delegate `reconnectTimeoutMs` for each member that fails or leaves, until the node shuts down. */
 export function keepGoneMembers(parts: NodeParts): void {
   const { view, lifecycle } = parts.projection;
-  /** The names of the members for which the delegate has yet to be called. The member count bounds this set. */
+  /** The names of the members that are waiting for a call of the delegate. It has at most one entry per member. */
   const pending = new Set<string>();
   let sending = 0;
   const send = async (name: string, forMs: number): Promise<void> => {
@@ -36,14 +36,14 @@ export function keepGoneMembers(parts: NodeParts): void {
     if (kind === 'member-failed' || kind === 'member-leave') enqueue(members);
   });
   lifecycle.state$.pipe(pairwise()).subscribe(([before, state]) => {
-    // A restarted engine has lost the delegate's results, so send them again.
+    // A restarted engine has forgotten how long to keep each member, so ask the delegate again.
     if (before === 'restarting' && state === 'alive') enqueue(view.members.values());
   });
 }
 
 /**
- * Asks the delegate `reconnectTimeoutMs` how long to keep a failed or left member. A result that equals the default is
- * returned too, because the engine may still have an older value.
+ * Asks the delegate `reconnectTimeoutMs` how long to keep a failed or left member. The result is returned even if it
+ * equals the default, because it may have to replace an earlier result in the engine.
  */
 function keepMs({ options }: NodeParts, member: Member | undefined): number | undefined {
   if (member?.memberState !== 'failed' && member?.memberState !== 'left') return undefined;

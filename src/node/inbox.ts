@@ -29,7 +29,7 @@ export interface InvalidMessage {
 /** The argument of the delegate `validateMessage`. */
 export type MessageToValidate = Pick<InvalidMessage, 'kind' | 'name' | 'payload' | 'from'>;
 
-/** A report that two nodes use the same name. This node has ignored the alive message of the second node. */
+/** A report that two nodes use the same name. This node keeps the `existing` address, and ignores the `other`. */
 export interface NameConflict {
   readonly name: string;
   /** Whether the conflict is about this node's name. If so, the members vote, and the losing node shuts down. */
@@ -43,7 +43,7 @@ export interface NameConflict {
 
 /** Counts the events, queries and answers that the main thread could not handle. Counters never decrease. */
 export interface MessageStats {
-  /** The number of payloads that the codec or schema of their event or query could not decode. */
+  /** The number of event, query and answer payloads that their codec or schema could not decode. */
   readonly messagesInvalid: number;
   /** The number of messages that `validateMessage` refused. */
   readonly messagesRefused: number;
@@ -89,7 +89,7 @@ export class Inbox {
     return { ...this.#stats };
   }
 
-  /** The number of engine restarts. A new engine reuses query ids, so an id is valid only until this number changes. */
+  /** The number of engine restarts. A query id becomes invalid when this number changes, because ids are reused. */
   get enginesLost(): number {
     return this.#enginesLost;
   }
@@ -115,10 +115,7 @@ export class Inbox {
     this.#conflict.next({ name, isLocal, existing, other, at });
   }
 
-  /**
-   * Asks the delegate `validateMessage`. If it refuses the message or throws, the message is counted and
-   * emitted on `invalid$`.
-   */
+  /** Validates a message with the delegate `validateMessage`. A refused message is counted and goes to `invalid$`. */
   isValid(message: MessageToValidate): boolean {
     const { validateMessage } = this.#options;
     if (validateMessage === undefined) return true;

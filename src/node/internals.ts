@@ -1,4 +1,4 @@
-/** The internal interface of a node, which the service registry needs in addition to the public interface. */
+/** The internal interface of a node: what the service registry and the servers need beyond the public API. */
 
 import type { Observable } from 'rxjs';
 
@@ -17,12 +17,12 @@ import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
 /**
- * The streams by which the runtime informs the service registry. Each item is emitted after all earlier membership
- * changes, and before the reply to the command that caused the item. While the worker thread restarts, nothing is
- * emitted, and earlier items stay valid. All streams complete at shutdown.
+ * The streams from the engine to the service registry. An item arrives after all earlier membership changes. If a
+ * command caused the item, the item arrives before the command's reply. During a restart of the worker thread, nothing
+ * is emitted, and earlier items stay valid. All streams complete at shutdown.
  */
 export interface RegistryFeed {
-  /** Emits the name of each member whose record changed, before `member$` and `suspicion$` emit the change. */
+  /** Emits the name of each member that changed. It emits before the node's public `member$` and `suspicion$`. */
   readonly members$: Observable<string>;
   /** Returns the cause of the member change that `members$` is currently emitting. */
   cause?(this: void): Cause;
@@ -31,23 +31,23 @@ export interface RegistryFeed {
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
   /** Emits when the worker thread has restarted. The new thread has no registered services. */
   readonly restored$: Observable<void>;
-  /** Runs a health check that is a user's function. While this field is unset, all such checks are critical. */
+  /** Runs a health check that the user wrote as a function. If this field is unset, such checks are critical. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
-/** How far the first search for the cluster is. `tried`: every seed was dialled. `met`: another member is known. */
+/** The progress of the first cluster search. `tried`: all seeds were dialled. `met`: another member is known. */
 export type SeedStage = 'searching' | 'tried' | 'met';
 
 /** Finds the node's cluster by dialling the seed addresses. */
 export interface NodeSeeder {
   readonly stats: readonly SeedStats[];
-  /** Whether this node's own address is among its seeds. If so, it may be the first member of its cluster. */
+  /** Whether this node's own address is among its seeds. Such a node may be the first member of its cluster. */
   readonly isListed: boolean;
-  /** Emits the name of a source of seeds whenever a member has answered at one of that source's addresses. */
+  /** Emits after each successful join through a seed. The value is the name of the seed source. */
   readonly joined$: Observable<string>;
-  /** Starts dialling the configured sources of seeds, plus `more`. Call it only if the search is `isDeferred`. */
+  /** Starts the search with the configured seed sources plus `more`. Call it only if `seeding.isDeferred` is set. */
   start(more?: readonly SeedSource[]): void;
-  /** Resolves when the search for the cluster has reached at least this stage, or has ended. */
+  /** Resolves when the search for the cluster reaches `stage` or a later stage, or when the search is closed. */
   reached(stage: Exclude<SeedStage, 'searching'>): Promise<SeedStage>;
   close(): void;
 }
@@ -56,9 +56,9 @@ export interface NodeInternals {
   readonly log: NodeLogger;
   readonly commands: Commander;
   /**
-   * The runtime's methods that the registry may call. `openCatalogue` and `registrar` keep the process alive until they
-   * settle, and reject if the node ends first. Each `ref` keeps the process alive until a matching `unref`, regardless
-   * of the user's `node.unref()`.
+   * The runtime's methods that the registry may call. `openCatalogue` and `registrar` keep the process alive while they
+   * run, and reject if the node ends first. `ref` keeps the process alive until a matching `unref`, even if the user
+   * has called `node.unref()`.
    */
   readonly runtime: Pick<
     Runtime,
@@ -68,15 +68,15 @@ export interface NodeInternals {
   readonly timing: ProtocolTiming;
   readonly readiness: Readiness;
   readonly seeder: NodeSeeder;
-  /** The tasks that run in parallel before the node leaves, when it is stopped or disposed of. */
+  /** The tasks that `stop` and `await using` run in parallel, before the node leaves the cluster. */
   readonly beforeLeave: Set<BeforeLeave>;
-  /** A hook that `join` awaits after it has succeeded, before it resolves. */
+  /** A hook that `join` calls after a successful join. `join` waits for the hook before it resolves. */
   afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
   /** The time at which the node was created, as returned by `processNow`. */
   readonly startedAt: number;
   /** The suffix that this process adds to its service ids. Set only if several processes share the node. */
   readonly idSuffix?: string;
-  /** State of the registry, stored here so that the registry needs no module state. */
+  /** The service registry's state for this node. It is stored here to avoid a module-level variable. */
   registry?: unknown;
   /** The registry that is currently open. The node's DNS, Consul HTTP and RPC servers use it. */
   openRegistry?: unknown;
@@ -92,8 +92,8 @@ export interface NodeInternals {
 const here = import.meta.url as string | undefined;
 
 /**
- * The folder in which this package is installed. It tells two installed copies apart. A module-level value could not do
- * that, because the package's entry points share no module.
+ * The folder in which this package is installed. It identifies this copy if a program has two copies. A module-level
+ * variable cannot identify the copy, because each entry point of the package has its own modules.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

@@ -17,8 +17,8 @@ export function unknownAddress({ address, text }: UnresolvedAddress): FailedAddr
 }
 
 /**
- * The default port for addresses to join. In a Consul pool, the default is 8301 rather than this node's own port,
- * because this node may use another port to avoid a clash with a local Consul agent.
+ * The default port for addresses to join: normally this node's own port. In a Consul cluster it is always 8301, because
+ * this node may listen on another port to avoid a clash with a local Consul agent.
  */
 export function portToJoin({ consul }: Pick<ResolvedOptions, 'consul'>, bound: Address): number {
   return consul === undefined ? bound.port : consulGossipPort;
@@ -46,7 +46,7 @@ export function failedAddress(
   const asked = targets.find((candidate) => isSame(candidate.target, target));
   const dialled = { ip: target.ip, port: target.port };
   const address = asked?.address ?? formatAddress(target);
-  // For a closed connection, the engine's `text` only names the missing part of the answer, so use a clearer one.
+  // The engine's text for `closed` only says which part of the answer is missing. Give users a clearer text.
   const said = reason === 'closed' ? 'it closed the connection instead of answering' : text;
   return { address, dialled, reason, text: said, remedy: remedies[reason] };
 }

@@ -44,7 +44,7 @@ export interface NodeKeys {
 }
 
 export function keysOf({ commands, options: { runtime } }: NodeParts): NodeKeys {
-  // One operation at a time, because using a key that is still being installed would fail on some members.
+  // Run one operation at a time. Otherwise `use` could reach some members before `install` does, and fail there.
   const inOrder = callQueue(keyOperationsMax, tooMany);
   const run = async (operation: KeyOperation, input?: KeyInput, options: KeyOptions = {}) => {
     const key = operation === 'list' ? new Uint8Array(0) : parseKey('key', input);

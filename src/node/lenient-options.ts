@@ -1,4 +1,4 @@
-/** Checks options leniently, for methods that took any argument in 0.1.0, as in `process.on('SIGTERM', node.leave)`. */
+/** Checks options, but tolerates unknown arguments, so that `process.on('SIGTERM', node.leave)` works as in 0.1.0. */
 
 import { refuseMistyped } from '../model/known-options.ts';
 import type { NodeLogger } from './logger.ts';

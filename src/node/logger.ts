@@ -17,8 +17,8 @@ export type NodeLogger = {
 const logHeldBytesMax = 64 * 1024;
 
 /**
- * A pino destination that writes to standard error. A write error, such as a full disk, only loses log lines. With
- * pino's default destination, it would end the process.
+ * A pino destination that writes to standard error, and ignores write errors such as a full disk. With pino's default
+ * destination, a write error would crash the process.
  * @internal
  */
 export function standardError({ destination }: typeof Pino): Pino.DestinationStream {
@@ -37,7 +37,10 @@ export function defaultLogger(): NodeLogger {
   return distinctFields({ ...silentLogger, warn: at('warn'), error: at('error') }, ['name']);
 }
 
-/** Returns `undefined` if pino cannot be loaded, as in a bundled program or without free file descriptors. */
+/**
+ * Creates the pino logger. Returns `undefined` if pino cannot be loaded, for example in a bundled program, or when the
+ * process has run out of file descriptors.
+ */
 function pinoLogger(): NodeLogger | undefined {
   try {
     const pino = createRequire(import.meta.url)('pino') as typeof Pino;

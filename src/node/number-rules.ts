@@ -9,7 +9,10 @@ import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, parseChoice } from './option-values.ts';
 import { defaultLimits, profiles } from './profiles.ts';
 
-/** Maximum value (ten years) of the duration options that set no timer, and so may exceed a timer's longest delay. */
+/**
+ * Maximum value of the duration options that do not start a timer: ten years. The other durations have a lower limit,
+ * the longest delay of `setTimeout`.
+ */
 const ageMsMax = 10 * 365 * 24 * 60 * 60 * 1_000;
 /** Maximum size of a packet: the size of the largest UDP datagram, minus room for headers. */
 export const packetBytesHardMax = 65_000;
@@ -79,7 +82,7 @@ export function resolveLimits(input: unknown): Limits {
   return { ...resolveSettings('limits', input, defaults, limitRules), allowedCidrs, consults };
 }
 
-/** Validates an object of settings, and fills in its defaults. A setting with no numeric range must be a boolean. */
+/** Validates an object of settings, and fills in its defaults. A setting that is not in `rules` must be a boolean. */
 function resolveSettings<Settings extends object>(
   option: string,
   input: unknown,
@@ -92,5 +95,5 @@ function resolveSettings<Settings extends object>(
     const [path, value, rule] = [`${option}.${name}`, given[name] ?? initial, rules[name]];
     return [name, rule === undefined ? parseBoolean(path, value) : parseInteger(path, value, rule)];
   });
-  return Object.fromEntries(resolved) as Settings; // It has the keys and types of `defaults`.
+  return Object.fromEntries(resolved) as Settings; // Safe: same keys and types as `defaults`.
 }

@@ -84,9 +84,9 @@ export interface NodeOptions {
    */
   readonly minMembers?: number | undefined;
   /**
-   * The timing of the protocol: `'lan'`, `'wan'`, `'local'`, or an object such as `{ ...profiles.lan, probeIntervalMs:
-   * 500 }`. An object takes its missing {@link ProtocolTiming} fields from `'lan'`. Use the same timing on all members.
-   * Default `'lan'`. More: docs/LIMITS.md#timing.
+   * The timing of the protocol: `'lan'` (default), `'wan'`, `'local'`, or a {@link ProtocolTiming} object such as
+   * `{ ...profiles.lan, probeIntervalMs: 500 }`. Fields that you omit get the values of `'lan'`. Use the same timing on
+   * all members. More: docs/LIMITS.md#timing.
    */
   readonly profile?: ProfileName | Partial<ProtocolTiming> | undefined;
   /** String keys and values that all members see for this node, at most 512 bytes when encoded. Default: none. */
@@ -131,13 +131,13 @@ export interface NodeOptions {
    */
   readonly label?: string | undefined;
   /**
-   * Whether `{ incoming, outgoing }` messages must be encrypted. Use `false` while you add a key to a running cluster.
-   * Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   * Whether messages must be encrypted, given as `{ incoming, outgoing }`. Use `false` while you add a key to a running
+   * cluster. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly encryptVerify?: VerifyInput | undefined;
   /**
-   * Whether `{ incoming, outgoing }` messages must have the label. Use `false` while you add a label to a running
-   * cluster. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   * Whether messages must carry the cluster's `label`, given as `{ incoming, outgoing }`. Use `false` while you add a
+   * label to a running cluster. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly labelVerify?: VerifyInput | undefined;
   /**
@@ -280,10 +280,7 @@ function resolveConsul({ consul, label }: NodeOptions, name: string): ConsulMemb
   return parseConsul(consul, name);
 }
 
-/**
- * Minimum size from which a message is compressed if the option `compression` is not set
- * (docs/internals/adr/0014-packets-are-not-compressed.md).
- */
+/** The default size from which messages are compressed. See docs/internals/adr/0014-packets-are-not-compressed.md. */
 export const compressedBytesMinDefault = 64 * 1024;
 
 function compressedBytesMinOf(compression: boolean | undefined): number {

@@ -1,4 +1,4 @@
-/** Recognises a node's own addresses, so that a join can skip them and all machines can use the same seeds. */
+/** Recognises a node's own addresses, so that a join can skip them. All machines can then use the same seed list. */
 
 import { networkInterfaces } from 'node:os';
 
@@ -13,7 +13,7 @@ export interface NodeAddresses {
   readonly advertised: Address;
 }
 
-/** Returns a function that tests whether an address belongs to this node. It also recognises IPv6-mapped forms. */
+/** Returns a function that tests whether an address is this node's own. IPv4-mapped IPv6 addresses match too. */
 export function ownAddresses(
   { bound, advertised }: NodeAddresses,
   interfaces: () => Interfaces = networkInterfaces,
@@ -21,7 +21,7 @@ export function ownAddresses(
   const own = isWildcard(bound.ip) ? ipsOf(interfaces) : new Set([unmapIp(bound.ip)]);
   const isHere = (ip: string): boolean => {
     if (own.has(ip)) return true;
-    // Dialling a wildcard address reaches this machine. All of 127.0.0.0/8 belongs to loopback.
+    // Dialling `0.0.0.0` or `::` reaches this machine, and so does every address in 127.0.0.0/8.
     if (isWildcard(ip)) return isWildcard(bound.ip) || isLoopback(bound.ip);
     return isWildcard(bound.ip) && isLoopback(ip);
   };

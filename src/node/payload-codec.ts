@@ -13,8 +13,8 @@ export interface PayloadCodec<In, Out = In> {
 
 /**
  * A validator that follows Standard Schema (https://standardschema.dev), such as a schema of Zod, Valibot or ArkType.
- * The value is sent as JSON in the form that the validator takes as input. The validator must be synchronous, because
- * events are delivered in their order of arrival.
+ * The sender transmits the schema's input as JSON, and the receiver gets the schema's output. The validator must be
+ * synchronous, so that events stay in order.
  */
 export interface StandardSchema<In = unknown, Out = In> {
   readonly '~standard': {
@@ -45,7 +45,7 @@ export interface ResolvedCodec<In, Out = In> {
 
 const toUtf8 = new TextEncoder();
 
-/** The payload of an event or query that is sent by plain name: bytes, a UTF-8 string, or `undefined` for none. */
+/** The payload of an event or query that has no definition: bytes, a UTF-8 string, or `undefined` for none. */
 export type PayloadInput = Uint8Array | string | undefined;
 
 /** Converts a {@link PayloadInput} to bytes. Throws `ERR_OPTION` for any other value. */
@@ -78,8 +78,8 @@ export function resolveCodec<In, Out>(payloads: Payloads<In, Out>): ResolvedCode
 }
 
 /**
- * Encodes a payload that this node is about to send, and decodes it again as a test. If the sender's own codec cannot
- * decode the payload, no receiver can.
+ * Encodes an outgoing payload, and tests that it can be decoded again. This way the sender gets the error, instead of
+ * every receiver.
  *
  * @throws FolkmootError `ERR_OPTION`, with the codec's error as its cause.
  */
@@ -108,18 +108,15 @@ function decodeJson(payload: Uint8Array): unknown {
   return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(payload));
 }
 
-/**
- * Validates a value, and returns the output of the schema. Throws if the value is invalid, or the validation
- * is asynchronous.
- */
+/** Validates a value, and returns the schema's output. Throws if the value is invalid or the schema is async. */
 export function checkedBySchema<Out>(schema: StandardSchema<unknown, Out>, value: unknown): Out {
   return checked(schema['~standard'].validate(value));
 }
 
 function checked<Out>(result: SchemaResult<Out> | Promise<SchemaResult<Out>>): Out {
-  // Test for `then`, to detect promises of any library. A promise has no `issues`, so it would pass as valid.
+  // Detect any kind of promise by its `then`. Without this test, a promise would count as a valid result.
   if ('then' in result) {
-    result.then(undefined, () => undefined); // The result comes too late; a rejection must not remain unhandled.
+    result.then(undefined, () => undefined); // Prevents an unhandled rejection.
     throw new TypeError('the schema returned a promise, but payloads need a synchronous schema');
   }
   if (result.issues === undefined) return result.value;

@@ -1,4 +1,4 @@
-/** Runs the commands of a node. Each command waits until it may start, and is rejected if the node ends first. */
+/** Runs the commands of a node. A command waits until the node accepts commands, and rejects if the node ends. */
 
 import type { Command } from '../core/input.ts';
 import type { CommandValue } from '../core/output.ts';

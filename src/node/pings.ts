@@ -10,11 +10,11 @@ import { optionError, parseChoice, refuseUnknown } from './option-values.ts';
 
 /** The options of `node.ping`. */
 export interface PingOptions extends WaitOptions {
-  /** The transport: `'udp'` (default), which gossip uses, or `'tcp'`, which push/pulls use. */
+  /** The transport: `'udp'` (default), as used by gossip, or `'tcp'`, as used by push/pull syncs. */
   readonly over?: 'udp' | 'tcp' | undefined;
   /**
-   * The size of the ping in bytes, from 1 to 65,000. A UDP ping is at most `limits.packetBytesMax` long. A value below
-   * the size of an unpadded ping is raised to that size. Default: `limits.packetBytesMax` (1,400).
+   * The size of the ping in bytes, from 1 to 65,000. The ping is padded to this size, so a very small value has no
+   * effect. A UDP ping is limited to `limits.packetBytesMax`. Default: `limits.packetBytesMax` (1,400).
    */
   readonly bytes?: number | undefined;
   /** How long to wait for the ack, in milliseconds. Default 2,000. */

@@ -1,7 +1,4 @@
-/**
- * Receives the output of the runtime, and maintains the state on the main thread: member view, journal,
- * lifecycle.
- */
+/** Receives the output of the engine, and updates the main thread's state: member view, journal and lifecycle. */
 
 import { Subject } from 'rxjs';
 
@@ -31,7 +28,7 @@ export interface ProjectionOptions {
   readonly log: NodeLogger;
   readonly inbox: Inbox;
   readonly delegates: Delegates;
-  /** Whether several processes share the node. If so, it is normal to lose the engine, and no warning is logged. */
+  /** Whether several processes share the node. If so, an engine restart is normal, and is not logged as a warning. */
   readonly isShared: boolean;
 }
 
@@ -60,7 +57,7 @@ export class Projection implements RuntimeListener {
     this.feed = { ...this.#reports, members$, cause, runCheck: undefined };
   }
 
-  /** The last known member record of this node, even after its removal. `undefined` until `arrival` resolves. */
+  /** This node's own member record, kept even after the node is removed. `undefined` until `arrival` resolves. */
   get local(): Member | undefined {
     return this.view.members.get(this.#options.name) ?? this.#local;
   }

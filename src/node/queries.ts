@@ -38,7 +38,7 @@ type AnyQuery<T> = QueryDefinition<never, unknown, never, T>;
 
 export function queriesOf(parts: NodeParts): QueryApi {
   const { commands, inbox } = parts;
-  // `T` is a definition's response type, or `Uint8Array` for a plain name, as the overloads of `QueryApi` ensure.
+  // `T` is the response type of the query's definition. For a query without a definition, `T` is `Uint8Array`.
   const query = <T>(
     target: AnyQuery<T> | string,
     request?: unknown,

@@ -1,4 +1,4 @@
-/** Tracks whether a node is ready, that is, has found its cluster. Any component can hold readiness back. */
+/** Tracks whether a node is ready, which means that it has found its cluster. Any component can delay readiness. */
 
 import { BehaviorSubject, filter, firstValueFrom } from 'rxjs';
 
@@ -19,7 +19,7 @@ export class Readiness {
     };
   }
 
-  /** Resolves when every call of `hold` has been released. */
+  /** Resolves when the node is ready, that is, when nothing blocks readiness through `hold`. */
   async reached(): Promise<void> {
     await firstValueFrom(this.#holds.pipe(filter((holds) => holds === 0)));
   }

@@ -11,7 +11,7 @@ export type RecorderInput = boolean | Partial<RecorderBounds>;
 /** Minimum value of `bytesMax`. Recording a single push/pull may need this much. */
 const bytesMin = 64 * 1024;
 
-/** Parses the option; `undefined` means that the recorder is off. */
+/** Parses the option `recorder`. Returns `undefined` if the recorder is off. */
 export function parseRecorder(input: unknown): RecorderBounds | undefined {
   if (input === undefined || input === false) return undefined;
   if (input === true) return recorderDefaults;

@@ -51,7 +51,7 @@ export async function runJoin(
     const joins: Promise<void>[] = [];
     for await (const batch of resolveInBatches(addresses, { portDefault, resolver })) {
       const join = joinAll(batch);
-      join.catch(() => undefined); // It is awaited below.
+      join.catch(() => undefined); // Errors are handled by `Promise.all` below.
       joins.push(join);
     }
     await Promise.all(joins);

@@ -60,7 +60,7 @@ type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 /** Timeout for a new node to appear in its own member list. It normally needs only a few milliseconds. */
 const arrivalTimeoutMs = 10_000;
 
-/** Extra time for `await using` to leave the cluster, beyond the leave's own timeouts. Then the node is shut down. */
+/** `await using` waits this much longer than the timeouts of the leave, before it shuts the node down anyway. */
 const disposeSlackMs = 1_000;
 
 /** Starts a node on a runtime, and resolves when the node is in its own member view. */
@@ -154,7 +154,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
 
   get local(): Member {
     const { local } = this.#projection;
-    if (local === undefined) throw new Error('a node without itself'); // `startNode` waits until the node has arrived.
+    if (local === undefined) throw new Error('a node without itself'); // `startNode` waits for `local`.
     return local;
   }
 

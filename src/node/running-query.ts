@@ -5,7 +5,7 @@ import { Deferred } from '../model/deferred.ts';
 import { shownRecord } from '../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
-/** Maximum number of unread answers of one query, and separately of its unread acks. Further ones are dropped. */
+/** Maximum number of unread answers per query. Unread acks have the same limit. Anything beyond it is dropped. */
 export const answersWaitingMax = 16_384;
 
 /** One member's answer. */
@@ -20,15 +20,15 @@ export interface QueryAnswer<T = Uint8Array> {
 
 /** The summary of a query that has ended. */
 export interface QuerySummary extends QueryOutcome {
-  /** The members whose answers the query's codec or schema could not decode. `invalid$` emits these answers. */
+  /** The members whose answers could not be decoded by the query's codec or schema. See also `invalid$`. */
   readonly invalid: readonly string[];
   /** The number of answers and acks that were dropped because too many were still unread. */
   readonly overflowed: number;
 }
 
 /**
- * A running query, as `node.query` returns it. The query runs even if you do not read its answers. An error rejects the
- * iteration, `asked` and `summary`, but never becomes an unhandled rejection.
+ * A running query, as `node.query` returns it. The query runs even if you do not read its answers. If the query fails,
+ * the iterator, `asked` and `summary` all reject. Ignoring them causes no unhandled rejection.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option or payload. `ERR_QUERY_SIZE` if the query is too large.
  * `ERR_OVERLOAD` if too many queries are running. `ERR_STATE` if the node has left or shut down.
@@ -94,7 +94,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
   /** Stores the id that the engine has given to this query. */
   numbered(id: number): void {
     this.#id = id;
-    // The caller has already ended the query. Tell the engine later, after the command that starts the query.
+    // The query was ended before it had an id. Defer `endQuery`, so that it reaches the engine after the query itself.
     if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 

@@ -16,7 +16,9 @@ interface SharingInput {
 }
 
 /**
- * @throws FolkmootError `ERR_OPTION` for an invalid path, or for another option that a shared node does not support.
+ * Adds the option `sharedSocket` to the options of the runtime.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an invalid path, or for an option that a shared node does not support.
  */
 export function withSharing(
   options: RuntimeOptions,

@@ -20,7 +20,7 @@ export interface RestingCost {
   readonly bytesPerSecond: number;
 }
 
-/** The cost of one run of each periodic protocol task. It includes answering the same task of another member once. */
+/** The cost of one run of each periodic task. It includes one reply to another member that runs the same task. */
 const probe = { bytes: 240, cpuMs: 1.9 };
 const gossipInterval = { bytes: 28, cpuMs: 0.15 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };
@@ -31,7 +31,7 @@ export function restingCost(
   { members, instances }: ClusterSize,
   timing: ProtocolTiming,
 ): RestingCost {
-  // An interval of 0 turns its task off.
+  // A task with an interval of 0 never runs.
   const rate = (intervalMs: number): number => (intervalMs === 0 ? 0 : 1_000 / intervalMs);
   const perSecond = (what: keyof typeof probe): number =>
     probe[what] * rate(timing.probeIntervalMs) +

@@ -22,7 +22,7 @@ export interface SnapshotInput {
   readonly flushIntervalMs?: number | undefined;
 }
 
-/** The range of `flushIntervalMs`. Shorter intervals would write each change separately, and block the thread. */
+/** The allowed range of `flushIntervalMs`. A shorter interval would block the thread with one write per change. */
 const flushRule = { min: 10, max: 60 * 60 * 1_000 };
 
 /** Parses the option `snapshot`. A plain string is taken as the path. */
@@ -38,7 +38,7 @@ export function parseSnapshot(input: unknown): SnapshotSettings {
   };
 }
 
-/** Makes the path absolute now, so that a thread that is restarted later opens the same file. */
+/** Makes the path absolute at once, so that a restarted worker thread opens the same file even after a `chdir`. */
 function parsePath(path: unknown): string {
   if (typeof path === 'string' && path !== '' && !path.includes('\0')) return resolve(path);
   throw optionError('snapshot.path', path, 'Give the path of a file.');

@@ -6,10 +6,10 @@ import type { ThreadPool } from '../workers/thread-pool.ts';
 import { startWorker } from '../workers/worker-host.ts';
 import type { ResolvedOptions } from './options.ts';
 
-/** Starts a runtime, and resolves when its sockets are listening. Rejects with a `FolkmootError`. */
+/** Starts a runtime (the host of the engine), and resolves when it is listening. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;
 
-/** Returns the function that starts the runtime that the options select. `pool` holds a thread started in advance. */
+/** Chooses the start function for the option `runtime`. `pool` holds a worker thread that was started early. */
 export function runtimeStarter(
   { runtimeKind, transport }: ResolvedOptions,
   pool?: ThreadPool,
@@ -25,7 +25,7 @@ export function runtimeStarter(
       return async (options, listener) => {
         // Import lazily, because the main thread does not need the engine's code if the engine runs in a worker.
         const { startInline } = await import('../workers/inline-host.ts');
-        // In a program that was bundled into one file, this call also makes RE2 available.
+        // Called for its side effect: in a single-file bundle, `threadCode` makes the RE2 regex library available.
         await threadCode();
         return startInline(options, listener, transport === undefined ? {} : { transport });
       };

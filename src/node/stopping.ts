@@ -1,4 +1,4 @@
-/** Stops a node gracefully. It first stops the servers and the calls of `follow`, and then leaves the cluster. */
+/** Stops a node gracefully: runs the `beforeLeave` tasks, such as closing servers, and then leaves the cluster. */
 
 import { refuseMistyped } from '../model/known-options.ts';
 import { parseInteger } from '../model/parse-option.ts';
@@ -9,15 +9,15 @@ import type { NodeLogger } from './logger.ts';
 /** Work that must finish before the node leaves. The signal `deadline` is aborted when the time is up. */
 export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
 
-/** The default of `timeoutMs`. Kubernetes kills a pod 30 s after SIGTERM. */
+/** The default `timeoutMs` of `stop`. It is below the 30 s after which Kubernetes kills a terminating pod. */
 export const stopTimeoutMsDefault = 25_000;
 
-/** Maximum part of a stop's timeout that is reserved for leaving the cluster, so that earlier steps cannot use it. */
+/** Maximum time that `stop` reserves for leaving the cluster. The steps before the leave cannot use this time. */
 const leaveReserveMsMax = 1_000;
 
 /** Validates the options of `stop`, and returns the timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // Refuse only typos, because `stop` may be a signal handler, which gets the signal's name as its argument.
+  // Tolerate unknown arguments, except typos. As a signal handler, `stop` gets the signal's name as `options`.
   refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });
@@ -35,7 +35,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];
   const timers = [
     setTimeout(() => work.abort(timeUp()), timeoutMs - reserveMs),
-    // After their deadline, the `beforeLeave` tasks get a little more time to close connections and deregister.
+    // `grace` gives the aborted `beforeLeave` tasks a little more time to close connections and deregister.
     setTimeout(() => grace.abort(timeUp()), timeoutMs - reserveMs / 2),
     setTimeout(() => all.abort(timeUp()), timeoutMs),
   ];

@@ -11,9 +11,9 @@ import { optionError } from './option-values.ts';
  * and `GossipVerifyOutgoing`.
  */
 export interface VerifyInput {
-  /** Whether to refuse incoming messages that are not encrypted, or that lack the label. Default `true`. */
+  /** Whether incoming messages must be encrypted (`encryptVerify`) or labelled (`labelVerify`). Default `true`. */
   readonly incoming?: boolean | undefined;
-  /** Whether outgoing messages are encrypted, or carry the label. `false` needs `incoming: false`. Default `true`. */
+  /** Whether to encrypt or label outgoing messages. Default `true`. `false` requires `incoming: false` too. */
   readonly outgoing?: boolean | undefined;
 }
 
@@ -26,7 +26,7 @@ export function parseStages(
 ): Stages {
   const keyStage = stageOf('encryptVerify', options.encryptVerify);
   const labelStage = stageOf('labelVerify', options.labelVerify);
-  // As in Consul, these options have no effect without a key or a label. So you can deploy the options first.
+  // As in Consul, these options are ignored until a key or a label is set. You can therefore deploy them first.
   return {
     ...(keyStage !== undefined && keys.length > 0 && { keyStage }),
     ...(labelStage !== undefined && label !== '' && { labelStage }),

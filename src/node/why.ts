@@ -28,7 +28,7 @@ export class Explanation implements Reasons {
     this.journalSince = reasons.journalSince;
   }
 
-  /** Formats the reasons in English, one line per step. Each line shows its time and its age at `now` (Unix ms). */
+  /** Formats the reasons in English, one step per line. Each step's age is relative to `now` (Unix ms). */
   explain(now: number = processNow()): string {
     return explanationText(this, now);
   }

@@ -1,4 +1,4 @@
-/** Tracks the addresses of the live members, and notices when so many fail that the seeds are needed again. */
+/** Tracks the addresses of the live members. Reports a mass failure, after which the seeds are looked up again. */
 
 import type { Observable, Subscription } from 'rxjs';
 
@@ -7,7 +7,7 @@ import type { Member } from '../../model/member.ts';
 import type { StatusChange } from '../../model/status-change.ts';
 import { isLive } from '../../model/status-change.ts';
 
-/** The fraction of failed members from which a network partition is assumed, so that the seeds are looked up sooner. */
+/** When this fraction of the members has failed, the node suspects a partition and looks up the seeds sooner. */
 const lostShare = 0.25;
 
 export interface MemberSource {
@@ -33,7 +33,7 @@ export class LiveMembers {
       this.#addresses = undefined;
       if (isLive(from) === isLive(to)) return;
       this.#count += isLive(to) ? 1 : -1;
-      // Each join cancels one failure, so that a rolling deployment is not mistaken for a partition.
+      // Each join lowers the failure count by one, so that a rolling deployment does not look like a partition.
       if (to === 'failed') this.#failed += 1;
       else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);
       const isMany = this.#failed >= lostShare * (this.#count + this.#failed);

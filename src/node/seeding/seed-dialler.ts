@@ -1,13 +1,13 @@
 /**
- * Dials seed addresses in waves (batches). The waves grow until a seed answers, so that a live seed is found quickly.
- * After an answer, dialling pauses, because most other seeds are then probably known as members.
+ * Dials seed addresses in waves (batches). Each wave is larger than the last, so that a live seed is found quickly.
+ * When a seed answers, dialling pauses, because that seed's member list probably contains most of the other seeds.
  */
 
 import { joinConcurrencyMax } from '../../core/join-pace.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { ResolvedTarget } from '../address-resolver.ts';
 
-/** The result of dialling a seed. `joined`: a member answered. After `failed`, the next seed may be dialled at once. */
+/** The result of dialling a seed: `joined` if a member answered. After `failed`, the next dial starts at once. */
 export type DialOutcome = 'joined' | 'failed';
 
 export interface Candidate extends ResolvedTarget {
@@ -28,7 +28,10 @@ export interface DiallerSetting {
 
 const firstWave = 2;
 
-/** The factor by which each batch of dials grows. A high factor needs few batches, so each batch may wait longer. */
+/**
+ * Each wave (batch) of dials is this many times larger than the previous wave. With fast growth, few waves are needed,
+ * so each wave can wait longer for an answer.
+ */
 const growth = 4;
 
 export class SeedDialler {

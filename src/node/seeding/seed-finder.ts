@@ -43,7 +43,7 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       const resolver = openResolver(signal);
       const [before, live] = [known, setting.liveAddresses()];
       known = new Map();
-      // Skip DNS for an SRV target that is a live member. Otherwise each look-up would cost one DNS query per member.
+      // Reuse the known IPs of an SRV target that is a live member. This saves one DNS query per member and look-up.
       const lookUpTarget = async (host: string, port: number): Promise<readonly string[]> => {
         const kept = before.get(host) ?? [];
         const isMember = kept.some((ip) => live.has(formatAddress({ ip, port })));
@@ -61,10 +61,13 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
   };
 }
 
-/** The name of the source of seeds that returns the members from the snapshot file. */
+/** The name of the seed source whose addresses come from the snapshot file. */
 export const snapshotSource = 'snapshot';
 
-/** Creates a source of seeds from the snapshot's members that are not known yet. After `forMs`, it returns nothing. */
+/**
+ * Creates a seed source from the members in the snapshot. It returns those that this node does not know yet. After
+ * `forMs`, it returns nothing.
+ */
 export function snapshotFinder(
   remembered: readonly JoinTarget[],
   { isKnown, forMs }: { readonly isKnown: (name: string) => boolean; readonly forMs: number },

@@ -24,14 +24,12 @@ export interface SeedOptions {
 
 export interface SeedPlan {
   readonly sources: readonly SeedSource[];
-  /**
-   * The time between two look-ups of the seeds in a stable cluster. With 0, only a node that is alone looks them up.
-   */
+  /** The time between two seed look-ups in a stable cluster. With 0, look-ups happen only while the node is alone. */
   readonly intervalMs: number;
   readonly minMembers: number;
   /** Whether the node skips the user events that were sent before it joined its cluster. */
   readonly ignoreOld: boolean;
-  /** If `true`, the search for seeds does not start by itself. The caller starts it later, as the agent does. */
+  /** If `true`, the search for seeds begins only when `NodeSeeder.start` is called. The agent uses this. */
   readonly isDeferred: boolean;
 }
 

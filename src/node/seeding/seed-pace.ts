@@ -4,7 +4,7 @@ import { backOffMs } from '../../model/back-off.ts';
 import type { Random } from '../../model/random.ts';
 
 export interface Situation {
-  /** The number of look-ups of this source of seeds since the start, or since the node last lost many members. */
+  /** How often this seed source has been looked up. The count restarts when the node loses many members. */
   readonly lookUps: number;
   /** The number of live members, including this node. */
   readonly members: number;
@@ -16,8 +16,8 @@ export interface Situation {
 const alone = { firstMs: 20, maxMs: 10_000 };
 
 /**
- * Minimum first delay between look-ups of the seeds for a node in a cluster. The delay grows with the member count, so
- * that many nodes that start together do not flood the source of seeds.
+ * The first back-off delay between seed look-ups once the node is in a cluster: a minimum, and a time per member. A
+ * larger cluster waits longer, so that its nodes do not flood the seed source when they start together.
  */
 const clusterFirstMsMin = 100;
 const clusterFirstMsPerMember = 10;
@@ -30,14 +30,14 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
   }
   if (intervalMs === 0) return Infinity;
   const firstMs = Math.max(clusterFirstMsMin, clusterFirstMsPerMember * members);
-  // The jitter only lengthens the interval, so that a source is never asked more often than configured.
+  // At the full interval, jitter only adds time. Look-ups are then never more frequent than `seedIntervalMs`.
   if (firstMs * 2 ** (lookUps - 1) >= intervalMs) return intervalMs * (1 + random() / 4);
   return backOffMs(lookUps, { firstMs, maxMs: intervalMs }, random);
 }
 
 /**
- * How long to wait for an answer before more seeds are dialled. A node that was slow to start waits longer, because its
- * machine is busy. If many nodes start on that machine, more dials would only slow them all down.
+ * How long to wait for an answer before dialling more seeds. The wait grows with `startMs`, the node's start-up time. A
+ * slow start means that the machine is busy, and more dials would only add to its load.
  */
 export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
   return Math.min(Math.max(probeTimeoutMs / 2, startMs), 4 * probeTimeoutMs);
@@ -46,7 +46,7 @@ export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
 /** Roughly how many members of a cluster retry a seed address that has failed before. */
 const retriersPerCluster = 8;
 
-/** Decides at random whether this node retries the seed addresses that have failed before, in this look-up. */
+/** Decides at random whether this look-up retries failed seeds, so that only a few members of a cluster do so. */
 export function mayRetry(members: number, random: Random): boolean {
   return members <= retriersPerCluster || random() < retriersPerCluster / members;
 }
@@ -55,7 +55,7 @@ export function mayRetry(members: number, random: Random): boolean {
 export const dialsPerLookUpMax = 32;
 
 /**
- * Maximum number of aliases that are dialled per look-up of the seeds. An alias is an address that only leads to a
- * known member, such as a load balancer. Further dials would only reach the same cluster again.
+ * Maximum number of aliases to dial per seed look-up. An alias is a second address of a known member, such as the
+ * address of a load balancer. Dialling more aliases would only reach the same cluster again.
  */
 export const aliasesPerLookUpMax = 3;

@@ -11,7 +11,7 @@ export const seedsShownMax = 16;
 
 type Reason = FailedAddress['reason'];
 
-/** The join failures that mean that a cluster refused this node. They prove that this node is not the first member. */
+/** The join failures in which a cluster refused this node. They prove that a cluster already exists. */
 const refusals: ReadonlySet<Reason> = new Set([
   'name-taken',
   'undecryptable',
@@ -21,7 +21,7 @@ const refusals: ReadonlySet<Reason> = new Set([
   'vetoed',
 ]);
 
-/** The join failures that leave open whether a cluster exists, because a proxy without a backend causes them too. */
+/** The join failures that do not show whether a cluster exists. A proxy without a backend causes them too. */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
 export class SeedRecord {
@@ -32,7 +32,7 @@ export class SeedRecord {
   #unknown: readonly FailedAddress[] = [];
   #error: string | undefined;
   #isAnswerInDoubt = false;
-  /** The latest join failure at each seed address that the source still returns. */
+  /** The latest join failure for each seed address. An entry is removed when the source drops its address. */
   readonly #failures = new Map<string, FailedAddress>();
   #logged: string | undefined;
 
@@ -59,7 +59,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** Whether a look-up or a dial had an unclear result, so that a cluster may exist although none was joined. */
+  /** Whether a look-up or a dial failed in a way that leaves it unclear whether a cluster exists. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }

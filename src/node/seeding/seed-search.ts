@@ -1,4 +1,4 @@
-/** Looks up one source of seeds repeatedly, and has each address dialled that does not belong to a live member. */
+/** Looks up one seed source repeatedly. Passes the addresses to the dialler, except those of live members. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -28,9 +28,9 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether several processes share this node, and another process looks up the seeds. */
+  /** Whether to skip the look-up, because this node is shared and another of its processes looks up the seeds. */
   readonly isLeftToOthers: () => boolean;
-  /** Called when a member has answered at one of the addresses of this source of seeds. */
+  /** Called after a successful join at the address `target`. `source` names the seed source of that address. */
   readonly joined: (source: string, target: JoinTarget) => void;
   /** Called when a look-up has ended. */
   readonly answered: () => void;
@@ -45,7 +45,7 @@ export class SeedSearch {
   hasAnswered = false;
   readonly #finder: SeedFinder;
   readonly #setting: SearchSetting;
-  /** The addresses that were dialled, but do not belong to a live member. */
+  /** The addresses that were already tried. An address is removed once it belongs to a live member. */
   readonly #tried = new Set<string>();
   #lookUps = 0;
   #dials = 0;
@@ -62,8 +62,8 @@ export class SeedSearch {
 
   /** Whether a cluster at one of these seed addresses has refused to let this node join. */
   get isRefused(): boolean {
-    // An address from the snapshot may belong to another cluster by now, so a wrong member name or key means nothing.
-    // For such an address, only `name-taken` counts as a refusal.
+    // An address from the snapshot (`isByName`) may belong to another cluster by now. A refusal from there, such as a
+    // wrong key, therefore proves nothing. Only `name-taken` counts.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 
@@ -75,7 +75,7 @@ export class SeedSearch {
     void this.#ask(); // Never rejects.
   }
 
-  /** Brings the next look-up of the seeds forward. It is called when the node has lost members. */
+  /** Makes the next seed look-up happen sooner. Called when the node has lost many members, or is alone. */
   hurry(): void {
     this.#lookUps = 1;
     this.#tried.clear();
@@ -157,7 +157,7 @@ export class SeedSearch {
     if (this.#isClosed || live.addresses.has(address)) return false;
     if (live.isAlone) return true;
     if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
-    // Skip this address. Several others from this source led to known members, so this one probably does too.
+    // Skip this address. Several other addresses from this source were aliases of known members, so this one likely is.
     this.#tried.add(address);
     return false;
   }
@@ -170,7 +170,7 @@ export class SeedSearch {
     if (!live.isAlone) this.#dials += 1;
     if (isNew) dialledNew();
     const { failures } = await join(target, this.#finder.isByName).catch((error: unknown) => ({
-      // The engine is being restarted, or has too many commands.
+      // The command rejects if the engine is restarting, or has too many pending commands.
       failures: [{ target, reason: 'overload', text: errorMessage(error) } as const],
     }));
     if (this.#isClosed) return 'failed';

@@ -121,9 +121,9 @@ export class Seeder implements NodeSeeder {
       dialler: new SeedDialler({ waveMs, changed: () => this.#consider() }),
       log: options.logger,
       ownAddresses: () => ownAddresses(runtime, options.host.interfaces),
-      // Call the runtime directly. `commands` would keep the process alive, even after `node.unref()`.
+      // Use `runtime.command`, not `commands.run`, which would keep the process alive even after `node.unref()`.
       join: async (target, isByName) => {
-        // After a restart from a snapshot, do not ignore old events. The node needs those that it has missed.
+        // A join from the snapshot (`isByName`) never ignores old events. The node needs the events that it missed.
         const ignoreOld = options.seeding.ignoreOld && !isByName && this.#stage.value !== 'met';
         const value = await runtime.command({
           kind: 'join',
@@ -152,7 +152,7 @@ export class Seeder implements NodeSeeder {
     this.#joined.next(source);
   }
 
-  /** Updates the stage of the search. Marks the node ready once it has joined a cluster, or is the first member. */
+  /** Updates the stage of the search. Marks the node as ready once it has joined a cluster, or has found none. */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;
     const { live, dialler } = this.#setting;
@@ -185,7 +185,7 @@ export class Seeder implements NodeSeeder {
     const { runtime, consul, logger } = this.#parts.options;
     const dynamic = sources.filter(({ isDynamic }) => isDynamic).map(({ name }) => name);
     if (dynamic.length === 0 || runtime.label !== '' || runtime.keys.length > 0) return;
-    // A member of a Consul pool needs no label and so no warning, because it refuses nodes of other datacenters.
+    // No warning is needed in a Consul cluster, because the node already refuses nodes of other datacenters.
     if (consul !== undefined) return;
     logger.warn(
       { sources: dynamic },

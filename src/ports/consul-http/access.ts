@@ -60,8 +60,8 @@ export function refusalOf(request: Asking, access: Access): Refusal | undefined 
   const { headers, method } = request;
   const { readToken, writeToken } = access;
   const given = tokenOf(request);
-  // Check the host name to prevent DNS rebinding. A web page could point its own host name at this machine, and then
-  // send requests from a visitor's browser. Such a page has no token, so a valid token skips this check.
+  // Check the host name to prevent DNS rebinding, in which a web page points its own host name at this machine to send
+  // requests from a visitor's browser. Such a page has no token, so a request with a valid token skips this check.
   const { host = '' } = headers;
   if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
     const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;
@@ -85,7 +85,7 @@ function isKnownHost(header: string, access: Access): boolean {
   return isKnown;
 }
 
-/** The host name in a `Host` header, in lower case. An unparsable header is returned whole, so it will be refused. */
+/** The lower-case host name in a `Host` header. An invalid header is returned as it is, and matches no known host. */
 function hostOf(header: string): string {
   return (parseHostPort(header)?.host ?? header).toLowerCase();
 }

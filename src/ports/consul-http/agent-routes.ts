@@ -72,7 +72,7 @@ async function refuseExternal(): Promise<never> {
   throw new ConsulError(501, text);
 }
 
-/** Lists the members. If the query asks for Consul's WAN pool, each name ends in the datacenter's name. */
+/** Lists the members. With `?wan`, each name gets the suffix `.<datacenter>`, as in Consul's WAN pool. */
 function membersOf(query: URLSearchParams, { node, datacenter }: ConsulCluster): readonly object[] {
   const suffix = query.get('wan') ? `.${datacenter}` : '';
   return node.members$

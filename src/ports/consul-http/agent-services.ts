@@ -77,7 +77,7 @@ function hashOf(value: object): string {
 }
 
 /**
- * Registering an existing id replaces that service. As in Consul, the service keeps its other checks unless
+ * Registers a service, or replaces the service with the same id. As in Consul, the existing checks are kept unless
  * `?replace-existing-checks` is set. An invalid registration changes nothing.
  */
 async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Promise<void> {
@@ -95,7 +95,7 @@ async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Pr
   });
 }
 
-/** As in Consul, enabling maintenance a second time keeps the first reason. */
+/** Turns a service's maintenance mode on or off. If it is already on, its first reason is kept, as in Consul. */
 async function maintain(
   { query }: ApiRequest,
   { registry }: ConsulCluster,

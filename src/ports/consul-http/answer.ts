@@ -41,8 +41,8 @@ export class Answer {
 }
 
 /**
- * Serialises a value as JSON, indented if the query has `?pretty`. `undefined` gives an empty body, and a {@link
- * ReadyBody} is sent unchanged.
+ * Creates a JSON response, which is indented if the query has `?pretty`. The value `undefined` gives an empty body. A
+ * {@link ReadyBody} is sent unchanged.
  */
 export function json(query: URLSearchParams, value: unknown, status = 200): Answer {
   if (value === undefined) return new Answer(status, '');

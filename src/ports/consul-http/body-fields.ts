@@ -11,7 +11,8 @@ import { ConsulError } from './consul-request.ts';
 export type Fields = ReadonlyMap<string, unknown>;
 
 /**
- * Parses a JSON body in any Unicode encoding, because many bodies are files (`curl --data-binary @web.json`).
+ * Parses a JSON body. Any Unicode encoding is accepted, because users often send files that they have edited, as in
+ * `curl --data-binary @web.json`.
  *
  * @throws ConsulError 400
  */
@@ -24,14 +25,14 @@ export function parse(body: Uint8Array | undefined): unknown {
   }
 }
 
-/** Normalises a JSON key, because Consul's API has `ServiceID` where its configuration files have `service_id`. */
+/** Normalises a JSON key, so that `ServiceID` (Consul's API) equals `service_id` (Consul's configuration files). */
 export function fieldName(key: string): string {
   return key.toLowerCase().replaceAll('_', '');
 }
 
 /**
- * Returns the fields of an object. Fields with a zero value are ignored even if they are unknown, because typed clients
- * send every field that their version of Consul has.
+ * Returns the fields of an object, and refuses fields that are not in `known`. Empty fields are dropped without an
+ * error, because typed clients send every field that their Consul version has.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   if (!isObject(value)) {
@@ -50,15 +51,13 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   return fields;
 }
 
-/** The names of the fields that hold user-defined keys. Such a field is set even if all its values are empty. */
+/** The fields that are maps with user-defined keys. Such a map is kept even if all its values are empty. */
 const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 
 /** Maximum nesting depth of Consul's service and check definitions. */
 const nestingMax = 8;
 
-/**
- * Whether a value is Go's zero value, or an object that contains only zero values. Looks at most `depth` levels deep.
- */
+/** Whether a value is empty (a Go zero value), or an object of empty values. Checks at most `depth` levels. */
 function isZero(value: unknown, depth: number): boolean {
   if (depth === 0) return false;
   if (Array.isArray(value)) return value.length === 0;

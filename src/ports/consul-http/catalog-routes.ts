@@ -23,7 +23,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/services': (_, query, cluster) => ({
-    // With the filter `node-meta`, the response can change even if the unfiltered list of services does not.
+    // With `?node-meta`, the response also depends on which nodes run each service, so wake on every change.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
       // Consul lists its own servers as the service `consul`, and some clients rely on that.

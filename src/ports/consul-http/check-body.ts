@@ -75,7 +75,7 @@ const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
 
 const consulTimeoutMs = { script: 30_000, others: 10_000 };
 
-/** The default request headers of Consul's HTTP checks. Servers use them to keep health checks out of their logs. */
+/** The default request headers of Consul's HTTP checks. Some servers use them to omit health checks from logs. */
 const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**
@@ -120,7 +120,7 @@ export function checksOfService(
   return [...new Map(checks.map((check) => [check.name, check])).values()];
 }
 
-/** Whether a check definition is non-empty. Typed clients send an unset check with all durations set to `0s`. */
+/** Whether a check definition has any content. `0s` does not count, because typed clients send it for "unset". */
 function saysAnything(fields: Fields): boolean {
   const zeros = durationFields.filter(
     (name) => fields.has(name.toLowerCase()) && durationAt(fields, name) === undefined,
@@ -229,7 +229,7 @@ function probeOf(fields: Fields): CheckInput | undefined {
   return script.length > 0 ? { script } : undefined;
 }
 
-/** Adds `127.0.0.1` to an address without a host, such as `:8080`. Go also uses the local host in that case. */
+/** Adds `127.0.0.1` to an address that has no host, such as `:8080`. Go treats such an address in the same way. */
 function withHost(target: string): string {
   return /^:\d/.test(target) ? `127.0.0.1${target}` : target;
 }

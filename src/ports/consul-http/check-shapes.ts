@@ -11,7 +11,7 @@ export type HealthCheck = ReturnType<typeof checkShape>;
 /**
  * The checks of a node: `serfHealth`, which shows whether the node is alive, plus {@link nodeRecordChecks}.
  *
- * @param isKept Whether to show a failed member as passing. Clients then keep using its services, as `resolve` does.
+ * @param isKept Whether to show a failed member as passing, because the registry still offers its services.
  */
 export function nodeChecks(
   member: Member,
@@ -85,7 +85,7 @@ function titleOf(check: string, { id, service }: ServiceInstance): string {
   return isUnnamed ? `Service '${service}' check` : check;
 }
 
-/** Why an instance is in maintenance; `undefined` if it is serving, or if only its node is in maintenance. */
+/** The reason for an instance's maintenance. `undefined` if it is serving, or only its node is in maintenance. */
 function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
   const { mode, node, maintenanceReason: reason } = instance;
   if (mode === 'serving') return undefined;

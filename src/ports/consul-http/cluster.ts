@@ -158,12 +158,14 @@ export class ConsulCluster {
   /** Called when a member's address or metadata has changed. Wakes the queries about that member and its services. */
   #nodeChanged(name: string): void {
     const offers = this.instancesOf(name).flatMap((instance) => keysOfOffer(instance));
-    // Wake the index key `services` too, because the list of services can be filtered by node metadata.
     const own = ['nodes', 'coordinates', 'services', `offers/${name}`];
     this.indexes.touch(new Set([...own, ...this.#keysOfHealth(name), ...offers]));
   }
 
-  /** Wakes the blocking queries about a local service after a change that is not gossiped, such as a check output. */
+  /**
+   * Wakes the blocking queries for a local service. Call it after a change that is not gossiped, such as a new output
+   * of a health check.
+   */
   ownChanged(
     { id, service }: Pick<Registration, 'id' | 'service'>,
     keysOf: typeof keysOfHealth,
@@ -174,7 +176,7 @@ export class ConsulCluster {
     this.indexes.touch(isOfNode ? this.#keysOfHealth(node) : keysOf({ service, node }));
   }
 
-  /** Stores a member's address and metadata. Returns whether they changed, or the member was added or removed. */
+  /** Stores a member's address and metadata. Returns `true` if they changed, or the member is new or removed. */
   #note({ name, ip, tags }: Member, state: LifecycleState): boolean {
     const before = this.#nodes.get(name);
     const shown = isListed(state) ? JSON.stringify([ip, metaOf(tags)]) : undefined;

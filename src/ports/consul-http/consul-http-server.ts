@@ -20,13 +20,10 @@ export interface ServerSetting {
   readonly connectionsMax: number;
 }
 
-/**
- * The listen backlog. It is large because all clients reconnect at once after a restart. The operating system may lower
- * it.
- */
+/** The listen backlog. It is large, because all clients reconnect at once after a restart. The OS may cap it. */
 const backlog = 4_096;
 
-/** Maximum number of excess connections that are accepted only to get a 429 response. Further ones are closed. */
+/** How many connections beyond the connection limit get a 429 response. Any further connection is closed at once. */
 const surplusMax = 100;
 
 export class ConsulHttpServer implements AsyncDisposable {
@@ -35,7 +32,7 @@ export class ConsulHttpServer implements AsyncDisposable {
   readonly #closed: () => void;
   readonly #connectionsMax: number;
   readonly #tls: ServerTls | undefined;
-  /** The connections that exceed the connection limit. Their first request is refused. */
+  /** The connections that exceed the connection limit. Their first request gets a 429 response. */
   readonly #surplus = new WeakSet<Socket>();
   #connections = 0;
   #address: Address;
@@ -58,8 +55,8 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often Node.js checks the header and request timeouts. It skips fully received requests, so waiting blocking
-      // queries cost nothing.
+      // How often Node.js checks the two timeouts above. The check is cheap even with many blocking queries, because it
+      // skips requests that were fully received.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =
@@ -68,7 +65,7 @@ export class ConsulHttpServer implements AsyncDisposable {
         : createTlsServer({ ...options, ...tls, requestCert: tls.ca !== undefined });
     this.#server.maxConnections = connectionsMax + surplusMax;
     this.#server.on('connection', (socket: Socket) => {
-      // Refuse the connection if few file descriptors are left, because the node itself needs them.
+      // Refuse the connection if the process is almost out of file descriptors. The node needs the remaining ones.
       if (isAmongLast(socket)) socket.destroy();
     });
     this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
@@ -76,7 +73,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     );
     this.#server.on('request', (request, response) => this.#take(request, response));
     this.#server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
-      // The client waits for `100 Continue`, so a body that is too long can be refused before it is sent.
+      // The client waits for `100 Continue` before it sends the body. Do not send that reply if the body is too long.
       const isShort =
         Number(request.headers['content-length'] ?? 0) <= consulHttpLimits.bodyBytesMax;
       if (isShort) response.writeContinue();
@@ -102,7 +99,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     if (!(this.#server instanceof TlsServer) || before === undefined) {
       throw optionError('tls', '(hidden)', 'This server has no TLS: open another one with it.');
     }
-    // Node.js decides only once whether a server asks for client certificates, so it would ignore a new `ca`.
+    // Refuse to add or remove `ca`. Node.js cannot change whether a running server asks for client certificates.
     if ((context.ca === undefined) !== (before.ca === undefined)) {
       const remedy =
         'Whether clients need a certificate is decided when a server opens: open another one.';

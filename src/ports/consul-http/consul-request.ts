@@ -41,8 +41,8 @@ export function waitOf(query: URLSearchParams): Wait | undefined {
 }
 
 /**
- * The timeout of a blocking query. As in Consul, zero means the default. Otherwise a client that sends zero would poll
- * in a tight loop.
+ * The timeout of a blocking query, from `?wait=`. As in Consul, 0 selects the default, so that clients do not poll in a
+ * tight loop.
  *
  * @throws ConsulError 400
  */
@@ -58,10 +58,7 @@ function wholeOf(text: string): number | undefined {
   return /^\d{1,20}$/.test(text) ? Number(text) : undefined;
 }
 
-/**
- * Parses a boolean as Go does; a parameter without a value is true. Returns `undefined` if the text is
- * neither true nor false.
- */
+/** Parses a boolean as Go does. A parameter without a value is `true`. Returns `undefined` for invalid text. */
 export function booleanOf(text: string | null): boolean | undefined {
   if (text === null) return false;
   if (['', '1', 't', 'T', 'true', 'TRUE', 'True'].includes(text)) return true;

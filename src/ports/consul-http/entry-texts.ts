@@ -18,7 +18,7 @@ interface EntryText {
   /** A comma followed by the instance's JSON, so that a list can be built by concatenation. */
   readonly bytes: Buffer;
   readonly isPassing: boolean;
-  // The cached JSON stays valid until `basis` or `revision` changes, because instances are immutable.
+  // Instances are immutable, so the cached JSON becomes stale only when one of these two fields changes.
   readonly basis: NodeBasis;
   readonly revision: number;
 }
@@ -43,17 +43,15 @@ export class EntryTexts {
     this.#context = context;
   }
 
-  /**
-   * Returns the current instances as a JSON array. If `passing` is set, only instances that pass all checks are listed.
-   */
+  /** Returns the current instances as a JSON array. With `passing`, omits those that do not pass all checks. */
   async listOf(current: () => readonly ServiceInstance[], passing: boolean): Promise<ReadyBody> {
     const entries = await this.#queue.resultOf(this.#read(current));
     return joined(entries.filter((entry) => entry.isPassing || !passing));
   }
 
   /**
-   * Serialises the uncached instances, and yields to the event loop in between. The list of instances may change
-   * meanwhile, so it is then read again.
+   * Returns the JSON of all instances, and serialises those that are not cached. It yields to the event loop from time
+   * to time. If it has yielded, it reads the list a second time, because the list may have changed.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

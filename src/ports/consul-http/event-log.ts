@@ -32,13 +32,14 @@ export function eventShape({ name, payload, time }: FiredEvent) {
 }
 
 /**
- * Clients compute the index of an event as the XOR of the two halves of its ID. The second half is chosen so that the
- * index grows with the Lamport time. If the index decreased, Consul's watch would handle all old events again.
+ * Derives the ID of an event. Consul's clients XOR the two halves of the ID to get the event's index. The second half
+ * is chosen so that this index grows with the Lamport time. After a lower index, Consul's watch would repeat old
+ * events.
  */
 function eventId(content: string, time: LamportTime): string {
   const hash = createHash('sha256').update(content).digest();
   const first = hash.readBigUInt64BE(0);
-  // The lower 20 bits tell concurrent events apart. The index stays below 2^53 for clients in JavaScript.
+  // The low 20 bits separate events with the same Lamport time. The index stays below 2^53, for JavaScript clients.
   const index = ((BigInt(time) + 1n) << 20n) | (hash.readBigUInt64BE(8) >> 44n);
   hash.writeBigUInt64BE(BigInt.asUintN(64, first ^ index), 8);
   return hash.toString('hex', 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
@@ -57,7 +58,7 @@ export class EventLog {
     return this.#events.filter((event) => name === '' || event.Name === name);
   }
 
-  /** The blocking-query index of {@link list}, by which clients find their last seen event; 1 for an empty list. */
+  /** The blocking-query index of {@link list}: the index of the newest event, or 1 if there is no event. */
   indexOf(name: string): string {
     const last = this.list(name).at(-1);
     if (last === undefined) return '1';

@@ -1,7 +1,4 @@
-/**
- * Handles requests to Consul's HTTP API: finds the endpoint, waits for a change if requested, and writes the
- * response.
- */
+/** Handles requests to Consul's HTTP API: finds the endpoint, waits for a change if asked to, and responds. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
@@ -43,7 +40,7 @@ const missing: Readonly<Record<string, readonly [text: string, status?: number] 
   connect: ['Folkmoot has no service mesh', 404],
   'agent/connect': ['Folkmoot has no service mesh', 404],
   'health/connect': ['Folkmoot has no service mesh', 404],
-  // Consul's web interface looks for this exact message. It then shows the service without mesh data.
+  // Consul's web UI looks for this exact message, and then shows the service without service mesh data.
   'discovery-chain': ['Connect must be enabled in order to use this endpoint', 500],
   config: ['Folkmoot has no central configuration'],
   query: ['Folkmoot has no prepared queries: ask health/service'],
@@ -130,7 +127,7 @@ function urlOf({ url = '/' }: IncomingMessage): URL {
   }
 }
 
-/** The decoded parts of a path; `undefined` if it is not below `/v1/`. */
+/** The URL-decoded path segments after `/v1/`. Returns `undefined` if the path does not start with `/v1/`. */
 function decoded(pathname: string): readonly string[] | undefined {
   if (!pathname.startsWith('/v1/')) return undefined;
   try {
@@ -175,7 +172,7 @@ async function readWhenNew(
     await cluster.passes(key, { ...wait, after: cluster.indexes.of(key) }, signal);
   }
   await cluster.context.own.refresh();
-  // Do not cache responses that are sorted by distance, because the change index ignores coordinate updates.
+  // Do not cache a response that is sorted by distance (`near`). The cache would not notice changed coordinates.
   const asked = { url, key, mayKeep: !query.has('near') };
   return cluster.ready.get(asked, async (index) => {
     const shownIndex = ownIndex?.() ?? String(index);
@@ -184,7 +181,7 @@ async function readWhenNew(
       'X-Consul-Knownleader': 'true',
       'X-Consul-Lastcontact': '0',
       'X-Consul-Effective-Consistency': consistency,
-      // Always report a fresh cache hit, because every response comes from this node's current state in memory.
+      // Answer `?cached` with a cache hit of age 0, because every response comes from this node's current state.
       ...(query.has('cached') && { 'X-Cache': 'HIT', Age: '0' }),
     });
   });

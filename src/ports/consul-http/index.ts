@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/consul-http`: members and services for clients of Consul's HTTP API. */
+/** The public exports of `folkmoot/consul-http`, which serves members and services through Consul's HTTP API. */
 
 import { dnsDefaults } from '../dns/dns-limits.ts';
 import { resolveZone } from '../dns/dns-options.ts';
@@ -22,7 +22,7 @@ export interface ConsulHttpOptions extends AccessOptions {
 export interface ConsulHttpServerOptions extends ConsulHttpOptions {
   /** The address to listen on. Default `127.0.0.1:8500`; port 0: any free port. */
   readonly listen?: string;
-  /** Certificates for serving HTTPS. The server's `setTls` replaces them later. Default: plain HTTP. */
+  /** Certificates for serving HTTPS. To renew them, call the server's `setTls`. Default: plain HTTP. */
   readonly tls?: ServerTlsOptions;
 }
 

@@ -1,9 +1,9 @@
 /**
- * The indexes of Consul's blocking queries. Each key has an index that grows with every change. A client sends the last
- * index that it saw, and gets a response once the key's index is higher. Keys are case-insensitive.
+ * The indexes of Consul's blocking queries. A key, such as `health/web`, names the data of a response, ignoring case.
+ * Each change raises the key's index. A client sends the last index that it saw, and waits for a higher one.
  *
- * An index combines the time of the change with an agent number. The time keeps indexes growing across restarts. The
- * agent number identifies indexes from other agents, which cannot be compared with this agent's indexes.
+ * An index is made of the time of the change and a hash of the agent's name (the agent number). The time keeps indexes
+ * growing across restarts. The agent number reveals an index from another agent, which is not comparable.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,13 +11,13 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** Maximum number of distinct agent numbers, which are part of each index. More would push indexes beyond 2^53. */
+/** Each index contains an agent number below this limit. A higher limit would push indexes beyond 2^53. */
 const agentsMax = 1_024;
 
-/** The time zero for the timestamps in indexes: the start of 2020. */
+/** Each index contains the time that has passed since this date, the start of 2020. */
 const firstTime = Date.UTC(2020, 0);
 
-/** Maximum number of keys with their own change index. Otherwise the keys of old events and services would pile up. */
+/** Maximum number of keys with their own index. Without a limit, keys of old events and services would pile up. */
 const keysMax = 100_000;
 
 export class Indexes {
@@ -48,14 +48,14 @@ export class Indexes {
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of Array.from(keys, nameKey)) {
-      // Overwrite the entry without deleting it first. V8 keeps deleted entries, so look-ups would have to scan them.
+      // Do not delete the key before setting it. In V8, deleted `Map` entries stay in place and slow down look-ups.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
     }
     if (this.#byKey.size > keysMax) this.#forget();
   }
 
-  /** Drops the older half of the keys. All dropped keys then share one index, the highest that any of them had. */
+  /** Drops the older half of the keys. The dropped keys then share `#others`, the highest of their indexes. */
   #forget(): void {
     for (const [key, index] of [...this.#byKey].sort(([, a], [, b]) => a - b)) {
       if (this.#byKey.size <= keysMax / 2) return;
@@ -66,7 +66,7 @@ export class Indexes {
 
   /**
    * Resolves when the key's index exceeds `after`, when `waitMs` has passed, or when `signal` is aborted. Resolves at
-   * once if this agent has not issued the index `after` since it started.
+   * once if `after` comes from another agent, or from before this agent's last restart.
    */
   passes(asked: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
     const key = nameKey(asked);

@@ -1,6 +1,6 @@
 /**
- * Maps a change to the responses that it affects, so that only their blocking queries are woken. As in Consul, a change
- * of health does not wake catalog queries.
+ * Finds the blocking queries that a change of a service instance must wake. As in Consul, a change of health does not
+ * wake queries on `catalog/…`.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstanceChange } from '../../registry/service-index.ts';
 
-/** The keys of the blocking queries to wake when a service instance changes. */
+/** Returns the blocking-query keys that are affected by a change of a service instance. */
 export function keysOfChange({ before, now }: InstanceChange): readonly string[] {
   if (before === undefined || now === undefined) {
     const instance = before ?? now;

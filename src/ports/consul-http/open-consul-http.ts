@@ -20,7 +20,7 @@ import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
 
-/** Maximum size of a body that does not count towards the memory limit, because the kernel buffers it at once. */
+/** A body up to this size does not count towards the memory limit, because the kernel's buffer takes it at once. */
 const smallBodyBytes = 16_384;
 
 export interface ConsulApiOptions extends Access {
@@ -41,7 +41,7 @@ export function consulHandler(
   actions?: AgentActions,
 ): ConsulHandler {
   const { openRegistry, requests } = internalsOf(node);
-  const registry = openRegistry as ServiceRegistry; // The registry stores itself there.
+  const registry = openRegistry as ServiceRegistry; // Set by the open registry.
   const cluster = new ConsulCluster(node, registry, {
     datacenter: options.datacenter,
     now: () => Date.now(),
@@ -71,7 +71,7 @@ export function consulHandler(
       return;
     }
     const kind = UiHandler.kindOf(request);
-    // The web page's files need no token. The page asks the user for one, and sends it with each request for data.
+    // The static files of the web UI need no token. The UI asks the user for a token, and sends it with API requests.
     const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);
     if (refusal === undefined && kind !== undefined) void page(request, response);
     else if (refusal === undefined) void handle(request, response, cluster);

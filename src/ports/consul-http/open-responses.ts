@@ -15,7 +15,7 @@ interface Held {
 
 export class OpenResponses {
   readonly #bytesMax: number;
-  /** The pipelined responses of each connection that wait for an earlier response. */
+  /** For each connection, the pipelined responses that are queued behind an earlier response. */
   readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
   /** The bodies that count towards the memory limit, oldest first. A shared body is counted once. */
   readonly #held = new Map<object, Held>();
@@ -25,7 +25,7 @@ export class OpenResponses {
     this.#bytesMax = bytesMax;
   }
 
-  /** Call this for each new response. Returns `false` if the connection is closed, so the request must be dropped. */
+  /** Tracks a new response. Returns `false` if its connection is closed. The caller must then drop the request. */
   admit(response: ServerResponse): boolean {
     if (response.socket !== null) return true;
     const { socket } = response.req;
@@ -38,7 +38,7 @@ export class OpenResponses {
     return true;
   }
 
-  /** Counts `bytes` as in use until the response closes. Over the limit, the oldest responses are disconnected. */
+  /** Counts `bytes` as in use until the response closes. At the memory limit, closes the oldest connections. */
   hold(response: ServerResponse, bytes: number, sharedBody: object = {}): void {
     if (bytes === 0 || response.closed || response.req.socket.destroyed) return;
     let held = this.#held.get(sharedBody);
@@ -70,7 +70,7 @@ export class OpenResponses {
     this.#held.delete(key);
   }
 
-  /** Emits `close` on all queued responses when the socket closes. Node.js does so only for the one being sent. */
+  /** Emits `close` on all queued responses when the socket closes. Node.js itself closes only the active response. */
   #follow(socket: Socket): Set<ServerResponse> {
     const responses = new Set<ServerResponse>();
     this.#pipelined.set(socket, responses);

@@ -19,25 +19,25 @@ interface Reported {
   readonly outputs: readonly CheckOutput[];
 }
 
-/** Maximum age of cached check outputs. They are refreshed at once when a check's status changes. */
+/** How long cached check outputs count as fresh. A change of a check's status triggers a refresh at once. */
 const outputsAgeMsMax = 1_000;
 
 /**
- * Maximum number of unchanged services whose outputs are fetched in one refresh. The others wait for a later refresh,
- * so that the engine's thread has time for gossip.
+ * Maximum number of unchanged services whose check outputs are fetched per refresh. The limit leaves the engine's
+ * thread time for gossip. The remaining services wait for a later refresh.
  */
 const outputsTurnMax = 64;
 
-/** Maximum time that a response waits for check outputs, because the engine's thread may be restarting. */
+/** Maximum time that a response waits for check outputs. They can be late while the worker thread restarts. */
 const outputsWaitMsMax = 100;
 
 export class OwnServices {
   readonly node: string;
   readonly #registry: ServiceRegistry;
   readonly #reported = new Map<string, Reported>();
-  /** When the check outputs of all services were last requested. */
+  /** The time of the last periodic refresh of the check outputs. */
   #askedAt = Number.NEGATIVE_INFINITY;
-  /** The ids of the services that have changed since `#askedAt`. Their cached outputs may be stale. */
+  /** The ids of the services that have changed since the last refresh. Their cached outputs may be stale. */
   readonly #changed: Set<string>;
   #asking: Promise<void> | undefined;
   #revision = 0;
@@ -50,7 +50,7 @@ export class OwnServices {
     this.#changed = new Set(registry.own.all.map(({ id }) => id));
   }
 
-  /** The latest output of a check, as of the last {@link refresh}. */
+  /** The output of a local health check, as the last {@link refresh} fetched it. */
   outputOf({ node, id }: InstanceName, check: string): CheckOutput | undefined {
     const reported = node === this.node ? this.#reported.get(id) : undefined;
     return reported?.outputs.find(({ name }) => name === check);
@@ -68,7 +68,7 @@ export class OwnServices {
     }
   }
 
-  /** Called when a check of this service may have a new output, although its status is the same. */
+  /** Drops the cached check outputs of a service. Call it when an output may have changed without a new status. */
   forgetOutputs(id: string): void {
     this.#reported.delete(id);
     this.#changed.add(id);
@@ -85,8 +85,8 @@ export class OwnServices {
   }
 
   /**
-   * Whether the cached outputs are fresh enough for a response. Starts a refresh early, so that they stay fresh under
-   * steady load.
+   * Whether the cached check outputs are fresh enough for a response. Also starts a background refresh before they
+   * become too old, so that frequent requests never have to wait.
    */
   isCurrent(): boolean {
     if (this.#isIdle) return true;
@@ -124,7 +124,7 @@ export class OwnServices {
     this.#revisions.delete(id);
   }
 
-  /** The ids of the services to refresh: all changed services and, periodically, those with the oldest outputs. */
+  /** The ids of the services to refresh: all that changed, and once a second those with the oldest outputs. */
   #toAsk(): readonly string[] {
     const { own } = this.#registry;
     const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
@@ -134,7 +134,7 @@ export class OwnServices {
       for (const id of this.#reported.keys())
         if (own.get(id) === undefined) this.#reported.delete(id);
     }
-    // Periodically go through all services, to retry those whose check outputs could not be fetched.
+    // A periodic refresh (`isDue`) looks at all services, so that failed fetches are retried.
     const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
       (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
     );

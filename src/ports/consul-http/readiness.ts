@@ -1,6 +1,4 @@
-/**
- * Delays requests until the node knows its cluster, so that it never wrongly answers that a service has no instances.
- */
+/** Delays requests until the node knows its cluster. An earlier answer could wrongly list no instances. */
 
 import type { IncomingMessage } from 'node:http';
 
@@ -16,7 +14,7 @@ const unready = 'Not ready: this node does not have the members and services of 
 /**
  * Waits briefly for the registry to become ready.
  *
- * @throws ConsulError 503, which makes clients keep their current data
+ * @throws ConsulError 503 if it is still not ready. On this status, clients keep their current data.
  */
 export async function whenReady({ registry }: ConsulCluster): Promise<void> {
   if (registry.isReady) return;

@@ -11,7 +11,7 @@ import type { Indexes } from './indexes.ts';
 import type { OwnServices } from './own-services.ts';
 import { headersOf, send } from './send.ts';
 
-/** The versions of the data that a response was built from. The response is valid while they stay the same. */
+/** The versions of the data in a cached response. The response is stale as soon as one of these versions changes. */
 interface Basis {
   /** The key of the change index that the response depends on. */
   readonly key: string;
@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the index keys of cacheable responses: lists whose content never changes without a new index. */
+/** Matches the blocking-query keys whose responses may be cached. Every change to their data raises their index. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
@@ -46,7 +46,7 @@ export class ReadyAnswers {
   readonly #byUrl = new Map<string, Kept>();
   /** The responses that are being built. One change may wake thousands of requests, which then share one response. */
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
-  /** A queue that builds responses one after another, so that other clients are served in between. */
+  /** Builds the responses one at a time, and yields to the event loop so that other clients are served too. */
   readonly #queue = new SlicedQueue();
   #queued = 0;
   #bytes = 0;
@@ -73,7 +73,7 @@ export class ReadyAnswers {
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
-    // Read the index and revision first, so that a change while the response is being built invalidates it.
+    // Read the index and revision before the build, so that a change during the build makes the response stale.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
@@ -118,7 +118,7 @@ export class ReadyAnswers {
     }
   }
 
-  /** The sum of two change counters. Both only increase, so the sum changes whenever either of them does. */
+  /** The sum of two counters that only increase. The sum therefore changes whenever one of the counters does. */
   get #revision(): number {
     return this.#own.revision + this.#changes;
   }
@@ -138,7 +138,7 @@ function* afterYield<T>(run: () => T): Generator<void, T, void> {
   return run();
 }
 
-/** Removes `index`, `wait` and `token` from a URL. They do not affect the body, so clients can share one response. */
+/** Removes `index`, `wait` and `token` from a URL, to get a cache key. These parameters do not affect the body. */
 export function sharedUrl(url: string): string {
   const start = url.indexOf('?');
   if (start === -1) return url;

@@ -3,14 +3,14 @@
 import type { ConsulCluster } from './cluster.ts';
 import type { ApiRequest } from './consul-request.ts';
 
-/** An endpoint that answers at once. It describes or controls the agent itself. */
+/** An endpoint that describes or controls the agent itself. It responds at once, without a blocking query. */
 export interface AgentRoute {
   readonly method: 'GET' | 'PUT';
-  /** Whether the response would be wrong while the starting node does not know its cluster yet. */
+  /** Whether the request must wait until the node knows its cluster. An earlier response would be wrong. */
   readonly needsCluster?: boolean;
   /**
-   * Handles a request. `rest` is the URL path after the route's prefix. A result that is not an {@link Answer} is sent
-   * as JSON. `undefined` gives an empty body.
+   * Handles a request. `rest` is the URL path after the route's prefix. The result is sent as JSON, unless it is an
+   * {@link Answer}. The result `undefined` gives an empty body.
    */
   run(request: ApiRequest, cluster: ConsulCluster, rest: string): Promise<unknown>;
 }
@@ -20,11 +20,11 @@ export interface AgentRoute {
  * change.
  */
 export interface Readable {
-  /** Names the data that the response depends on. Only a change under this key wakes the waiting requests. */
+  /** The name of the data in the response, such as `nodes`. A blocking query wakes when this data changes. */
   readonly key: string;
   /**
-   * Returns a custom blocking-query index, which replaces the index of `key`. A request waits as long as it has sent
-   * the same index as this function returns.
+   * Returns a custom index for blocking queries, which is used instead of the index of `key`. A request blocks only if
+   * its `?index=` equals this value.
    */
   readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */

@@ -12,8 +12,8 @@ import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 
 /**
- * Maximum number of bodies being compressed at once. Further bodies are sent uncompressed. Each compression holds 256
- * KiB while it waits for the thread pool, which the whole process shares.
+ * Maximum number of concurrent gzip jobs. Beyond this limit, bodies are sent uncompressed. Each job uses 256 KiB of
+ * memory while it waits for the thread pool of Node.js.
  */
 const compressionsMax = 64;
 let compressions = 0;
@@ -21,7 +21,7 @@ let compressions = 0;
 /** Minimum size of a body that is worth compressing. */
 const gzipBytesMin = 200;
 
-/** Sends a response. `headers` is the result of {@link headersOf}, which a cache can pass to avoid recomputing it. */
+/** Sends a response. A cache can pass `headers`, a stored result of {@link headersOf}, to save work. */
 export function send(
   answer: Answer,
   request: IncomingMessage,

@@ -8,7 +8,7 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 
 interface Shown {
   readonly tags: readonly string[];
-  /** The upper- and lower-case variants of the service's name that are in use. `catalog/services` lists them all. */
+  /** The spellings of the service's name, such as `web` and `Web`. `catalog/services` lists each spelling. */
   readonly spellings: Set<string>;
 }
 
@@ -25,7 +25,7 @@ export class ServiceList {
     }
   }
 
-  /** Records the changes of one service, and returns whether the list may have changed. */
+  /** Records the changes of one service. Returns whether the response to `catalog/services` may have changed. */
   isChangedBy(key: string, changes: readonly InstanceChange[]): boolean {
     const before = this.#shown.get(key);
     const tags = this.#registry.tagsOf(key);

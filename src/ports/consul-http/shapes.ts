@@ -13,9 +13,12 @@ export interface ShapeContext {
   readonly datacenter: string;
   /** Looks up the member that offers an instance; `undefined` if that member is gone. */
   readonly member: (name: string) => Member | undefined;
-  /** Looks up the record with a node's own checks and maintenance mode; `undefined` if the node has neither. */
+  /** Returns the pseudo-instance that holds a node's own checks and maintenance mode, if the node has either. */
   readonly nodeRecord: (name: string) => ServiceInstance | undefined;
-  /** Whether a failed member's services stay listed, because it is restarting or many members failed at once. */
+  /**
+   * Whether a failed member's services are kept in the catalog. The registry keeps them while the member restarts, and
+   * when many members have failed at once.
+   */
   readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
   /** Returns the blocking-query index at which the current version of an instance was first seen. */
@@ -35,8 +38,8 @@ const statusNumbers: Readonly<Record<MemberStatus, number>> = {
 };
 
 /**
- * A member in the format of `agent/members`. Consul's clients read the kind of agent from certain tags, so those tags
- * default to the values of a Consul client agent.
+ * A member in the format of `agent/members`. Consul's clients use certain tags to tell servers from client agents. If
+ * the member lacks those tags, it gets the values of a client agent.
  */
 export function memberShape(member: Member, datacenter: string): object {
   const { name, ip, port, tags, status, versions } = member;
@@ -92,7 +95,7 @@ export function metaOf(tags: Tags): Readonly<Record<string, string>> {
   return { 'consul-network-segment': '', ...ownTags(tags) };
 }
 
-/** The tags of a member, without the registry's internal tag, which changes with each restart. */
+/** The tags of a member, without the service registry's internal tag. That tag changes with each restart. */
 function ownTags(tags: Tags): Readonly<Record<string, string>> {
   return Object.fromEntries([...tags].filter(([key]) => key !== registryTag));
 }
@@ -118,7 +121,7 @@ interface ServiceAddress {
   readonly Port: number;
 }
 
-/** The tagged addresses of a service: the registered ones, plus those that Consul derives from an IP address. */
+/** The tagged addresses of a service. As in Consul, `lan_ipv4`, `wan_ipv4` and so on default to the service's IP. */
 function taggedAddresses(
   instance: ServiceInstance,
 ): Readonly<Record<string, ServiceAddress>> | undefined {

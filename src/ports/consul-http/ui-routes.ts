@@ -89,9 +89,7 @@ function summaryOf(name: string, entries: readonly ReturnType<typeof entryOf>[])
   };
 }
 
-/**
- * A member with its services and all checks. On this endpoint, Consul returns `null` instead of an empty array of tags.
- */
+/** A member with its services and all checks. As in Consul, an empty list of tags is `null` on this endpoint. */
 function nodeInfo(member: Member, instances: readonly ServiceInstance[], cluster: ConsulCluster) {
   const { context } = cluster;
   const { ID, Node, Address, TaggedAddresses, Meta } = nodeShape(member, context);

@@ -11,18 +11,19 @@ export type Target =
       readonly kind: 'service';
       readonly service: string;
       readonly tag: string | undefined;
-      /**
-       * Whether the tag label may instead name a protocol, such as `udp`. If so, it is ignored when no instance has it.
-       */
+      /** Whether to ignore `tag` if no instance has it. It is set for `_udp`, which may be a tag or a protocol. */
       readonly isTagOptional?: boolean;
-      /** The zone label in the name, which limits the search to that zone. The datacenter's name selects all zones. */
+      /** The zone to search in, from the DNS name. The datacenter's name means all zones. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */
   | { readonly kind: 'node'; readonly name: string; readonly where: string | undefined }
-  /** An IP address in hexadecimal. SRV records use such a name if an instance's address differs from its member's. */
+  /**
+   * A name that encodes an IP address in hex, such as `0a000005.addr`. An SRV record points to such a name if the
+   * instance has a different IP address than its member.
+   */
   | { readonly kind: 'address'; readonly ip: string; readonly where: string | undefined }
-  /** The name of this DNS server itself. */
+  /** The name of this DNS server itself: `ns.<domain>`. */
   | { readonly kind: 'server' }
   /** A name that has subdomains but no records: `service`, `node`, `addr`, a zone or the datacenter. */
   | { readonly kind: 'between'; readonly where: string | undefined }

@@ -105,7 +105,7 @@ export class DnsServer implements AsyncDisposable {
     const isIpv6 = address.ip.includes(':');
     const socket = createSocket({
       type: isIpv6 ? 'udp6' : 'udp4',
-      // Responses always go to IP addresses, so skip Node.js's asynchronous look-up, which would delay each response.
+      // Replace the async DNS look-up of Node.js, which would delay each response. The target is always an IP address.
       lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
     });
     socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));
@@ -144,7 +144,7 @@ export class DnsServer implements AsyncDisposable {
       return;
     }
     this.#connections.add(socket);
-    // Only a complete query restarts this timer, so a client cannot keep its connection by sending single bytes.
+    // Only a complete query restarts this timer. Sending a byte now and then does not keep the connection open.
     const idle = setTimeout(() => socket.destroy(), this.#limits.idleMs);
     socket.once('close', () => {
       clearTimeout(idle);
@@ -213,7 +213,7 @@ export class DnsServer implements AsyncDisposable {
   }
 }
 
-/** Puts unprocessed queries back into the socket, to be read in the next tick or once the client catches up. */
+/** Puts unread queries back into the socket. Reading resumes in the next tick, or when the socket has drained. */
 function postpone(socket: Socket, queries: Buffer): void {
   if (!socket.isPaused()) setImmediate(() => socket.resume());
   socket.pause().unshift(queries);

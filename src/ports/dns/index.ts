@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/dns`: members and services for all programs that use DNS. */
+/** The public exports of `folkmoot/dns`, which serves members and services through DNS. */
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';

@@ -69,18 +69,16 @@ export interface DnsQuery {
   readonly id: number;
   readonly opcode: number;
   readonly isRecursionDesired: boolean;
-  /** The query's only question; `undefined` if it has none, has several, or the question cannot be read. */
+  /** The question of the query. `undefined` unless the query has exactly one question, and that one is readable. */
   readonly question: DnsQuestion | undefined;
-  /**
-   * The question as it was received. The response repeats these bytes, because some resolvers check the letter case.
-   */
+  /** The question's bytes as received. The response copies them, because some resolvers check the letter case. */
   readonly questionBytes: Uint8Array;
   /** The client's EDNS record, which says how large a UDP response it accepts. */
   readonly edns:
     | {
         readonly version: number;
         readonly udpBytesMax: number;
-        /** Whether the client accepts DNSSEC records. This server has none, but its response repeats the flag. */
+        /** The DO flag: whether the client accepts DNSSEC records. This server only copies it to the response. */
         readonly isDnssecOk: boolean;
       }
     | undefined;
@@ -108,7 +106,7 @@ export interface DnsAnswer {
   readonly isAuthoritative: boolean;
   readonly answers: readonly DnsRecord[];
   readonly authorities: readonly DnsRecord[];
-  /** Records that spare the client further queries. They are omitted if they do not fit. */
+  /** Extra records that save the client further queries. They are omitted if they do not fit. */
   readonly additionals: readonly DnsRecord[];
   /** `answers` and `additionals` in encoded form. Each response sends these records in a new random order. */
   readonly ready?: ReadyRecords;

@@ -1,4 +1,4 @@
-/** Opens a DNS server for a node, and for its registry if it has one. */
+/** Opens a DNS server that answers for a node's members, and for its services if the node has a registry. */
 
 import type { Address } from '../../model/address.ts';
 import type { FolkmootNode } from '../../node/api.ts';
@@ -24,7 +24,7 @@ export async function openDns(
   const internals = internalsOf(node);
   // Look up the registry for each query, because a program may close its registry and open another.
   const registry = (): ServiceRegistry | undefined =>
-    internals.openRegistry as ServiceRegistry | undefined; // The registry stores itself there.
+    internals.openRegistry as ServiceRegistry | undefined; // Set by the open registry.
   const resolve = ((service: string) => registry()?.resolve(service) ?? []) as Registry['resolve'];
   const listed = (service: string): readonly ServiceInstance[] =>
     registry()?.listed(service) ?? none;

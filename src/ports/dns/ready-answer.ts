@@ -1,6 +1,6 @@
 /**
- * The encoded DNS records of a service, which can be sent many times, each time in random order. Each record's name is
- * a compression pointer to the question, so the record has the same bytes in every response.
+ * Encodes the DNS records of a service once, and sends them many times in random order. A record has the same bytes in
+ * every response, because its name field is only a compression pointer to the question.
  */
 
 import { randomInteger } from '../../model/random.ts';
@@ -12,7 +12,10 @@ const none: readonly Uint8Array[] = [];
 
 interface ReadyRecord {
   readonly bytes: Uint8Array;
-  /** The address records of an SRV record's target, without their owner name. Several SRV records may share them. */
+  /**
+   * For an SRV record: the A and AAAA records of its target, encoded without their name field. SRV records with the
+   * same target share this array.
+   */
   readonly additionals: readonly Uint8Array[];
 }
 
@@ -25,7 +28,7 @@ export class ReadyAnswer implements ReadyRecords {
   readonly #groups: readonly ReadyRecord[][];
   readonly bytes: number;
 
-  /** Records for which `rankOf` returns the same number form one group. */
+  /** `rankOf` gives each record a rank. Records with the same rank form one group. */
   constructor(
     { answers, additionals }: Pick<DnsAnswer, 'answers' | 'additionals'>,
     rankOf: (record: DnsRecord) => number,
@@ -59,7 +62,7 @@ export class ReadyAnswer implements ReadyRecords {
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** Maps each set of additional records to the offset of its SRV target name in the response. */
+    /** For each SRV target: maps its address records to the offset of its name in the response. */
     const targets = new Map<readonly Uint8Array[], number>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {
@@ -89,7 +92,8 @@ export class ReadyAnswer implements ReadyRecords {
 }
 
 /**
- * One step of a Fisher-Yates shuffle. Shuffling step by step avoids work for records that do not fit in the response.
+ * Picks the next record at random, as one step of a Fisher-Yates shuffle. Shuffling one step at a time saves work when
+ * only a few records fit in the response.
  */
 function draw(group: ReadyRecord[], index: number, random: Random): ReadyRecord {
   const other = index + randomInteger(random, group.length - index);

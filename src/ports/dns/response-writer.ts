@@ -10,7 +10,7 @@ export const ednsBytes = 11;
 export const lastPointer = 0x3fff;
 export const pointerMark = 0xc000;
 
-/** The UDP packet size that this server announces by EDNS; it can be small, because queries are short. */
+/** The UDP payload size that this server advertises in EDNS. A small size is enough, because queries are short. */
 const ownUdpBytes = 1232;
 
 export class ResponseWriter {

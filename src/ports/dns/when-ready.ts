@@ -1,11 +1,11 @@
-/** Delays queries until the node knows its cluster, so that it never wrongly answers that a name does not exist. */
+/** Delays DNS queries until the node knows its cluster. An earlier answer could wrongly be NXDOMAIN. */
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { readyMsMax, unreadyQueriesMax } from './dns-limits.ts';
 import { refusal } from './message.ts';
 import type { DnsAnswer, DnsQuestion } from './message.ts';
 
-/** Delays DNS questions briefly until `source` is ready. If it is not ready in time, they get SERVFAIL. */
+/** Delays DNS questions briefly until `source` is ready. A question that waits too long gets SERVFAIL. */
 export function whenReady(
   source: () => Pick<FolkmootNode, 'isReady' | 'ready'>,
   answer: (question: DnsQuestion) => DnsAnswer,

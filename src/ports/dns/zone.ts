@@ -62,7 +62,10 @@ interface Asked {
   readonly source: ZoneSource;
 }
 
-/** The result for a name with subdomains but no records. NXDOMAIN would deny the subdomains too (RFC 8020). */
+/**
+ * The empty result for a name that has subdomains, but no records of its own. NXDOMAIN would be wrong here, because it
+ * says that the subdomains do not exist either (RFC 8020).
+ */
 const parent: Found = { records: [] };
 
 export class Zone {
@@ -103,15 +106,12 @@ export class Zone {
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
     const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
-    // Do not cache an answer that includes records of other DNS names, because the cache would miss their changes.
+    // Skip the cache if the answer has the addresses of other DNS names. The cache would not notice when they change.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
     return made;
   }
 
-  /**
-   * Follows CNAME records within this server's domains and appends the results, because stub resolvers do not follow
-   * them.
-   */
+  /** Appends the records of CNAME targets in this server's domains. Stub resolvers do not follow CNAMEs. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
     const chain = [...records];
@@ -142,7 +142,7 @@ export class Zone {
     );
   }
 
-  /** The records of a CNAME or SRV target; `undefined` if this server does not have the target's name. */
+  /** The records of `name`, which a CNAME or SRV record points to. `undefined` if this server lacks that name. */
   #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
     const lower = name.toLowerCase();
     const domain = this.#domainOf(lower);
@@ -303,7 +303,7 @@ function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean)
   return [...source.services()].some((name) => source.listed(name).some(test));
 }
 
-/** The DNS names for a reverse look-up: that of the member with this IP address, or else those of the services. */
+/** The answer to a reverse look-up: the name of the member with this IP, or else the names of services at this IP. */
 function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
   const { members, services, listed } = source;
   const ofMember = members

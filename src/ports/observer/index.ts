@@ -1,6 +1,4 @@
-/**
- * The public exports of `folkmoot/observer`, which lets a program see members and services without joining the cluster.
- */
+/** The public exports of `folkmoot/observer`. An observer reads members and services without joining the cluster. */
 
 export { createObserver } from './observer.ts';
 

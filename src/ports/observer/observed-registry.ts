@@ -14,7 +14,7 @@ import { TypedInstances } from '../../registry/typed-instances.ts';
 import type { ObserverLink } from './observer-link.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 
-/** The read-only part of a registry. Every service client accepts it. */
+/** The read-only methods of a registry. Folkmoot's service clients accept this type in place of a full registry. */
 export type ObservedRegistry = Pick<
   Registry,
   | 'isReady'
@@ -31,7 +31,7 @@ export type ObservedRegistry = Pick<
   | 'freeze$'
 >;
 
-/** An empty table of network coordinates. An observer has none, so the option `near` has no useful effect. */
+/** An empty table of network coordinates. An observer has no coordinates, so it cannot sort by distance (`near`). */
 const nowhere: CoordinateView = new Map();
 
 export function observedRegistry(
@@ -81,7 +81,7 @@ export function observedRegistry(
   });
 }
 
-/** Always throws. It replaces the methods that `ObservedRegistry` omits, because plain JavaScript can call them. */
+/** Always throws. It stands in for the methods that observers lack, which plain JavaScript could still call. */
 function refuse(): never {
   const message =
     "An observer's registry only finds services. For all else, create a node and its registry.";

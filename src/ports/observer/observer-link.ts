@@ -1,4 +1,4 @@
-/** The RPC connection of an observer. It polls one member for changes, and switches to another if that one is lost. */
+/** The RPC connection of an observer. It polls one member for changes, and fails over to the next member. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
@@ -47,7 +47,7 @@ export class ObserverLink {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        // Retry without a delay, because a starting member waits for a while before it answers "not ready".
+        // No back-off is needed here, because a starting member already delays its "not ready" answer.
         failures = isNotReady(error) ? 0 : failures + 1;
         const isOver = failures === 0 ? processNow() >= deadline : failures === length;
         if (isOver) throw explained(error);
@@ -73,7 +73,7 @@ export class ObserverLink {
   }
 
   get #port(): ResolvedRpcOptions {
-    return this.#options.ports[this.#portIndex] as ResolvedRpcOptions; // There is at least one.
+    return this.#options.ports[this.#portIndex] as ResolvedRpcOptions; // `ports` is never empty.
   }
 
   async #follow(): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * An observer sees the cluster without joining it. One member sends it the changes, and the observer applies them to
- * the same view classes that a node uses.
+ * An observer sees the cluster without joining it. It receives all changes from one member, and builds the same views
+ * of members and services as a node does.
  */
 
 import { NEVER, Subject } from 'rxjs';
@@ -53,8 +53,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // Create the service view only after the first response. Otherwise it would take the members that failed earlier for
-  // a mass failure, and stop removing services.
+  // Create the service view only after the first response. Otherwise the view would see all earlier failures at once,
+  // mistake them for a mass failure, and stop removing the services of failed members.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -83,7 +83,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   };
 }
 
-/** Adds an empty state for each member that is in `store` but not in `states`, so that its services are removed. */
+/** Removes the services of members that are in `store` but not in `states`, by adding an empty state for each. */
 function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
   const present = new Set(states.map(({ owner }) => owner));
   const gone = [...store.owners].filter((owner) => !present.has(owner));
@@ -91,8 +91,8 @@ function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): rea
 }
 
 /**
- * Whether a received state of a member's services is older than the stored state. This can happen after the observer
- * switches to a member that lags behind.
+ * Whether the received services of a member are older than the stored ones. This can happen after the observer fails
+ * over to a member that lags behind.
  */
 function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
   const part = store.part(owner);

@@ -20,7 +20,7 @@ export interface BackendKeyReport extends Omit<RpcKeyReport, 'keys'> {
   readonly keys: RpcKeyReport['keys'] | null;
 }
 
-/** Builds the response to an operation on the encryption keys. `given` is `undefined` if it was refused. */
+/** Builds the RPC response to an operation on the encryption keys. `given` is `undefined` if the operation threw. */
 export function keyResponse(given: BackendKeyReport | undefined): KeyOperationResponse {
   const report = given ?? none;
   return {

@@ -8,7 +8,7 @@ import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';
 
-/** An event on an RPC stream. As in Serf, member events and user events that allow coalescing are combined. */
+/** An event on an RPC stream. As in Serf, bursts of member events, and of coalescable user events, are merged. */
 export type AgentEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly Member[] }
   | {

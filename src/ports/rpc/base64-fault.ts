@@ -1,6 +1,6 @@
 /**
- * Finds the first invalid character in a base64 string. The position is counted as in Go, because Serf's agents report
- * it to clients.
+ * Finds the first invalid character in a base64 string. Serf reports that position to RPC clients, so this file
+ * computes it exactly as Go does.
  */
 
 const digit = /[A-Za-z0-9+/]/;

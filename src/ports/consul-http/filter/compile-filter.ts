@@ -98,7 +98,7 @@ function compiledMatch(match: Match, fields: FilterFields, steps: Steps): Test {
     }
     types.push(type);
   }
-  const last = types.at(-1) as FieldType; // There is at least the outermost one.
+  const last = types.at(-1) as FieldType; // `types` is never empty.
   if (!operators[last.kind].includes(operator)) {
     throw new Error(`Invalid match operator "${operator}" for selector "${selector.join('.')}"`);
   }
@@ -127,7 +127,7 @@ function reached(
   return (value) => (Object.hasOwn(value ?? {}, name) ? field(value) : negations.has(operator));
 }
 
-/** The items of a list. Consul has `null` for some empty lists. */
+/** The items of a list. `null` counts as an empty list, as in Consul's responses. */
 function itemsOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
@@ -169,7 +169,7 @@ function integerOf(text: string): number | undefined {
   return /^(?:[+-]?\d+|0x[\da-f]+)$/i.test(text) ? Number(text) : undefined;
 }
 
-/** Returns a predicate for a regular expression. It caches its results, because instances share most values. */
+/** Returns a predicate for a regular expression. Results are cached, because the same values occur many times. */
 function regularTest(expression: string, steps: Steps): Test {
   steps.take(compilingSteps(expression));
   const pattern = compiledPattern(expression);

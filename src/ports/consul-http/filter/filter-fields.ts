@@ -3,10 +3,10 @@
 /** The type of a field, which decides the operators that can be used with it. */
 export type FieldType =
   | { readonly kind: 'text' | 'integer' | 'boolean' | 'texts' }
-  /** A map with arbitrary keys, whose values all have one type. */
+  /** A map with arbitrary keys. All its values have the type `value`. */
   | { readonly kind: 'map'; readonly value: FieldType }
   | { readonly kind: 'struct'; readonly fields: FilterFields }
-  /** An array of objects. An expression is true if it is true for any of them. */
+  /** An array of objects. An expression matches the array if it matches at least one object. */
   | { readonly kind: 'list'; readonly fields: FilterFields };
 
 export type FilterFields = Readonly<Record<string, FieldType>>;

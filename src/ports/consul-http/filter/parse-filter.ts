@@ -17,7 +17,7 @@ export type Expression =
   | { readonly kind: 'not'; readonly operand: Expression }
   | { readonly kind: 'and' | 'or'; readonly operands: readonly Expression[] };
 
-/** Maximum nesting depth of parentheses and negations. It protects the call stack. */
+/** Maximum nesting depth of parentheses and negations. The limit prevents a stack overflow. */
 const nestingMax = 64;
 
 /** The operators that stand between a selector and a value. `a contains b` means `b in a`. */
@@ -49,7 +49,7 @@ export function parseFilter(text: string): Expression {
 class Parser {
   readonly #text: string;
   #at = 0;
-  /** The syntax error that is furthest into the text so far. It usually explains best why parsing failed. */
+  /** The syntax error at the furthest position so far. That error usually explains best why parsing failed. */
   #fault = { at: -1, reason: 'no match found, expected: a selector or a value' };
 
   constructor(text: string) {

@@ -50,8 +50,8 @@ export function connectionError(
 }
 
 /**
- * The error message, including the system's description (such as `connection refused`), because scripts written for
- * Serf look for that text. If a host has several addresses, only the first error is used.
+ * Returns the error message plus the system's description, such as `connection refused`. Scripts that were written for
+ * Serf look for that description. If several addresses of a host failed, only the first error is used.
  */
 function reasonOf(error: Error & { readonly errno?: number }): string {
   if (error instanceof AggregateError && error.errors[0] instanceof Error) {

@@ -19,10 +19,7 @@ export interface FollowOptions<T> {
   ended(this: void, error: unknown): void;
   /** Called when the client is closed. */
   closed(this: void): void;
-  /**
-   * Whether the agent can stop the stream on request. Only such a stream is started again after a
-   * reconnection.
-   */
+  /** Whether the agent supports `stop` for this stream. Other streams are not restarted after a reconnection. */
   readonly isStoppable: boolean;
 }
 
@@ -108,12 +105,12 @@ export class Following<T> {
     const { connection, seq } = stream;
     connection.forget(seq);
     if (!this.#options.isStoppable || !connection.isOpen) return;
-    // Ignore a failed request, because if the agent is gone, its stream has ended too.
+    // Ignore a failure of `stop`. If the agent is gone, the stream has ended anyway.
     connection.request(callOf('stop', { Stop: seq })).catch(() => undefined);
   }
 }
 
-/** Whether a retry may succeed after this error. A retry is useless if the agent has refused the call. */
+/** Whether an error is transient, so that a retry may succeed. A refusal by the agent is not transient. */
 function isPassing(error: unknown): boolean {
   if (!FolkmootError.is(error)) return false;
   return error.code === 'ERR_RPC_CONNECTION' || error.code === 'ERR_TIMEOUT';

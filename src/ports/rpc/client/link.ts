@@ -7,7 +7,7 @@ import type { ResolvedRpcOptions } from './rpc-options.ts';
 export class Link {
   readonly #options: ResolvedRpcOptions;
   readonly #closing = new AbortController();
-  /** The callbacks to run when the client is closed. Each belongs to a stream. */
+  /** One callback per open stream. All are called when the client is closed. */
   readonly #followers = new Set<() => void>();
   #connection: Promise<RpcConnection> | undefined;
 
@@ -15,7 +15,7 @@ export class Link {
     this.#options = options;
   }
 
-  /** Calls `follower` when the client is closed, unless `unfollow` is called before. */
+  /** Calls `follower` when the client is closed. `unfollow` cancels this. */
   follow(follower: () => void): void {
     this.#followers.add(follower);
   }
@@ -29,8 +29,8 @@ export class Link {
   }
 
   /**
-   * Resolves to the current connection. Opens one if there is none yet, or if the last one was lost and `reconnect` is
-   * set.
+   * Resolves to the current connection, and opens it on first use. A lost connection is replaced only if the option
+   * `reconnect` is set.
    */
   async connected(signal?: AbortSignal): Promise<RpcConnection> {
     const { signal: closing } = this.#closing;
@@ -40,7 +40,7 @@ export class Link {
     closing.throwIfAborted();
     if (present?.loss === undefined && present !== undefined) return present;
     if (present?.loss !== undefined && !this.#options.reconnect) throw present.loss;
-    // Several callers may have waited for the failed connection, so only the first of them opens a new one.
+    // Several callers may have awaited the same failed connection. Only the first caller opens a new connection.
     if (this.#connection === last || this.#connection === undefined) {
       this.#connection = this.#dial(signal);
     }

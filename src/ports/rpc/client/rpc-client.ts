@@ -41,7 +41,7 @@ export interface MemberFilter {
 
 export interface RpcQueryOptions {
   readonly nodes?: readonly string[];
-  /** A regular expression for each tag. */
+  /** Selects members by their tags: maps a tag's name to a regular expression for its value. */
   readonly tags?: Readonly<Record<string, string>>;
   readonly requestAck?: boolean;
   readonly relayFactor?: number;
@@ -96,10 +96,7 @@ export class RpcClient implements AsyncDisposable {
     return connection.request(call);
   }
 
-  /**
-   * Sends a command that Serf's protocol does not have. Go agents answer `Unsupported command`, and
-   * close the connection.
-   */
+  /** Sends a Folkmoot-only command. A Serf agent answers `Unsupported command`, and closes the connection. */
   async ask(command: ExtensionName, body: unknown): Promise<unknown> {
     const connection = await this.#link.connected();
     const { Json } = await connection.request({
@@ -109,10 +106,7 @@ export class RpcClient implements AsyncDisposable {
     return parseJson(Json);
   }
 
-  /**
-   * Subscribes to a streaming command that Serf's protocol does not have. The command is sent for each subscription,
-   * and again after a reconnection.
-   */
+  /** Subscribes to a Folkmoot-only stream. The command is sent once per subscription, and after each reconnection. */
   follow(command: ExtensionName, body: unknown): Observable<unknown> {
     return this.#following((subscriber) => ({
       call: () => ({ ...extensionCall(command, body), response: extensionBody }),
@@ -205,9 +199,9 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Emits the events of the cluster. Filters have Serf's format (`member-join,user:deploy`); by
-   * default all events are emitted. With `reconnect` the stream continues after a reconnection, but
-   * events in between are lost.
+   * Emits the events of the cluster. `filter` has Serf's format, such as `member-join,user:deploy`. Default: all
+   * events.
+   * With `reconnect`, the stream resumes after a lost connection, but misses the events in between.
    */
   stream(filter = '*'): Observable<StreamEvent> {
     return this.#following<StreamEvent, StreamRecord>((subscriber) => ({
