@@ -59,9 +59,9 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly isStale: boolean;
   /** Identifies the current run of the instance's node. The value increases when that node restarts. */
   readonly epoch: number;
-  /** The sequence number of the instance's last change, among all service changes of its node in one `epoch`. */
+  /** The sequence number of the instance's last change. Each node numbers its service changes anew in each `epoch`. */
   readonly version: number;
-  /** The Lamport time of the instance's last change, from its node's clock for user events. For display only. */
+  /** The Lamport time of the instance's last change, for display only. It comes from the node's user event clock. */
   readonly time: number;
 }
 
@@ -80,8 +80,8 @@ export interface ResolveOptions {
    */
   readonly healthy?: boolean | 'passing';
   /**
-   * Sorts the instances by their estimated round-trip time from this member, nearest first. Pass a member's name, or
-   * `true` for this node. This option works with the strategies `least-rtt` and `zone-first`.
+   * Sorts the instances by their estimated round-trip time from the given member, nearest first. Pass a member's name,
+   * or `true` for this node. This option works only with the strategies `least-rtt` and `zone-first`.
    */
   readonly near?: string | true;
   /**
@@ -119,8 +119,8 @@ export interface ChangeSet<Meta = ServiceMeta> {
 /** The options of `watch`. */
 export interface WatchOptions extends Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'> {
   /**
-   * Combines a burst of changes into one change set, which is emitted after this many milliseconds without a change.
-   * The delay is never more than ten times this value. Default 0, which emits each change at once.
+   * Debounces changes: a burst of changes is emitted as one change set, after this many milliseconds without a change.
+   * The total delay is at most ten times this value. Default 0, which emits each change at once.
    */
   readonly settleMs?: number;
 }
@@ -135,7 +135,7 @@ export interface WaitForOptions extends ResolveOptions {
 
 /** The instance counts and tags of one service, as `services` and `services$` list them. */
 export interface ServiceSummary {
-  /** The name of the service, capitalised as in its first instance. */
+  /** The name of the service. If instances differ in its letter case, the first instance's spelling is used. */
   readonly service: string;
   /** The number of all known instances. */
   readonly instances: number;
@@ -156,7 +156,7 @@ export type Freeze =
        * registry keeps the last known instances as stale.
        */
       readonly reason: 'mass-failure' | 'paused' | 'disconnected';
-      /** An explanation for people. */
+      /** The reason as human-readable text. */
       readonly text: string;
       /** When the freeze began, in Unix milliseconds. */
       readonly since: number;
@@ -231,7 +231,7 @@ export interface FollowServiceOptions extends FollowOptions, Pick<ResolveOptions
 export interface RegistryStats extends CatalogueStats {
   /** A counter that rises with each change of any service. */
   readonly revision: number;
-  /** How often the registry has frozen. */
+  /** The number of times that the registry has frozen. */
   readonly freezes: number;
   /** The number of service records that could not be decoded, because they are corrupt or need a newer Folkmoot. */
   readonly recordsUnreadable: number;
@@ -239,9 +239,9 @@ export interface RegistryStats extends CatalogueStats {
   readonly metasRefused: number;
 }
 
-/** Lets a client that gets no response find out whether the instance is only slow, or its machine is gone. */
+/** Helps a client that gets no response: it can test whether the instance is only slow, or its machine is gone. */
 export interface Reachability {
-  /** Milliseconds without a response after which a client should call `isSilent`. The profile `lan` gives 150. */
+  /** Call `isSilent` after this many milliseconds without a response. The value is 150 with the profile `lan`. */
   readonly quietMs: number;
   /**
    * Pings a member, directly and through other members. Resolves to `true` if no ack arrives in time (350 ms with the
@@ -254,8 +254,8 @@ export interface Reachability {
 }
 
 /**
- * The services of the cluster, as `createRegistry` returns them. Reads are synchronous, and use only local memory. The
- * registry changes in the same tick as `members` and `member$` of its node.
+ * The registry of the cluster's services, as `createRegistry` returns it. Reads are synchronous, and use only local
+ * memory. When a member changes, the registry is updated in the same tick as `node.members` and `node.member$`.
  */
 export interface Registry extends AsyncDisposable {
   /** The limits of this registry, with all defaults filled in. */
@@ -288,8 +288,8 @@ export interface Registry extends AsyncDisposable {
   ): Promise<Registration>;
   /**
    * Registers a server from `node:http`, `https`, `http2` or `net` as soon as it listens, and adds health checks. The
-   * service is drained before the server closes. This holds for `server.close()`, and for stopping the registry or its
-   * node. If the server is already listening, the call resolves after the registration. Otherwise it resolves at once.
+   * service is drained before the server closes, whether you call `server.close()` or stop the registry or its node. If
+   * the server is already listening, the call resolves after the registration. Otherwise it resolves at once.
    *
    * @throws FolkmootError the errors of `register`.
    */
@@ -300,10 +300,10 @@ export interface Registry extends AsyncDisposable {
     options: Omit<ServeOptions, 'meta'> & Pick<DefinedServiceOptions<MetaIn>, 'meta'>,
   ): Promise<Served>;
   /**
-   * Calls the function `follower` once for each current or future instance of the service, except those of this
-   * process. The signal that `follower` receives is aborted when the instance is deregistered, when its member fails or
-   * leaves, and when this registry stops. `follower` is called again if the instance changes its address or restarts.
-   * If `follower` throws, it is retried with back-off.
+   * Calls `follower` once for each current or future instance of the service. Instances of this process are skipped.
+   * `follower` gets a signal that aborts when the instance is deregistered, its member fails or leaves, or this
+   * registry stops. `follower` is called again if the instance changes its address or restarts. If `follower` throws,
+   * it is retried with back-off.
    */
   follow(
     service: string,
@@ -333,9 +333,7 @@ export interface Registry extends AsyncDisposable {
     definition: ServiceDefinition<never, Meta>,
     options?: ResolveOptions,
   ): ServiceInstance<Meta> | undefined;
-  /**
-   * Emits the current instances of a service on subscription, and then each change. Completes when the node shuts down.
-   */
+  /** Emits a service's current instances on subscription, then each change. Completes when the node shuts down. */
   watch(service: string, options?: WatchOptions): Observable<ChangeSet>;
   watch<Meta>(
     definition: ServiceDefinition<never, Meta>,
@@ -378,9 +376,9 @@ export interface Registry extends AsyncDisposable {
   /** Returns the counters of the registry. */
   stats(): Promise<RegistryStats>;
   /**
-   * Stops gracefully within `timeoutMs`: drains and closes the servers, ends all calls of `follow`, and deregisters all
-   * services. For a registry on a node, this is the same as `node.stop()`, so the node leaves too. A step that fails is
-   * logged. It is safe to call this twice.
+   * Stops gracefully within `timeoutMs`: drains and closes the servers, ends every `follow`, and deregisters all
+   * services. If the registry runs on a node, the node also leaves the cluster, as with `node.stop()`. If a step fails,
+   * its error is logged. It is safe to call this twice.
    */
   stop(options?: StopOptions): Promise<void>;
   /**

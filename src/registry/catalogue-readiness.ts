@@ -28,7 +28,7 @@ export class CatalogueReadiness {
   constructor(options: CatalogueReadinessOptions) {
     this.#options = options;
     this.#first = this.#begin();
-    // Ignore a rejection here. It happens only if the node ends, and `ready` reports that error.
+    // Avoid an unhandled rejection. The promise rejects only if the node ends, and `ready` reports that error.
     this.#first.catch(() => undefined);
   }
 
@@ -41,11 +41,11 @@ export class CatalogueReadiness {
     await abortable(this.#first, signal);
   }
 
-  /** Waits until the services of every current member have arrived or have turned out to be unavailable. */
+  /** Waits until this node has received the services of every current member, or knows that it cannot get them. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
     let heads = await abortable(this.#headsOfEngine(), signal);
-    // Wait until the main thread has caught up with the engine, because a large catalogue arrives in several batches.
+    // The engine passes a large catalogue to the main thread in several batches. Wait until all have arrived.
     await waitUntil(
       {
         changed$: merge(catalogue.owners$, internals.feed.members$),
@@ -73,7 +73,7 @@ export class CatalogueReadiness {
     this.#hasCaughtUp = true;
   }
 
-  /** Asks the engine for each owner's latest version. Retries only after an engine restart, so retries are limited. */
+  /** Asks the engine for the latest version of each member's services. Retries only if the engine restarts. */
   async #headsOfEngine(): Promise<readonly OwnerHead[]> {
     const { commands } = this.#options.internals;
     for (;;) {
@@ -92,7 +92,7 @@ export class CatalogueReadiness {
     return isAhead(head, this.#options.catalogue.store.part(head.owner) ?? noVersion);
   }
 
-  /** The epoch (run id) of a member's registry. `undefined` if the member is this node, is gone or has no registry. */
+  /** The id of a member's current run. `undefined` for this node, and for a member that is gone or has no registry. */
   #epochOf(name: string): number | undefined {
     const { node } = this.#options;
     const member = node.members.get(name);

@@ -1,9 +1,9 @@
-/** This node's copy of the services of all members. It is built from the deltas that the engine reports. */
+/** This node's copy of the services of all members. It is built from the changes that the gossip engine reports. */
 
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import type { ServiceRecord } from '../model/service.ts';
 
-/** A service record, with the owner's version and Lamport time at its last change. */
+/** A service record, with the version number and the Lamport time of its last change. */
 export interface KnownService {
   readonly id: string;
   readonly version: number;
@@ -11,7 +11,7 @@ export interface KnownService {
   readonly record: ServiceRecord;
 }
 
-/** A snapshot of the services of one owner (the member that offers them), at the given epoch and version. */
+/** The services of one member (their owner), as of the given version. `epoch` identifies the run of that member. */
 export interface OwnerPart {
   readonly epoch: number;
   readonly version: number;
@@ -36,7 +36,7 @@ export class CatalogueStore {
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  /** `onUnreadable` is called when an owner gets its first record that cannot be decoded. */
+  /** `onUnreadable` is called for the first undecodable service record of a member (`owner`). */
   constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
     this.#onUnreadable = onUnreadable;
     this.#decode = decode;
@@ -55,7 +55,7 @@ export class CatalogueStore {
     return this.#parts.get(owner);
   }
 
-  /** Applies deltas. Returns the owners whose services have changed. */
+  /** Applies changes from the engine. Returns the names of the members whose services have changed. */
   apply(deltas: readonly OwnerDelta[]): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const delta of deltas) {
@@ -70,8 +70,9 @@ export class CatalogueStore {
   }
 
   /**
-   * Applies one delta, and returns whether anything changed. After a restart, the engine may repeat deltas, which are
-   * skipped. A delta with a complete state and epoch 0 removes the owner.
+   * Applies one delta, and returns whether anything changed. Skips deltas that were applied before, which the engine
+   * may repeat after a restart. `from === 0` marks a full state. A full state with epoch 0 removes the member's
+   * services.
    */
   #take(delta: OwnerDelta): boolean {
     const { owner, epoch, from, to } = delta;
@@ -89,7 +90,7 @@ export class CatalogueStore {
     return true;
   }
 
-  /** Replaces all services of an owner. Reuses the objects of unchanged services, as the same state often recurs. */
+  /** Replaces all services of a member. Unchanged services keep their objects, because full states often repeat. */
   #replace({ owner, epoch, to, entries }: OwnerDelta, before: OwnerPart | undefined): void {
     const part: MutablePart = {
       epoch,

@@ -32,7 +32,7 @@ export function followAliases(
   aliased$: Observable<unknown>,
   targets: AliasTargets,
 ): void {
-  /** The last outcome sent to each alias check. A service update creates new `Alias` objects, which forces a resend. */
+  /** The last outcome sent to each alias check. A service update creates new keys, so its outcomes are sent again. */
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {
     for (const registration of aliased) {
@@ -43,14 +43,14 @@ export function followAliases(
         const text = `${outcome.status} ${outcome.output}`;
         if (told.get(probe) === text) continue;
         told.set(probe, text);
-        // If the report fails, it is sent again at the next change.
+        // If the report fails, forget that it was sent, so that the next change sends it again.
         registration.tell(name, outcome).catch(() => told.delete(probe));
       }
     }
   });
 }
 
-/** As in Consul, an alias gets the worst status of all checks of its target and the target's node, except `itself`. */
+/** The worst status among the checks of the target and its node, as in Consul. Ignores the alias check `itself`. */
 function aliasOutcome(
   alias: Alias,
   { self, isAlive, instance, nodeRecord }: AliasTargets,

@@ -14,7 +14,7 @@ export class CheckIds {
   readonly #owners = new Map<string, string>();
   readonly #byService = new Map<string, readonly string[]>();
 
-  /** The id of the service that has the check with this id. */
+  /** Returns the id of the service that owns the check `checkId`. */
   ownerOf(checkId: string): string | undefined {
     return this.#owners.get(checkId);
   }

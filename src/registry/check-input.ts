@@ -9,15 +9,15 @@ export interface CheckOptions {
   /** A name that is unique within the service. Default: the kind of check, numbered if there are several. */
   readonly name?: string;
   /**
-   * An id that is unique on the node, like Consul's `CheckID`. Default: the given `name`. If that is missing or in use
-   * as an id, the default is `service:ID`, or `service:ID:NAME` for a service with several checks.
+   * An id that is unique on the node, like Consul's `CheckID`. Default: `name`, if you set it and no other check has
+   * that id. Otherwise `service:SERVICE_ID`, with the suffix `:CHECK_NAME` if the service has several checks.
    */
   readonly id?: string;
   /** A human-readable name of the check. It is visible on all nodes. */
   readonly title?: string;
   /** A human-readable description of the check. It is visible on all nodes. */
   readonly notes?: string;
-  /** Maximum number of bytes that are kept of the check's output. Default and maximum 4,096. */
+  /** Maximum size of the check's output, in bytes. Longer output is truncated. Default and maximum 4,096. */
   readonly outputBytesMax?: number;
   /** The time between two runs. Default 10,000; for `eventLoop` 1,000. At least 100. */
   readonly intervalMs?: number;
@@ -29,11 +29,9 @@ export interface CheckOptions {
   readonly rise?: number;
   /** How many bad results in a row make a check critical. Default 3; for `ttl` 1. */
   readonly fall?: number;
-  /** How many bad results in a row turn a passing check to `warning`. `fall` still applies. Default: never. */
+  /** How many bad results in a row make a passing check `warning`. Must not exceed `fall`. Default: never. */
   readonly fallToWarning?: number;
-  /**
-   * The status before the first result. The first result applies at once, without `rise` or `fall`. Default `critical`.
-   */
+  /** The status until the first result, which then applies without `rise` or `fall`. Default `critical`. */
   readonly initialStatus?: CheckStatus;
   /**
    * Deregisters the service when the check has been critical for this long. A critical `initialStatus` does not start
@@ -90,8 +88,8 @@ export type CheckInput = CheckOptions &
      */
     | { readonly ttlMs: number }
     /**
-     * Copies the status of the service with the id `service`. If `service` is omitted, it copies the status of the
-     * node. `node` defaults to this node. This kind of check has no interval, timeout or jitter.
+     * Copies the status of the service with the id `service` on the node `node` (default: this node). Without
+     * `service`, it copies the status of that node. This kind of check has no interval, timeout or jitter.
      */
     | { readonly alias: { readonly service?: string; readonly node?: string } }
     /**
@@ -99,7 +97,7 @@ export type CheckInput = CheckOptions &
      * aborted at the timeout.
      */
     | { readonly run: (signal: AbortSignal) => CheckResult | Promise<CheckResult> }
-    /** Measures the delay of the main thread's event loop. With `true`, 500 ms is a warning and 2,000 ms critical. */
+    /** Measures the main thread's event-loop delay. With `true`, `warningMs` is 500 and `criticalMs` is 2,000. */
     | { readonly eventLoop: true | { readonly warningMs?: number; readonly criticalMs?: number } }
   );
 

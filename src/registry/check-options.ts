@@ -107,7 +107,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   const { intervalMs = defaults.intervalMs, jitter = jitterDefault } = given;
   parseInteger(`${option}.intervalMs`, intervalMs, { min: intervalMsMin, max: checkTimeMsMax });
   const { timeoutMs = Math.min(timeoutDefault, intervalMs) } = given;
-  // A function check uses a single Node.js timer, so its timeout cannot exceed the maximum delay of a timer.
+  // A function check times out through one `setTimeout`, so the maximum delay of `setTimeout` is its limit.
   const max = 'run' in given ? timerMsMax : checkTimeMsMax;
   parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max });
   if (!(typeof jitter === 'number' && jitter >= 0 && jitter <= 1)) {
@@ -116,7 +116,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
-/** The timing of a TTL or alias check. Its interval is the time within which a report must arrive. */
+/** The timing of a TTL or alias check. Such a check never runs, so `intervalMs` is the deadline for a report. */
 function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
   const remedy =

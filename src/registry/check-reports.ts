@@ -47,7 +47,7 @@ export class CheckReports {
     return known?.output === output;
   }
 
-  /** Returns the state of the checks that is saved for a restart. `verdicts` holds their current statuses. */
+  /** Returns the checks' state for saving across a restart. `verdicts` holds the current status of each check. */
   saved(verdicts: readonly CheckSummary[]): Pick<SavedService, 'reports' | 'statuses'> {
     const all = verdicts.map(({ name: check, status }) => ({ check, status }));
     return {

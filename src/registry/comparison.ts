@@ -25,13 +25,13 @@ export interface Difference {
   readonly fields: Readonly<Record<string, FieldDifference>>;
 }
 
-/** The metadata key that marks an instance as copied by `folkmoot mirror`. Its value names the original's node. */
+/** The metadata key that `folkmoot mirror` adds to each instance it copies. Its value is the source node's name. */
 export const mirrorMark = 'mirrored-from';
 
 /** The name of the service that each `folkmoot mirror` registers, so that mirrors can find each other. */
 export const mirrorService = 'folkmoot-mirror';
 
-/** The services that Consul and the mirrors register for themselves. Each exists in only one of the registries. */
+/** The services that Consul and `folkmoot mirror` register for themselves. Comparisons ignore them. */
 const ownServices: ReadonlySet<string> = new Set(['consul', mirrorService]);
 
 /** Whether an instance should exist in both of the compared registries. */
@@ -95,7 +95,7 @@ function compareTexts(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** Chooses one instance per endpoint. Several may briefly share one, such as a mirrored instance and its original. */
+/** Keeps one instance per `endpointKey`. Duplicates can occur briefly, such as an instance and its mirrored copy. */
 export function byEndpoint(
   instances: readonly ServiceInstance[],
 ): ReadonlyMap<string, ServiceInstance> {
@@ -111,7 +111,7 @@ export function byEndpoint(
 
 const statusRank = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** Whether `a` wins over `b` when both have the same endpoint. The winner does not depend on the input order. */
+/** Breaks a tie between two instances with the same endpoint: whether to keep `a`. Input order does not matter. */
 function isPreferred(a: ServiceInstance, b: ServiceInstance): boolean {
   const rank = (one: ServiceInstance): readonly number[] => [
     isCopy(one) ? 1 : 0,

@@ -3,7 +3,7 @@
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Clock } from './clock.ts';
 
-/** Maximum age of the cached coordinates, which change slowly. Reading older coordinates triggers a refresh. */
+/** Maximum age of the cached coordinates. A read after this time starts a refresh. Coordinates change slowly. */
 export const coordinatesAgeMsMax = 10_000;
 
 export class CoordinateCache {
@@ -18,7 +18,7 @@ export class CoordinateCache {
     this.#clock = clock;
   }
 
-  /** Returns the cached coordinates at once. If they are too old, it also starts to fetch new ones. */
+  /** Returns the cached coordinates at once. If they are too old, also starts a refresh in the background. */
   read(): CoordinateView {
     if (this.#clock.now() - this.#fetchedAt >= coordinatesAgeMsMax && !this.#isFetching) {
       // `refresh` never rejects.

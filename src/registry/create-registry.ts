@@ -50,7 +50,7 @@ export async function createRegistry(
   return openRegistry(node, options, systemClock);
 }
 
-/** As {@link createRegistry}, with a given clock. */
+/** Like {@link createRegistry}, but uses the given clock. */
 export async function openRegistry(
   node: RegistryNode,
   options: RegistryOptions,
@@ -63,7 +63,7 @@ export async function openRegistry(
   const giveBack = catalogue.take(() => view?.end());
   try {
     await internals.commands.admit('open a registry', undefined);
-    // Round down, because the epoch is sent as an integer, but the clock has fractions of milliseconds.
+    // The current time is the epoch, which identifies this run of the node. It must be an integer.
     await catalogue.open(resolved, Math.floor(clock.now()));
     const coordinates = new CoordinateCache(() => internals.runtime.coordinates(), clock);
     await coordinates.refresh();
@@ -150,7 +150,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     source: memberSource({ node, internals, ask, store }),
     readiness,
     reachability: reachabilityOf(internals),
-    // The cast is safe, because only a node from `createNode` has internals.
+    // The cast is safe: `internalsOf(node)` has succeeded, so the node comes from `createNode`.
     host: { log, node: node as FolkmootNode },
     typed: new TypedInstances(log),
     tools: {
@@ -173,7 +173,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
   };
 }
 
-/** Passes events from the engine, such as restarts, to the registrations. Returns a function that stops this. */
+/** Forwards the engine's events, such as restarts, to `registrations`. Returns a function that stops forwarding. */
 function attach(registrations: Registrations, feed: NodeInternals['feed']): () => void {
   const runs = new CheckRuns((id, check) => registrations.checkFunction(id, check));
   feed.runCheck = (run) => runs.run(run);

@@ -53,7 +53,7 @@ type MetaIn<Schema> =
         : ServiceMeta
     : never;
 
-/** The input type of a schema, with string values. Metadata is sent as strings, even if the schema converts them. */
+/** The schema's input type with every value as a string, because metadata is always sent as strings. */
 type TextsOf<In> = {
   readonly [Key in keyof In]: Extract<In[Key], string> extends infer Text extends string
     ? [Text] extends [never]

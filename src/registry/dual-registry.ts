@@ -1,4 +1,4 @@
-/** Combines two registries for a migration. Services are registered in both, but only one answers lookups. */
+/** Combines two registries for a migration. Services are registered in both, but only one registry answers lookups. */
 
 import type { Server } from 'node:net';
 
@@ -35,8 +35,8 @@ export interface DualRegistryOptions {
   /** The registry that answers all lookups. A registration fails if this registry refuses it. */
   readonly read: Registry;
   /**
-   * The second registry. It gets the same registrations, but its lookups serve only for comparison. Its errors are
-   * emitted on `disagreement$` instead of being thrown.
+   * The second registry. It gets the same registrations as `read`, but its lookup results are only compared, never
+   * returned. Its errors are emitted on `disagreement$` instead of being thrown.
    */
   readonly shadow: Registry;
 }
@@ -46,9 +46,9 @@ export interface Disagreement {
   readonly service: string;
   /** The method that was called, such as `resolve` or `register`. */
   readonly call: string;
-  /** The differences between the results of `read` (`from`) and `shadow` (`to`). */
+  /** The differences between the two results. In each, `from` is from the registry `read`, and `to` from `shadow`. */
   readonly differences: readonly Difference[];
-  /** The shadow registry's error, or `undefined` if it answered. */
+  /** The error from the shadow registry, or `undefined` if the call succeeded there. */
   readonly error: unknown;
 }
 
@@ -311,7 +311,7 @@ class TwoRegistrations implements Registration {
     return this.deregister();
   }
 
-  /** Calls both registrations concurrently, so that a drain does not take twice as long. */
+  /** Runs `work` on both registrations concurrently. In sequence, a drain would take twice as long. */
   async #both(call: string, work: (registration: Registration) => Promise<void>): Promise<void> {
     const second = this.#second;
     await Promise.all([

@@ -1,4 +1,4 @@
-/** Detects when many members fail at once. It then "holds" the failed members: the registry keeps their services. */
+/** Freezes the registry when many members fail at once. A frozen registry keeps the services of failed members. */
 
 import { BehaviorSubject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -10,7 +10,7 @@ import type { FreezeEvent, FreezeOptions } from '../machines/freeze-machine.ts';
 import type { Freeze } from './api.ts';
 import type { Clock } from './clock.ts';
 
-/** Minimum length of a pause of this process that freezes the registry. Short pauses are normal under load. */
+/** The registry freezes if this process was paused for at least this long. Shorter pauses are normal under load. */
 export const pauseMsMin = 1_000;
 
 interface Failure {
@@ -23,22 +23,22 @@ export interface FreezeGuardOptions extends FreezeOptions {
   readonly clock: Clock;
   /** The number of members that are suspected now. */
   suspects(this: void): number;
-  /** Called when a freeze has timed out, with the failed members whose services are no longer kept. */
+  /** Called when a freeze times out. `names` are the failed members whose services were kept until now. */
   thawed(names: readonly string[]): void;
 }
 
 const steady: Freeze = { isFrozen: false };
 
 /**
- * Decides which failed members are "held", which means that their services are kept. Each method returns the members
- * that it has just held or released. The caller must update the services of these members, and then call `emitState`.
+ * Decides for which failed members the registry keeps ("holds") the services. The methods that return names return the
+ * members whose `isHeld` has changed. The caller must update those members' services, and then call `emitState`.
  */
 export class FreezeGuard {
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   #next: Freeze = steady;
   readonly #options: FreezeGuardOptions;
   readonly #actor: ActorRefFrom<typeof freezeMachine>;
-  /** The members that failed within `freezeWindowMs` and have not returned, oldest failure first. */
+  /** The members that failed within the last `freezeWindowMs` and are still failed, oldest failure first. */
   readonly #failures = new Map<string, Failure>();
   readonly #held = new Set<string>();
   #pausedForMs = 0;
@@ -56,12 +56,12 @@ export class FreezeGuard {
     return this.#freeze.asObservable();
   }
 
-  /** The state that was emitted last. */
+  /** The latest state that `freeze$` has emitted. */
   get freeze(): Freeze {
     return this.#freeze.value;
   }
 
-  /** Whether the registry is frozen, so that it keeps the services of failed members. */
+  /** Whether the registry is frozen. A frozen registry keeps the services of failed members. */
   get isFrozen(): boolean {
     return this.#actor.getSnapshot().value === 'frozen';
   }
@@ -74,9 +74,7 @@ export class FreezeGuard {
     return this.#held.has(name);
   }
 
-  /**
-   * Records that a member failed at the time `at`. `members` is the number of live members just before this failure.
-   */
+  /** Records that a member failed at the time `at`. `members` counts the live members just before the failure. */
   memberFailed(name: string, at: number, members: number): readonly string[] {
     this.#forgetBefore(at - this.#options.freezeWindowMs);
     this.#failures.set(name, { at, members });
@@ -95,7 +93,7 @@ export class FreezeGuard {
     return added;
   }
 
-  /** Keeps a failed member's services if the registry is already frozen, without counting towards a new freeze. */
+  /** If the registry is frozen, keeps this failed member's services. The failure never starts a freeze itself. */
   holdIfFrozen(name: string): readonly string[] {
     if (!this.isFrozen) return [];
     this.#held.add(name);
@@ -103,7 +101,7 @@ export class FreezeGuard {
     return [name];
   }
 
-  /** Records that a member is no longer failed: it has returned, has left or was reaped. */
+  /** Records that a failed member is alive again, has left, or was reaped. */
   memberReturned(name: string): readonly string[] {
     this.#failures.delete(name);
     if (!this.#held.delete(name)) return [];
@@ -112,7 +110,7 @@ export class FreezeGuard {
     return [name, ...released];
   }
 
-  /** Records that a suspicion has ended without a failure. */
+  /** Records that a suspected member is no longer suspected, and has not failed. */
   memberRefuted(): readonly string[] {
     return this.isFrozen ? this.#fewerFailed() : [];
   }
@@ -125,12 +123,12 @@ export class FreezeGuard {
     if (this.isFrozen) this.#next = this.#described();
   }
 
-  /** Emits the state on `freeze$` if it has changed. */
+  /** Emits the freeze state on `freeze$`, if the state has changed. */
   emitState(): void {
     if (this.#freeze.value !== this.#next) this.#freeze.next(this.#next);
   }
 
-  /** Completes `freeze$`. The services of failed members that are being kept are not released. */
+  /** Stops the timer and completes `freeze$`. If the registry is frozen, it keeps the failed members' services. */
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer();
@@ -138,7 +136,7 @@ export class FreezeGuard {
     this.#freeze.complete();
   }
 
-  /** Forgets failures before `time`. The scan stops at the first later failure, as failures are normally sorted. */
+  /** Forgets the failures before `time`. They are normally in time order, so the loop stops at the first newer one. */
   #forgetBefore(time: number): void {
     for (const [name, { at }] of this.#failures) {
       if (at >= time) return;
@@ -162,7 +160,7 @@ export class FreezeGuard {
     });
   }
 
-  /** Ends the freeze if enough members have recovered. Returns the members whose services are no longer kept. */
+  /** Ends the freeze if enough members have recovered. Returns the failed members whose services it stops keeping. */
   #fewerFailed(): readonly string[] {
     this.#send({ type: 'returned', failed: this.#held.size + this.#options.suspects() });
     return this.isFrozen ? [] : this.#thaw();

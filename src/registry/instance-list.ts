@@ -18,7 +18,7 @@ export class InstanceList {
     return this.#instances;
   }
 
-  /** The name of the service, capitalised as in its first instance. */
+  /** The name of the service. If instances differ in its letter case, the first instance's spelling is used. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -45,7 +45,7 @@ export class InstanceList {
     const old = instances[index];
     const isKnown = old !== undefined && byNodeAndId(old, instance) === 0;
     instances.splice(index, isKnown ? 1 : 0, instance);
-    // Count the new instance before uncounting the old one, or a shared tag would drop to 0 and clear `#tags`.
+    // Count the new instance first. Otherwise a tag of both versions would briefly reach 0 and invalidate `#tags`.
     this.#count(instance, 1);
     if (isKnown) this.#count(old, -1);
   }

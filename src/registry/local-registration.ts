@@ -1,4 +1,4 @@
-/** One service of this node. Sends its changes in order to the registrar, which runs its checks and publishes it. */
+/** One service of this node. Its changes go in order to the registrar, which runs checks and publishes services. */
 
 import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -55,7 +55,7 @@ export interface RegistrationSetting {
   now(): number;
   /** Why the whole node is in maintenance; `undefined` if it is not. */
   nodeMaintenance(): string | undefined;
-  /** Called and awaited when the state that is saved for a restart changes. `isRenewal`: only a TTL was renewed. */
+  /** Called and awaited when the saved state of a service changes. `isRenewal` is true if only a TTL was renewed. */
   changed(isRenewal: boolean): Promise<void>;
   /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
   watchMain(): Promise<void>;
@@ -76,14 +76,14 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
   readonly checks: readonly NamedCheck[];
 };
 
-/** Extra information about the checks, for creating or editing a registration. */
+/** Extra input for creating or editing a registration: the checks' initial states, and which checks are added. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
-  /** The names of the checks that were added by `put` or `putCheck` of `OwnRegistrations`. */
+  /** The names of the checks that a client of the agent is adding. They are saved in `SavedService.added`. */
   readonly added?: readonly string[];
 }
 
-/** The state that a new registration takes over from an earlier registration or process. */
+/** The state that a new registration inherits from the registration it replaces, or from before a restart. */
 export interface Earlier extends CheckChanges {
   readonly state?: Omit<SavedService, 'input'> | undefined;
 }
@@ -100,13 +100,13 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The update that is being sent to the registrar. Its check functions may be called before the update completes. */
+  /** The new options while they are being sent to the registrar, which may already call their check functions. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();
   #added: readonly string[] = [];
   #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
-  /** Whether the service was accepted by any registrar (`#wasKnown`), and by the running registrar (`#isKnown`). */
+  /** `#wasKnown`: the service was ever registered. `#isKnown`: the registrar has not restarted since then. */
   #wasKnown = false;
   #isKnown = false;
   #hasEnded = false;
@@ -136,7 +136,7 @@ export class LocalRegistration implements Registration {
   /** The checks as the user gave them, plus their assigned names and ids. */
   get checks(): readonly NamedCheck[] {
     return (this.#input.checks ?? []).map((check, index) => {
-      const spec = this.specs[index] as CheckSpec; // One for each check, in the same order.
+      const spec = this.specs[index] as CheckSpec; // `specs` has one entry per check, in the same order.
       return { ...check, name: spec.name, id: checkIdOf(spec) };
     });
   }
@@ -155,13 +155,12 @@ export class LocalRegistration implements Registration {
     const isOfNode = this.service === nodeRecordService;
     const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
     const verdicts = this.instance?.checks;
-    // The cache key of `#saved`. The options are not part of it, because changing them raises `revision`.
+    // The cache key of `#saved`. It covers the options too, because changing them increases `#reports.revision`.
     const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
     if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
     const { mode, ...input } = this.input;
     const value = {
-      // Save `draining` only if it was set as an option, because the drain of a graceful stop must not outlast a
-      // restart.
+      // Save `draining` only if the option `mode` set it. A drain from a graceful stop must end with the restart.
       input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
       added: this.#added,
       ...(maintenance !== undefined && { maintenance }),
@@ -188,7 +187,7 @@ export class LocalRegistration implements Registration {
       starts: overridden(resumed, starts),
       added: [...(state?.added ?? []), ...added],
     };
-    // Reserve the check ids at once, so that another service that is registered in the same tick gets different ids.
+    // Reserve the check ids synchronously. Otherwise a service registered in the same tick could take the same ids.
     this.#setting.checkIds.hold(this.id, this.specs);
     try {
       await this.#inOrder(() => this.#register(this.#input, this.#resolved, changes));
@@ -204,7 +203,7 @@ export class LocalRegistration implements Registration {
     await this.edit({ input: () => ({ ...this.#input, ...given(change) }), mode: change.mode });
   }
 
-  /** Replaces the options of the service. The new options are computed after all earlier queued calls. */
+  /** Replaces the options of the service. `input` computes the new options after all earlier calls have finished. */
   async edit({ input: edited, mode, ...changes }: Edit): Promise<void> {
     await this.#inOrder(async () => {
       this.#demandLive('update');
@@ -246,7 +245,7 @@ export class LocalRegistration implements Registration {
     const { graceMs = drainGraceMsDefault, signal } = options;
     parseInteger('graceMs', graceMs, { min: 0, max: timerMsMax });
     admitSignal(signal);
-    // Awaits the broadcast outside of the call queue, so that later calls are not blocked.
+    // Return the broadcast's promise inside an object, so that the queue does not await it and block later calls.
     const begun = this.#inOrder(async () => {
       this.#demandLive('drain');
       this.#mode = { ...this.#mode, isDraining: true };
@@ -278,7 +277,7 @@ export class LocalRegistration implements Registration {
     await this.#setting.changed(isRenewal);
   }
 
-  /** Reports an outcome to one of this service's alias checks. */
+  /** Sends a new result to the alias check with the name `check`. */
   async tell(check: string, outcome: CheckOutcome): Promise<void> {
     await this.#inOrder(async () => {
       const isAlias = this.specs.some(
@@ -298,7 +297,7 @@ export class LocalRegistration implements Registration {
     return this.deregister();
   }
 
-  /** Deregisters the service, but leaves the saved state as it is. With `awaitSpread`, also awaits the broadcast. */
+  /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
@@ -378,7 +377,7 @@ export class LocalRegistration implements Registration {
       },
     );
     if (this.#hasEnded) {
-      // The service expired while it was being registered again, so undo the registration.
+      // The service expired while this request was in flight, so undo the registration.
       await this.#sendDeregistration(false);
       this.#demandLive('register');
     }

@@ -1,4 +1,4 @@
-/** Combines the catalogue with the member list, and supplies each member's services to the service index. */
+/** Supplies each member's services to the service index, together with that member's address and status. */
 
 import { capableEpoch } from '../catalogue/capability.ts';
 import { unmapIp } from '../model/address.ts';
@@ -10,7 +10,7 @@ export interface MemberSources {
   readonly self: string;
   readonly members: ReadonlyMap<string, Member>;
   part(this: void, owner: string): OwnerPart | undefined;
-  /** Whether the services of a failed member are kept because the registry is frozen. */
+  /** Whether the member `owner` has failed, but its services are kept because the registry is frozen. */
   isHeld(this: void, owner: string): boolean;
 }
 
@@ -37,8 +37,8 @@ export function memberOffers({
 }
 
 /**
- * Whether the services in `part` belong to an earlier run of a member that has restarted. Such services are hidden at
- * once, because the catalogue only removes them slightly later.
+ * Whether `part` holds services from before the member's latest restart. The caller hides such services at once,
+ * instead of waiting for the catalogue to remove them.
  */
 function isOfFormerEpoch(part: OwnerPart, { tags }: Member): boolean {
   const epoch = capableEpoch(tags);

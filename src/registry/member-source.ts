@@ -33,7 +33,7 @@ export function memberSource(options: MemberSourceOptions): RegistrySource {
     stats: async () => {
       await commands.admit('read stats', undefined);
       const { catalogue } = await runtime.stats();
-      if (catalogue === undefined) throw new Error('a registry without a catalogue'); // `createRegistry` opened it.
+      if (catalogue === undefined) throw new Error('a registry without a catalogue'); // `createRegistry` prevents this.
       return { ...catalogue, recordsUnreadable: store.recordsUnreadable };
     },
     ended: (service) => {

@@ -1,4 +1,4 @@
-/** The main thread's copy of a node's catalogue. It is opened once, and stays open when a registry is closed. */
+/** The main thread's copy of the catalogue (all members' services). It stays open when a registry is closed. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -24,7 +24,7 @@ export class NodeCatalogue {
   /** Disconnects the previous, closed registry from this catalogue. Called when a new registry is created. */
   #release: () => void = () => undefined;
 
-  /** Subscribes to the engine's service changes at once, so that no change is missed while no registry is open. */
+  /** Subscribes to the engine's service changes at once, so that `store` stays current even with no open registry. */
   constructor(node: NodeInternals) {
     this.#internals = node;
     node.feed.catalogue$.subscribe({
@@ -36,14 +36,14 @@ export class NodeCatalogue {
     });
   }
 
-  /** The owners whose services have changed. Emits right after `store` was updated. */
+  /** Emits the names of the members whose services have changed, right after `store` is updated. */
   get owners$(): Observable<ReadonlySet<string>> {
     return this.#owners.asObservable();
   }
 
   /**
-   * Reserves the catalogue for one registry, and returns a function that ends the reservation. `release` is called
-   * later, when the next registry takes the catalogue.
+   * Reserves the catalogue for one registry, and returns a function that ends the reservation. The callback `release`
+   * runs later, when the next registry reserves the catalogue. It must disconnect the old registry.
    *
    * @throws FolkmootError `ERR_STATE` if another registry has reserved the catalogue.
    */
@@ -62,9 +62,9 @@ export class NodeCatalogue {
   }
 
   /**
-   * Makes the engine start exchanging services with other nodes. Later calls only wait for the first call.
+   * Makes the engine start exchanging services with other nodes. Further calls only wait for the first call to finish.
    *
-   * @throws FolkmootError `ERR_OPTION` if the catalogue was opened with other limits. Also any error from the engine.
+   * @throws FolkmootError `ERR_OPTION` if `limits` differ from those of the first call. Also any error from the engine.
    */
   async open(
     { limits, narrow }: Pick<CatalogueStart, 'limits' | 'narrow'>,
@@ -104,7 +104,6 @@ export function catalogueOf(node: NodeInternals): NodeCatalogue {
 
 const limitNames = Object.keys(catalogueDefaults) as (keyof CatalogueLimits)[];
 
-/** Picks the catalogue's limits from the registry's limits. */
 function catalogueLimitsOf(limits: CatalogueLimits): CatalogueLimits {
   return Object.fromEntries(
     limitNames.map((name) => [name, limits[name]]),

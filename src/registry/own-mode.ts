@@ -1,4 +1,4 @@
-/** Derives a local service's mode from whether it is draining, and whether it or its node is in maintenance. */
+/** Computes the mode of a local service from its drain, its own maintenance and the node's maintenance. */
 
 import type { ModeState } from '../checks/check-spec.ts';
 import type { ServiceMode } from '../model/service.ts';
@@ -7,11 +7,11 @@ import { optionError } from '../node/option-values.ts';
 
 export interface OwnMode {
   readonly isDraining: boolean;
-  /** The reason why the service itself is in maintenance. `undefined` outside of maintenance. */
+  /** Why the service itself, rather than its node, is in maintenance; `undefined` if it is not. */
   readonly maintenance: string | undefined;
 }
 
-/** Converts the user's option `mode` to an `OwnMode`. A service that stays in maintenance keeps its reason. */
+/** Converts the option `mode` to an `OwnMode`. If the service stays in maintenance, the old reason is kept. */
 export function ownModeOf(mode: ServiceMode, before?: OwnMode): OwnMode {
   return {
     isDraining: mode === 'draining',

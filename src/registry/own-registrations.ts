@@ -29,7 +29,7 @@ type Parts = Pick<RegistryParts, 'registrations' | 'view' | 'tools'> &
 
 export class OwnRegistrations {
   readonly #parts: Parts;
-  /** Runs the changes to each service one at a time, so that each change sees the result of the previous change. */
+  /** Queues the changes to each service, so that each change sees the result of the previous change. */
   readonly #order = new InOrder();
 
   constructor(parts: Parts) {
@@ -50,27 +50,27 @@ export class OwnRegistrations {
     });
   }
 
-  /** Sets the listener for changes of {@link saved}. Each call that causes a change waits for the listener. */
+  /** Sets the listener that runs when {@link saved} changes. The method that made the change awaits the listener. */
   set onChange(listener: ChangeListener | undefined) {
     this.#parts.registrations.onChange = listener;
   }
 
-  /** The default `restartGraceMs` of services that are registered from now on. */
+  /** Sets the `restartGraceMs` for services that set none. It affects only later registrations. */
   set restartGraceMs(graceMs: number | undefined) {
     this.#parts.registrations.restartGraceMs = graceMs;
   }
 
-  /** The reason why the whole node is in maintenance. `undefined` outside of maintenance. */
+  /** Why the whole node is in maintenance; `undefined` if it is not. */
   get maintenanceReason(): string | undefined {
     return this.#parts.registrations.maintenanceReason;
   }
 
-  /** All registrations: first the record of node-level checks and maintenance, if any, and then the services. */
+  /** All registrations. The registration for the node's own checks and maintenance, if any, comes first. */
   get all(): readonly LocalRegistration[] {
     return this.#parts.registrations.all;
   }
 
-  /** The registration with this id: a service, or the record of node-level checks and maintenance. */
+  /** Finds a registration by its id. This includes the registration for the node's own checks and maintenance. */
   get(id: string): LocalRegistration | undefined {
     return this.#parts.registrations.get(id);
   }
@@ -95,7 +95,7 @@ export class OwnRegistrations {
     return registrations.register(input, resolveNodeRecord, { state: rest });
   }
 
-  /** Finds a check by its id. A unique name works too, because releases before 0.3.0 identified checks by name. */
+  /** Finds a check by id, or else by a name that only one check has. Releases before 0.3.0 used names as ids. */
   check(id: string): OwnCheck | undefined {
     const byId = this.#checkById(id);
     if (byId !== undefined) return byId;
@@ -106,9 +106,9 @@ export class OwnRegistrations {
   }
 
   /**
-   * Registers a service, or replaces the service with the same id. Replacing does not end maintenance. With
-   * `keepChecks`, old checks that `service` does not list are kept. Existing checks keep their status, and their TTL
-   * restarts.
+   * Registers a service, or replaces the service with the same id. A replaced service stays in maintenance if it was.
+   * With `keepChecks`, it also keeps the old checks that `service` does not list. A check that is listed again keeps
+   * its status, and its TTL restarts.
    *
    * @throws FolkmootError the same errors as `register`. Nothing changes if the service is invalid.
    */
@@ -126,7 +126,7 @@ export class OwnRegistrations {
       const added = service.checks.map(({ name }) => name);
       if (known?.service === service.service) {
         await known.edit({
-          // Keep the old zone, because Consul's API has no such field, so its clients cannot send one.
+          // Keep the old zone. Clients of Consul's API cannot send a zone, because that API has no such field.
           input: ({ zone, checks }) => ({ ...(zone !== undefined && { zone }), ...merged(checks) }),
           starts,
           added,
@@ -190,7 +190,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Moves checks with the same ids as `checks` from other services to `target`. Returns the checks' initial states. */
+  /** Removes checks with these ids from all services except `target`. Returns the states to start `checks` with. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,
@@ -229,7 +229,7 @@ export class OwnRegistrations {
 
 const nodeInput: NamedService = { service: nodeRecordService, id: nodeRecordId, checks: [] };
 
-/** Merges `checks` into `before`. A check replaces the one with the same id or name. New checks are appended. */
+/** Merges `checks` into `before`. A check replaces an old check with the same id or name, or else is appended. */
 function withChecks(
   before: readonly NamedCheck[],
   checks: readonly NamedCheck[],

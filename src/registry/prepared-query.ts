@@ -1,4 +1,4 @@
-/** A faster form of `pick` for clients that call it for every request. Options and matching instances are cached. */
+/** A faster `pick` for clients that pick an instance for every request. Caches the options and the matches. */
 
 import type { ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
 import { ranked } from './ranking.ts';
@@ -9,18 +9,18 @@ import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
 import { firstInOrder, inOrder } from './strategies.ts';
 
-/** A reusable `pick`. It needs no subscription or disposal: it sees a change when the index returns a new array. */
+/** A reusable `pick`. Each call checks whether the service has changed, so there is no subscription to dispose of. */
 export class PreparedQuery {
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;
   readonly #tools: ResolveTools;
-  /** The service's instances as last read from the index. The next two fields are computed from this array. */
+  /** The service's instances at the last read. `#instances` and `#best` are computed from this array. */
   #listed: readonly ServiceInstance[] = [];
   #instances: readonly ServiceInstance[] = [];
   /** The matching instances with the best health. The strategy chooses among these. */
   #best: readonly ServiceInstance[] | undefined;
 
-  /** For the strategy `random`: the instances of the current round that were not picked yet. */
+  /** For the strategy `random`: the shuffled instances that are still to be picked before any is repeated. */
   #round: ServiceInstance[] = [];
   /** For the strategy `round-robin`: the number of earlier picks. */
   #turns = 0;
@@ -44,9 +44,8 @@ export class PreparedQuery {
   }
 
   /**
-   * Picks an instance. The strategy `random` picks every instance once, in random order, before it repeats any.
-   * Independent draws would often pick a busy instance while others are idle, and each such pick would need another
-   * connection.
+   * Picks an instance. The strategy `random` picks every instance once, in random order, before it repeats any. This
+   * saves connections: purely random picks would often hit a busy instance, which needs an extra connection.
    */
   pick(): ServiceInstance | undefined {
     this.#refresh();

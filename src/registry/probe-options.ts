@@ -23,7 +23,7 @@ export interface OwnAddress {
 
 type Row<K extends CheckKind> = (typeof checkKinds)[K];
 
-/** The input of the parser for the check kind `K`. It has only the options that `checkKinds` lists for `K`. */
+/** The options of a check of the kind `K`: only those that `checkKinds` lists for that kind. */
 type Input<K extends CheckKind> = {
   readonly [Option in Row<K>['key'] | Row<K>['options'][number]]: ValueOf<
     Extract<CheckInput, Record<Row<K>['key'], unknown>>,
@@ -208,7 +208,7 @@ function parseMatch(option: string, input: unknown): string {
   try {
     if (isText(input) && compileMatch(input)) return input;
   } catch {
-    // An invalid expression is reported below.
+    // The error below also covers an expression that does not compile.
   }
   const remedy = "Give a regular expression in RE2's syntax (no backreferences), not too large.";
   throw optionError(option, input, remedy);

@@ -1,6 +1,4 @@
-/**
- * Filters the instances of a service, and groups them by reliability. The result is cached until the service changes.
- */
+/** Filters a service's instances and groups them by reliability. Caches the result until the service changes. */
 
 import type { ServiceInstance } from './api.ts';
 import { doubt, isFit, isMeant, mayFillUp } from './selection.ts';
@@ -17,10 +15,10 @@ export interface Ranking<T> {
   readonly others: Levels<T>;
 }
 
-/** Maximum number of cached rankings (grouped instances) per service. When it is reached, the cache is cleared. */
+/** Maximum number of cached rankings per service: one for each set of filters. A full cache is cleared. */
 const rankingsMax = 100;
 
-/** The cached rankings, keyed by a service's array of instances. A change creates a new array, so none goes stale. */
+/** The cached rankings, keyed by a service's instance array. They never go stale: any change creates a new array. */
 const rankings = new WeakMap<readonly unknown[], Map<string, Ranking<unknown>>>();
 
 export function ranked<T extends ServiceInstance<unknown>>(
@@ -53,6 +51,6 @@ function rank<T extends ServiceInstance<unknown>>(
 function byDoubt<T extends ServiceInstance<unknown>>(instances: readonly T[]): Levels<T> {
   const levels: T[][] = [];
   for (const instance of instances) (levels[doubt(instance)] ??= []).push(instance);
-  // `flat` removes the holes that empty levels leave in the array.
+  // A level without instances is a hole in the array. `flat(0)` removes the holes.
   return levels.flat(0);
 }

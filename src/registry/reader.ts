@@ -13,7 +13,7 @@ import type { Selection } from './selection.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import { watch } from './watch.ts';
 
-/** A service to read, optionally through a definition that parses its metadata. */
+/** The service that a look-up asks for. If it was given as a definition, the definition parses the metadata. */
 export interface ReadTarget<Meta> {
   readonly service: string;
   /** The default minimum number of instances: from the service definition, or else from the registry's options. */

@@ -1,4 +1,4 @@
-/** Sends requests to the registrar, which runs the health checks in the engine's thread. Retries after a crash. */
+/** Sends requests to the registrar, which runs health checks in the engine's thread. Retries if that thread dies. */
 
 import type { RegistrarRequest } from '../checks/registrar-protocol.ts';
 import { errorCode } from '../model/error-message.ts';
@@ -10,8 +10,8 @@ import type { NodeInternals } from '../node/internals.ts';
 export const registrarTriesMax = 3;
 
 /**
- * Sends a request to the registrar. `what` names the request in error messages, such as "register a service". `prepare`
- * runs before each attempt, because a restarted registrar has lost the state that the request depends on.
+ * Sends a request to the registrar, which runs the health checks. `what` names the request in error messages, such as
+ * "register a service". `prepare` runs before each attempt, to restore any state that a restarted registrar has lost.
  */
 export type AskRegistrar = (
   what: string,

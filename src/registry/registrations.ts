@@ -1,4 +1,4 @@
-/** All services of this node, and the state that they share: the node's maintenance and the event-loop heartbeat. */
+/** Manages this node's services, and their shared state: node-wide maintenance and the event-loop heartbeat. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -25,7 +25,7 @@ export interface RegistrationsOptions {
   readonly log: NodeLogger;
   readonly servicesMax: number;
   readonly recordBytesMax?: number;
-  /** The advertised address of the node, without its port. */
+  /** The IP address that the node advertises to other members. */
   readonly nodeAddress: string;
   instance(this: void, id: string): ServiceInstance | undefined;
   /** The ids of this node's services, according to the main thread's copy of the catalogue. */
@@ -47,13 +47,13 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It runs while any event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The main thread's heartbeat that the running registrar (the scheduler of checks) already knows about. */
+  /** The value of `#beat` that was last sent to the registrar (the scheduler of checks). Reset when it restarts. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
 
   onChange: ChangeListener | undefined;
-  /** The default of `restartGraceMs` for the services that are registered from now on. */
+  /** The `restartGraceMs` for services that set none. A change affects only later registrations. */
   restartGraceMs: number | undefined;
   readonly view: ReadonlyMap<string, Registration> = new ReadOnlyMap(this.#byId);
   readonly expired$: Observable<Expired> = this.#expired.asObservable();
@@ -70,7 +70,7 @@ export class Registrations {
     return this.#node;
   }
 
-  /** All registrations: first the record of node-level checks and maintenance, if any, and then the services. */
+  /** All registrations. The registration for the node's own checks and maintenance, if any, comes first. */
   get all(): readonly LocalRegistration[] {
     return [...(this.#node === undefined ? [] : [this.#node]), ...this.#byId.values()];
   }
@@ -80,7 +80,7 @@ export class Registrations {
     return this.#maintenanceReason;
   }
 
-  /** The registration with this id: a service, or the record of node-level checks and maintenance. */
+  /** Finds a registration by its id. This includes the registration for the node's own checks and maintenance. */
   get(id: string): LocalRegistration | undefined {
     return id === this.#node?.id ? this.#node : this.#byId.get(id);
   }
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. The function `resolve` validates it now and at each update, and throws if it is invalid. */
+  /** Registers a service. The callback `resolve` validates the service now and at each update, and may throw. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
@@ -122,7 +122,7 @@ export class Registrations {
     return this.get(id)?.checkFunction(check);
   }
 
-  /** Called when the registrar has deregistered a service, because a check was critical for too long. */
+  /** Called when a service was deregistered automatically, because one of its checks was critical for too long. */
   expire({ id, check }: Expiry): void {
     const registration = this.get(id);
     if (registration === undefined) return;
@@ -133,7 +133,7 @@ export class Registrations {
     this.#expired.next({ service: registration.service, id, check });
   }
 
-  /** After a restart of the engine's thread, registers all services again, and deletes obsolete catalogue entries. */
+  /** Call this after the engine's thread restarts. Registers all services again, and removes leftover services. */
   restore(): void {
     this.#beatKnown = undefined;
     const { ask, log, ownIds } = this.#options;
@@ -177,7 +177,7 @@ export class Registrations {
     this.#expired.complete();
   }
 
-  /** Warns if a service has a loopback address. Many servers default to it, but other machines cannot reach it. */
+  /** Warns if a service has a loopback address, which other machines cannot reach. Many servers default to one. */
   #warnOfLoopback({ service, id, instance }: LocalRegistration): void {
     const { log, nodeAddress } = this.#options;
     const address = instance?.address ?? nodeAddress;

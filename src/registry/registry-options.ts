@@ -13,7 +13,7 @@ import { nameKey } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, parseServiceName, parseText, zoneBytesMax } from './service-values.ts';
 
-/** The limits of the catalogue, and of the parts of one service record. */
+/** The limits of the catalogue (all members' services), and the limits within one service. */
 export interface RegistryLimits extends CatalogueLimits {
   /** The maximum size of a service id. */
   readonly serviceIdBytesMax: number;
@@ -57,7 +57,7 @@ export interface RegistryOptions {
 export interface ResolvedRegistryOptions extends FreezeOptions {
   readonly zone: string;
   readonly limits: RegistryLimits;
-  /** The size limits that nodes with Folkmoot before 0.3.0 are assumed to have. */
+  /** The size limits to assume for nodes that run a Folkmoot release before 0.3.0. */
   readonly narrow: NarrowLimits;
   /** The option `minHealthy` of each service, keyed by the {@link nameKey} of the service's name. */
   readonly minHealthy: ReadonlyMap<string, number>;
@@ -132,7 +132,7 @@ export function parseZone(option: string, zone: unknown): string {
   return parseText(option, zone, { bytesMin: 0, bytesMax: zoneBytesMax });
 }
 
-/** Throws unless the value is an object. A number or a string has no fields, and would silently have no effect. */
+/** Throws unless `input` is an object. Otherwise a number or a string would be silently ignored. */
 function demandObject(option: string, input: unknown, example: string): void {
   if (isObject(input)) return;
   throw optionError(option, input, `Give an object such as ${example}.`);
@@ -149,8 +149,8 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 }
 
 /**
- * The limits assumed for nodes before 0.3.0: the old defaults, except where this node has a custom limit. Custom limits
- * had to be equal on all nodes in those releases.
+ * The limits to assume for nodes that run a release before 0.3.0. These are the defaults of those releases. If this
+ * node has a custom limit, that limit applies instead, because those releases needed equal limits on all nodes.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

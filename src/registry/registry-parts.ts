@@ -1,4 +1,4 @@
-/** The interfaces that hide whether a registry runs on gossip, or on a backend such as Consul. */
+/** The interfaces of a registry's parts. They are the same for gossip and for a backend such as Consul. */
 
 import type { Observable } from 'rxjs';
 
@@ -45,7 +45,7 @@ export interface RegistrySource {
 export interface ServiceParser {
   /** Throws if the service is not valid. */
   resolveService(this: void, input: ServiceInput): ResolvedService;
-  /** Like `resolveService`, but for the record with the node's own checks. */
+  /** Like `resolveService`, but validates the node's own checks and maintenance state. */
   resolveNodeRecord(this: void, input: NodeRecordInput): ResolvedService;
   /** Like `resolveService`, but also throws if the metadata does not match the definition. */
   resolveDefined(
@@ -60,7 +60,7 @@ export interface RegistryParts extends ServiceParser {
   readonly clock: Clock;
   readonly view: RegistryView;
   readonly source: RegistrySource;
-  /** Tells whether the services have loaded. Absent if the registry loads them all before the user gets it. */
+  /** Tells whether the cluster's services have loaded. Absent if the registry is ready as soon as it is created. */
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
   /** Tests whether a member still answers. Absent if the registry does not run on gossip. */
   readonly reachability?: Registry['reachability'];
@@ -69,6 +69,6 @@ export interface RegistryParts extends ServiceParser {
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;
   readonly registrations: Registrations;
-  /** Deregisters all services, and frees the node for another registry. The last known state can still be read. */
+  /** Deregisters all services, so that another registry can be opened. The last known state stays readable. */
   close(this: void): Promise<void>;
 }

@@ -6,7 +6,7 @@ import type { ServiceInstance } from './api.ts';
 const offsets = [0x811c9dc5, 0x9e3779b9] as const;
 const primes = [0x01000193, 0x5bd1e995] as const;
 
-/** The number of possible hash values. With more, a double could not represent `hash + 0.5` exactly. */
+/** The number of possible hash values: the largest for which a double represents `hash + 0.5` exactly. */
 const range = 2 ** 52;
 
 /**
@@ -26,9 +26,8 @@ export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'we
 }
 
 /**
- * The score of an instance for a key: its weight, divided by an exponentially distributed value. This gives each
- * instance a share of the keys in proportion to its weight. An instance of weight 0 gets a negative score, so it is
- * last.
+ * The score of an instance for a key: the weight, divided by an exponentially distributed hash. Each instance thus wins
+ * a share of the keys that is proportional to its weight. Weight 0 gives a negative score, which ranks last.
  */
 function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weight'>, key: string) {
   const share = rendezvousHash([key, node, id]);
@@ -36,8 +35,8 @@ function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weig
 }
 
 /**
- * Hashes an array of strings to a 52-bit number between 0 and 1. `['a', 'bc']` and `['ab', 'c']` give different
- * results. It combines two FNV-style hashes of the UTF-16 code units, and applies murmur3's finaliser.
+ * Hashes an array of strings to a number between 0 and 1, with 52 bits of precision. `['a', 'bc']` and `['ab', 'c']`
+ * give different results. The algorithm is two FNV-style hashes of the UTF-16 code units, plus murmur3's finaliser.
  */
 export function rendezvousHash(texts: readonly string[]): number {
   let [low, high]: [number, number] = [...offsets];
@@ -47,7 +46,7 @@ export function rendezvousHash(texts: readonly string[]): number {
   };
   for (const text of texts) {
     for (let index = 0; index < text.length; index += 1) feed(text.charCodeAt(index));
-    // Marks the end of a string. No code unit has this value.
+    // Mark the end of the string with a value that no UTF-16 code unit can have.
     feed(0x10000);
   }
   const bits = (mixed(high) >>> 12) * 2 ** 32 + mixed(low ^ high);

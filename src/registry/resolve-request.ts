@@ -1,4 +1,4 @@
-/** Parses the options of `resolve`, and refuses those that cannot be combined. */
+/** Parses the options of `resolve`, and refuses invalid combinations. */
 
 import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, parseChoice, refuseUnknown } from '../node/option-values.ts';

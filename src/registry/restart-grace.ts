@@ -1,6 +1,6 @@
 /**
- * Keeps a service visible for `restartGraceMs` while its node restarts. This grace period starts when the node's
- * process is proven dead, or when a new run of the node appears. It ends early if the service is registered again.
+ * Keeps a service visible for `restartGraceMs` while its node restarts. This grace period starts when the node's old
+ * process is proven dead, or when its new process appears. The period ends early if the service is registered again.
  */
 
 import type { Member } from '../model/member.ts';
@@ -8,7 +8,7 @@ import type { KnownService } from './catalogue-store.ts';
 import type { Clock } from './clock.ts';
 import type { InstanceState, Offer } from './service-index.ts';
 
-/** The services of a member in one epoch (one run of its registry). */
+/** The services of one member, with the `epoch` that identifies the current run of that member. */
 export interface EpochOffer extends Offer {
   readonly epoch: number;
 }
@@ -17,7 +17,7 @@ export interface RestartGraceOptions {
   readonly clock: Clock;
   readonly members: ReadonlyMap<string, Member>;
   offer(this: void, owner: string): EpochOffer | undefined;
-  /** Called when the grace period of some of an owner's services has ended. */
+  /** Called when the grace period has ended for at least one service of the member `owner`. */
   expired(this: void, owner: string): void;
 }
 
@@ -32,18 +32,16 @@ export class RestartGrace {
   readonly #options: RestartGraceOptions;
   /** The services of each live member, as they were last read. */
   readonly #latest = new Map<string, EpochOffer>();
-  /** The services in their grace period, by owner and id. */
+  /** The services in their grace period, by member name and service id. */
   readonly #kept = new Map<string, Map<string, Kept>>();
-  /** For each owner in `#kept`, the function that cancels its timer. */
+  /** For each member in `#kept`, the function that cancels the timer of its grace period. */
   readonly #timers = new Map<string, () => void>();
 
   constructor(options: RestartGraceOptions) {
     this.#options = options;
   }
 
-  /**
-   * Starts the grace period of an owner's services. Call this before `offer`, which forgets a dead owner's services.
-   */
+  /** Starts the grace period of a member's services. Call it before `offer`, which forgets those of a dead member. */
   processEnded(owner: string): void {
     const offer = this.#latest.get(owner);
     this.#latest.delete(owner);
@@ -57,7 +55,7 @@ export class RestartGrace {
     this.#store(owner, kept);
   }
 
-  /** The services of an owner, including those in their grace period. */
+  /** The services of the member named `owner`, including those in their grace period. */
   offer(owner: string): Offer | undefined {
     const offer = this.#options.offer(owner);
     const nodeStatus = this.#options.members.get(owner)?.status ?? 'left';
@@ -73,7 +71,7 @@ export class RestartGrace {
     for (const [id, { known }] of kept) services.set(id, known);
     const stateOf = (known: KnownService): InstanceState => {
       const state = kept.get(known.id)?.state;
-      // The cast is safe: a service outside its grace period was taken from `offer`, so `offer` is defined.
+      // The cast is safe: a service that is not in `kept` must have come from `offer`, so `offer` is defined.
       if (state === undefined) return (offer as Offer).stateOf(known);
       return { ...state, nodeStatus, isStale: true };
     };
@@ -98,7 +96,7 @@ export class RestartGrace {
       this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
   }
 
-  /** Stores an owner's services that are in their grace period, and sets a timer for the earliest expiry. */
+  /** Remembers the member's services that are in their grace period, and sets a timer for the first to expire. */
   #store(owner: string, kept: Map<string, Kept>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();

@@ -5,15 +5,15 @@ import type { CheckStatus } from '../model/service.ts';
 import type { ServiceInput } from './api.ts';
 
 export interface SavedService {
-  /** The options of the service. For the node's own record, only the checks are used. */
+  /** The options of the service. If this entry holds the node's own checks, only `checks` is used. */
   readonly input: ServiceInput & { readonly id: string };
-  /** The names of the checks that were added by `put` or `putCheck` of `OwnRegistrations`. */
+  /** The names of the checks that the agent's clients added, as opposed to those from its configuration. */
   readonly added: readonly string[];
-  /** The reason why the service is in maintenance. Absent outside of maintenance. */
+  /** Why the service is in maintenance. Absent if it is not. */
   readonly maintenance?: string;
-  /** The state of the TTL checks. */
+  /** The last report of each TTL check. */
   readonly reports: readonly SavedReport[];
-  /** The statuses of all checks except TTL checks. After a restart, each applies until the check's first result. */
+  /** The last status of each non-TTL check. After a restart, the check has this status until its first result. */
   readonly statuses?: readonly SavedStatus[];
 }
 
@@ -38,14 +38,14 @@ export function startsOf(
     const isIts = ({ check }: SavedStatus): boolean => check === name;
     if (probe.kind !== 'ttl') return statuses.filter(isIts).map(({ status }) => ({ name, status }));
     return reports.filter(isIts).map(({ status, output, at }) => {
-      // The system clock may have gone backwards since the service was saved.
+      // The elapsed time `now - at` is negative if the system clock was set back. Treat that as 0.
       const ttlLeftMs = Math.max(0, probe.ttlMs - Math.max(0, now - at));
       return { name, status: ttlLeftMs > 0 ? status : 'critical', output, ttlLeftMs };
     });
   });
 }
 
-/** Merges two lists of initial check states. Fields in `starts` override `resumed`, and restart the check's TTL. */
+/** Merges two lists of initial check states. A check in `starts` overrides `resumed`, and gets a full new TTL. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

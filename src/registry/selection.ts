@@ -51,22 +51,22 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 }
 
 /**
- * Whether an instance can be used. It must be in the mode `serving`, and not critical. If its member has failed, the
- * instance counts only while the registry deliberately keeps it (`isStale`).
+ * Whether an instance can be used: its mode is `serving`, its status is not critical, and its member has not failed.
+ * Exception: an instance of a failed member is usable while the registry keeps it on purpose (`isStale`).
  */
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;
   return mode === 'serving' && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
 }
 
-/** Whether `minHealthy` may add this unhealthy instance. It never adds draining instances or those in maintenance. */
+/** Whether this unhealthy instance may be added to reach `minHealthy`. Not if it is draining or in maintenance. */
 export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
   return mode === 'serving';
 }
 
 /**
- * Rates how unreliable an instance is. Every strategy prefers lower numbers. From best to worst: healthy, on a
- * suspected or leaving member, kept as stale, unhealthy.
+ * Rates how unreliable an instance is. Every strategy prefers lower numbers. The order is: healthy (0), member is
+ * suspected or leaving (1), stale (2), critical (3), stale and critical (4), member has failed (5), not serving (6).
  */
 export function doubt(instance: ServiceInstance<unknown>): number {
   if (instance.mode !== 'serving') return 6;

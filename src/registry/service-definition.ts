@@ -22,7 +22,8 @@ export interface ServiceDefinition<
 /** The options of `defineService`. */
 export interface DefineServiceOptions<Schema extends StandardSchema> {
   /**
-   * A synchronous Standard Schema (Zod, Valibot, ArkType) whose input is an object of strings. Default: any metadata.
+   * The metadata's schema: a synchronous Standard Schema (Zod, Valibot, ArkType) that takes an object of strings.
+   * Default: any metadata is accepted.
    */
   readonly meta?: Schema;
   /** The default of the option `minHealthy` in look-ups with this definition. Default 0. */

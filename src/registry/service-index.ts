@@ -5,7 +5,7 @@ import type { ServiceInstance, ServiceSummary } from './api.ts';
 import type { KnownService } from './catalogue-store.ts';
 import { byNodeAndId, InstanceList } from './instance-list.ts';
 
-/** The fields of an instance that the reading node computes, instead of taking them from the service record. */
+/** The fields of an instance that this node computes locally, instead of copying them from the service record. */
 export interface InstanceState {
   /** The address to connect to. Unlike the address in the record, it is never empty. */
   readonly address: string;
@@ -16,12 +16,12 @@ export interface InstanceState {
 
 /** The current services of one owner (the member that offers them). */
 export interface Offer {
-  /** The services by id. The object of a service is reused until the service changes. */
+  /** The services by id. Each service keeps the same object until it changes. */
   readonly services: ReadonlyMap<string, KnownService>;
   stateOf(this: void, service: KnownService): InstanceState;
 }
 
-/** Returns the current services of an owner, or `undefined` if it has none. */
+/** Returns the current services of the member named `owner`, or `undefined` if it has none. */
 export type Offers = (owner: string) => Offer | undefined;
 
 interface Listed {
@@ -33,7 +33,7 @@ interface Listed {
 
 const none: readonly ServiceInstance[] = [];
 
-/** A change of one instance. `before` is `undefined` for a new instance, and `now` for a removed instance. */
+/** A change of one instance. A new instance has no `before`, and a removed instance has no `now`. */
 export interface InstanceChange {
   readonly before: ServiceInstance | undefined;
   readonly now: ServiceInstance | undefined;
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** Returns a node's name with its correct capitalisation. This works only for nodes that offer a service. */
+  /** Corrects the letter case of a node's name. This works only for nodes that offer a service. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }
@@ -144,7 +144,7 @@ export class ServiceIndex {
     const listed = new Map<string, Listed>();
     const offer = this.#offers(owner);
     for (const [id, known] of offer?.services ?? []) {
-      const state = offer?.stateOf(known) as InstanceState; // There is an offer if it has services.
+      const state = offer?.stateOf(known) as InstanceState; // The loop runs only if `offer` is defined.
       const old = before?.get(id);
       const isSameRecord = old !== undefined && old.known === known;
       listed.set(id, isSameRecord ? inState(old, state) : listedAs(owner, known, state));
@@ -212,7 +212,7 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
     epoch,
     version,
     time,
-    // RPC clients get the fields in this order as JSON, so add new fields at the end.
+    // Add new fields at the end, so that the field order in the JSON for RPC clients stays the same.
     ...(givenAddress !== '' && { givenAddress }),
     ...(taggedAddresses !== undefined && { taggedAddresses: objectOf(taggedAddresses) }),
     ...later,

@@ -74,7 +74,7 @@ export interface ServiceInput {
   readonly enableTagOverride?: boolean;
 }
 
-/** The checks of a node itself, and whether it is in maintenance. */
+/** The options for the node itself, rather than for a service: its checks, and its maintenance mode. */
 export type NodeRecordInput = Pick<ServiceInput, 'checks' | 'mode'>;
 
 /** A validated service: the record that other nodes get, and the checks that run on this node. */
@@ -88,13 +88,13 @@ export interface ServiceSetting {
   readonly idSuffix?: string;
   readonly zone: string;
   readonly limits: RegistryLimits;
-  /** The advertised address of the node, without its port. */
+  /** The IP address that the node advertises to other members. */
   readonly nodeAddress: string;
 }
 
 export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
 
-/** The constant defaults of a service's options. The type annotation makes the compiler report a missing default. */
+/** The defaults of a service's options. The `Required` type makes the compiler report a missing default. */
 export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
   Object.freeze({
     address: '',
@@ -130,7 +130,7 @@ export function resolveService(input: ServiceInput, setting: ServiceSetting): Re
   return resolveRecord({ service, id: parseId(input.id ?? service, setting) }, input, setting);
 }
 
-/** @throws FolkmootError as {@link resolveService}. */
+/** @throws FolkmootError the same errors as {@link resolveService}. */
 export function resolveNodeRecord(
   input: NodeRecordInput,
   setting: ServiceSetting,
@@ -205,7 +205,7 @@ function parseAddress(address: unknown): string {
   if (!isOne || !isServiceAddress(address) || (address.includes(':') && !isIPv6(address))) {
     throw optionError('address', address, 'Give an IP address or a host name, without a port.');
   }
-  // Refuse a wildcard address such as 0.0.0.0, because a client that connects to it reaches its own machine.
+  // Refuse a wildcard address such as 0.0.0.0: clients would connect to their own machine instead of the service.
   if (!isWildcard(address)) return address;
   const remedy =
     'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
@@ -249,7 +249,7 @@ function parseMeta(
   throw limitError('metaBytesMax', { value, max }, remedy);
 }
 
-/** Builds a dummy summary of a check, to measure the record's size. Any status would do, as each takes one byte. */
+/** A placeholder summary of a check, used only to measure the record's size. Every status has the same size. */
 function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
   return summaryOf(spec, 'critical');
 }

@@ -1,4 +1,4 @@
-/** Validates services before they are registered, including their metadata if they have a definition. */
+/** Validates services before they are registered. With a service definition, it also validates the metadata. */
 
 import { errorMessage } from '../model/error-message.ts';
 import { optionError } from '../node/option-values.ts';
@@ -19,10 +19,7 @@ export function serviceParser(setting: ServiceSetting): ServiceParser {
   };
 }
 
-/**
- * Refuses metadata that does not match the service's definition, because clients with that definition would skip the
- * instance.
- */
+/** Throws if the metadata does not match the service definition, because clients would then skip the instance. */
 function demandMeta(
   definition: ServiceDefinition<ServiceMeta, unknown>,
   { meta = {} }: ServiceInput,

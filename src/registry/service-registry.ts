@@ -52,7 +52,7 @@ import { waitUntil } from './wait-for.ts';
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 
 export class ServiceRegistry implements Registry {
-  /** This node's services and checks, for servers that accept registrations, such as the Consul HTTP API. */
+  /** Manages this node's services and checks. Used by servers that accept registrations, such as the Consul API. */
   readonly own: OwnRegistrations;
   readonly #parts: RegistryParts;
   readonly #reader: Reader;
@@ -104,9 +104,7 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.changed$;
   }
 
-  /**
-   * All instances of a service in any state, ordered by node and id. Returns the same array until an instance changes.
-   */
+  /** A service's instances in any state, ordered by node and id. The array is reused until an instance changes. */
   listed(service: string): readonly ServiceInstance[] {
     return this.#parts.view.index.instancesOf(service);
   }
@@ -124,7 +122,7 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.index.offeredBy(node);
   }
 
-  /** The record with a node's own checks and maintenance state, or `undefined` if the node has neither. */
+  /** The pseudo-instance that holds a node's own checks and maintenance state; `undefined` if it has neither. */
   nodeRecord(node: string): ServiceInstance | undefined {
     const records = this.listed(nodeRecordService);
     // Search by node only, because the record's id has a suffix if several processes share the node.
@@ -264,7 +262,7 @@ export class ServiceRegistry implements Registry {
         changed$: this.#reader
           .watch(target, selection, 0)
           .pipe(filter(({ instances }) => instances.length >= min)),
-        // Count only matching instances, not the unhealthy instances that `minHealthy` would add.
+        // Compare `min` with the matching instances only. `resolve` may add unhealthy instances to reach `minHealthy`.
         attempt: () =>
           selected(target.read(), selection).length >= min
             ? this.#reader.resolve(target, options)

@@ -66,8 +66,8 @@ export function parseTexts(option: string, value: unknown): Readonly<Record<stri
   const entries = Object.entries(value);
   for (const [key, text] of entries) {
     if (isText(key) && isText(text)) continue;
-    // The error does not contain the value, which may be a secret of the wrong type.
+    // Put only the value's type into the error, because the value may be a secret.
     throw optionError(`${option}.${key}`, `a ${typeof text}`, 'Names and values must be strings.');
   }
-  return Object.fromEntries(entries) as Record<string, string>; // Each value was checked.
+  return Object.fromEntries(entries) as Record<string, string>; // The loop has checked all values.
 }

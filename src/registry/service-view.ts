@@ -1,6 +1,6 @@
 /**
- * The registry's view of the cluster. It fills the service index from the catalogue, the member list and the freeze
- * state, and emits the changed services. It is updated in the same tick as the node, before `member$` emits.
+ * The registry's view of the cluster. Builds the service index from the catalogue (all members' services), the member
+ * list and the freeze state, and emits each change. A member change reaches the view before `node.member$` emits it.
  */
 
 import { Subject, Subscription } from 'rxjs';
@@ -25,16 +25,14 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /**
-   * Returns the cause of the change that `members$` is emitting. If absent, no member's process counts as proven dead.
-   */
+  /** Returns why the member that `members$` is emitting has changed. Used to detect that its process is dead. */
   readonly cause?: (() => Cause) | undefined;
-  /** Emits the owners whose services have changed in the store. */
+  /** Emits the names of the members whose services have changed in `store`. */
   readonly owners$: Observable<ReadonlySet<string>>;
   readonly paused$: Observable<{ readonly forMs: number }>;
 }
 
-/** Maximum number of members to update in one tick. The start or end of a freeze may affect thousands at once. */
+/** Maximum number of members whose services are updated in one tick. A freeze may affect thousands at once. */
 export const ownersPerSliceMax = 200;
 
 export class ServiceView {
@@ -48,7 +46,7 @@ export class ServiceView {
   #suspects = 0;
   readonly #changed = new Subject<ServiceChanges>();
   readonly #subscription = new Subscription();
-  /** The members whose instances still need an update, because a freeze began or ended for them. */
+  /** The members whose instances still need an update after the start or end of a freeze. */
   readonly #outdated = new Set<string>();
   #cancelSlice: (() => void) | undefined;
   #hasEnded = false;
@@ -148,7 +146,7 @@ export class ServiceView {
     this.#commit([name, ...this.#slice(held)]);
   }
 
-  /** Queues these members for an update, and returns the members to update now. The rest follows in later ticks. */
+  /** Queues these members for an update. Returns the first batch to update now; later ticks update the rest. */
   #slice(names: readonly string[]): readonly string[] {
     for (const name of names) this.#outdated.add(name);
     if (this.#cancelSlice !== undefined) return [];
@@ -177,16 +175,16 @@ export class ServiceView {
 
   #commit(owners: Iterable<string>): void {
     const services = this.index.refresh(owners);
-    // Report a freeze before any instance is marked stale. Report its end only after all instances are updated.
+    // Order of events: a freeze starts before any instance turns stale, and ends after all instances are updated.
     if (this.guard.isFrozen || this.#outdated.size === 0) this.guard.emitState();
     if (services.size > 0) this.#changed.next(services);
   }
 }
 
 /**
- * Returns the evidence that a failed member's process is dead, which rules out a network problem. `seen`: this node has
- * verified the death. `hearsay`: a dead message arrived without an earlier suspicion, which happens only if another
- * node has verified the death.
+ * Tells how this node knows that a failed member's process is dead, and not merely unreachable. `seen`: this node has
+ * verified it. `hearsay`: another node has verified it, because only then does a dead message arrive without an earlier
+ * suspicion. `none`: there is no proof.
  */
 function proofOfDeath(
   cause: Cause | undefined,

@@ -47,7 +47,7 @@ export function inOrder<T extends ServiceInstance<unknown>>(
   }
 }
 
-/** Returns the first instance that {@link inOrder} would return. For some strategies it avoids sorting. */
+/** Returns the first instance that {@link inOrder} would return. Some strategies find it without sorting. */
 export function firstInOrder<T extends ServiceInstance<unknown>>(
   strategy: Strategy,
   instances: readonly T[],
@@ -69,7 +69,7 @@ export function firstInOrder<T extends ServiceInstance<unknown>>(
   }
 }
 
-/** Draws one instance with a probability in proportion to its weight. If all weights are 0, it draws uniformly. */
+/** Picks a random instance, with a probability proportional to its weight. Picks uniformly if all weights are 0. */
 function drawnByWeight<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   random: Random,
@@ -80,14 +80,14 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
   let drawn = random() * sum;
   return (
     instances.find((instance) => (drawn -= weightOf(instance)) < 0) ??
-    // Rounding errors may leave `drawn` slightly above 0 after the last instance.
+    // Fall back to the last instance with a weight, in case rounding errors keep `drawn` from going below 0.
     instances.findLast((instance) => weightOf(instance) > 0)
   );
 }
 
 /**
- * Returns a shuffled copy (Fisher–Yates, inside out). Generating random numbers is the main cost, so each number
- * chooses two positions. The second position comes from the fraction that the first choice leaves over.
+ * Returns a shuffled copy (Fisher–Yates, inside out). Random numbers are the main cost, so each is used twice: after
+ * scaling, its integer part picks one position, and its fractional part picks the next.
  */
 function atRandom<T>(instances: readonly T[], random: Random): T[] {
   const order = [...instances];
@@ -108,17 +108,17 @@ function rotated<T>(instances: readonly T[], roundRobinCount: number): readonly 
 }
 
 /**
- * Orders instances by a weighted shuffle: higher weights are proportionally more likely to be drawn next. Instead of
- * drawing repeatedly, it sorts by exponentially distributed times, which is equivalent (Efraimidis and Spirakis 2006).
+ * A weighted shuffle: the chance of an instance to come next is proportional to its weight. Each instance gets a
+ * random, exponentially distributed time, and the list is sorted by that time (Efraimidis and Spirakis 2006).
  */
 function byWeight<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   random: Random,
 ): readonly T[] {
-  // Use 1 - random(), because it is never 0. The logarithm of 0 would be infinite.
+  // `1 - random()` is never 0, so its logarithm is always finite.
   const timeOf = (weight: number): number =>
     weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
-  // Instances of weight 0 all get an infinite time. Shuffling first puts them into random order.
+  // Shuffle before sorting, so that the instances of weight 0, which all tie at `Infinity`, are in random order.
   return atRandom(instances, random)
     .map((instance) => ({ instance, time: timeOf(weightOf(instance)) }))
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))

@@ -13,10 +13,10 @@ export class ServiceSummaries {
   readonly #index: ServiceIndex;
   readonly #byName = new Map<string, ServiceSummary>();
   #listed: Summaries | undefined;
-  /** Emits the current services first, then again whenever one of them changes. */
+  /** Emits the current summaries on subscription, and again whenever a summary changes. */
   readonly services$: Observable<Summaries>;
 
-  /** Subscribes to `changed$` first, so that `services` is up to date when the other subscribers are called. */
+  /** Subscribes to `changed$` before anyone else, so that later subscribers see up-to-date `services`. */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;
     this.#update(index.services);

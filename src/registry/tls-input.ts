@@ -1,6 +1,6 @@
 /**
- * Parses the certificates of a health check. They must be validated here, because Node.js silently ignores an invalid
- * `ca`, and trusts the system's certificates instead.
+ * Parses and validates the certificates of a health check. Without this validation, Node.js would silently ignore an
+ * invalid `ca`, and trust the system's certificates instead.
  */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
@@ -74,8 +74,8 @@ function parseCertificates(option: string, input: unknown): string {
 const leftOfUtf16 = /[\0\uFFFD]/g;
 
 /**
- * Normalises PEM data, given as a string or bytes, for OpenSSL. Removes a byte-order mark and indentation, and turns
- * the literal `\n` of environment variables into line breaks.
+ * Normalises PEM data (a string or bytes) for OpenSSL. Removes a byte-order mark and indentation. Also turns an escaped
+ * newline, which is common in environment variables, into a real line break.
  */
 function pemOf(option: string, input: unknown, label: string): string {
   const given = input instanceof Uint8Array ? new TextDecoder().decode(input) : input;

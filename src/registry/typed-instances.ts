@@ -1,6 +1,4 @@
-/**
- * Parses the metadata of instances with a service definition. Each instance is parsed once, and the result is cached.
- */
+/** Parses the metadata of instances with the schema of a service definition, and caches the result per instance. */
 
 import type { NodeLogger } from '../node/logger.ts';
 import type { ServiceInstance } from './api.ts';
@@ -32,7 +30,7 @@ export class TypedInstances {
     return this.#refused;
   }
 
-  /** Returns the instances whose metadata matches the definition, in order. The result is cached per input array. */
+  /** Parses the instances' metadata, and drops those that do not match. Reuses the result for the same array. */
   read<Meta>(
     definition: ServiceDefinition<never, Meta>,
     instances: readonly ServiceInstance[],

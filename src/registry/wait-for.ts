@@ -8,7 +8,7 @@ import type { FolkmootError } from '../model/error.ts';
 import { abortable, admitSignal } from '../node/abort.ts';
 
 export interface WaitSource<T> {
-  /** Emits when the condition may have become true. If it completes, the wait fails. */
+  /** Emits when the condition may have become true. If this stream completes, the wait fails. */
   readonly changed$: Observable<unknown>;
   /** Returns the awaited value, or `undefined` if it is not available yet. */
   attempt(this: void): T | undefined;

@@ -8,7 +8,7 @@ import type { InstanceChange } from './service-index.ts';
 import { WatchedInstances } from './watched-instances.ts';
 import type { Difference, FindInstance } from './watched-instances.ts';
 
-/** Maximum time by which a burst of changes can delay a watch's emission, as a multiple of `settleMs`. */
+/** A watch emits a change after at most this many times `settleMs`, even if further changes keep coming. */
 export const settleTimesMax = 10;
 
 export interface WatchSource<Meta> {
@@ -46,7 +46,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       cancel();
       cancel = clock.after(Math.max(0, Math.min(settleMs, waitMsMax)), emitChanges);
     };
-    // Subscribe before emitting the first value, because the subscriber may react to it by causing a change.
+    // Subscribe before the first value is emitted. Otherwise a change that the subscriber makes at once is missed.
     subscriber.add(
       changed$.subscribe((changes) => {
         for (const { before, now } of changes) watched.touch((now ?? before) as ServiceInstance);
@@ -55,7 +55,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       }),
     );
     emit({ added: present, removed: [], changed: [], previous: [] });
-    // Subscribe to completion last. Otherwise the watch of an ended registry would complete before its first value.
+    // Listen for completion only now, so that the first value is emitted even if the registry has already ended.
     subscriber.add(
       changed$.subscribe({
         complete: () => {

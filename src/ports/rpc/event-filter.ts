@@ -18,7 +18,7 @@ export type FilteredEvent =
 
 export interface EventFilter {
   readonly kind: '*' | FilteredEvent['kind'];
-  /** The name that events must have; `undefined`: any name. */
+  /** Only events with this name match. `undefined` matches any name. */
   readonly name: string | undefined;
 }
 

@@ -10,11 +10,11 @@ import { RpcServer } from './server/rpc-server.ts';
 import type { RpcServerLog, RpcServerOptions, RpcServerStats } from './server/rpc-server.ts';
 
 /**
- * Makes a node accessible to Serf's RPC clients, such as the `serf` command and `connectRpc`. The `folkmoot` command
- * works too, but its subcommands for services need an open registry (`createRegistry`). The server closes with the
- * node.
+ * Opens an RPC port for the node, for Serf's clients such as the `serf` command and `connectRpc`. The `folkmoot`
+ * command works too, but its subcommands for services need an open registry (`createRegistry`). The server closes when
+ * the node shuts down.
  *
- * @throws FolkmootError `ERR_OPTION` if the address is not loopback and there is no `authKey`; `ERR_BIND`.
+ * @throws FolkmootError `ERR_OPTION` for a non-loopback address without `authKey`. `ERR_BIND` if binding fails.
  */
 export async function serveRpc(
   node: FolkmootNode,
@@ -31,7 +31,7 @@ export async function serveRpc(
     log,
   );
   await server.open();
-  // Close the server with its node, because it cannot answer without the node. Neither promise rejects.
+  // Close the server when the node shuts down. No `catch` is needed, because `closed` and `close` never reject.
   void node.closed.then(() => server.close());
   return server;
 }

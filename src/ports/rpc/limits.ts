@@ -13,24 +13,21 @@ export const rpcLimits = {
   filterCompileStepsMax: 1_000_000,
   /** Maximum number of compiled instructions for each regular expression in a member filter. */
   filterProgramMax: 500,
-  /**
-   * Maximum size of a response or record, enough for 100,000 members. The client closes the connection if it receives a
-   * larger one.
-   */
+  /** Maximum size of a response or record, enough for 100,000 members. If it is exceeded, the client disconnects. */
   responseBytesMax: 64 * 1024 * 1024,
-  /** Maximum number of list and map items in one response. Members, tag names and tag values all count. */
+  /** Maximum total number of list items and map entries in one response, such as members, tag names and tag values. */
   responseItemsMax: 2_097_152,
   /** Maximum number of connected clients. Further connections are closed. */
   connectionsMax: 4096,
-  /** Maximum number of streams and queries in progress on one connection. A log monitor does not count. */
+  /** Maximum number of open streams and running queries per connection. A log stream (`monitor`) does not count. */
   streamsPerConnectionMax: 128,
   /** Maximum number of bytes buffered for one client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
-  /** Maximum size of a state snapshot, such as a watched service's instances, that is sent without a rate limit. */
+  /** Maximum size of a state snapshot that is exempt from the rate limit. Example: a watched service's instances. */
   promptStateBytesMax: 32 * 1024,
   /**
-   * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. Without this limit, each change in a
-   * burst would encode the whole service again.
+   * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. Without this limit, a burst of changes
+   * would make the server encode all instances of a large service again for every change.
    */
   stateBytesPerSecondMax: 8 * 1024 * 1024,
   /**
@@ -38,28 +35,28 @@ export const rpcLimits = {
    * largest buffers is closed.
    */
   heldBytesMax: 256 * 1024 * 1024,
-  /** Maximum number of Serf queries that are kept for one client to answer. Beyond this, the oldest is dropped. */
+  /** Maximum number of received queries that wait for one client's answer. Beyond this, the oldest is dropped. */
   pendingQueriesMax: 1024,
   /**
-   * Delay between the last answer to a query and its `done` record, if all members answer before the deadline. The Go
-   * client needs this delay, because it drops undelivered answers when it receives `done`.
+   * Delay between a query's last answer and its `done` record. It matters if all members answer before the deadline.
+   * Without the delay, Serf's Go client would lose answers: on `done`, it drops those that it has not yet delivered.
    */
   queryQuietMs: 1_000,
   /** How long a command about services waits for the node to become ready. After that, the command is refused. */
   readyWaitMs: 2_000,
   /** Time limit for the handshake, and for authentication if there is an auth key. */
   handshakeTimeoutMs: 10_000,
-  /** Maximum number of wrong auth keys on one connection. Each gets an error, and the last closes the connection. */
+  /** Maximum number of wrong auth keys per connection. When it is reached, the server closes the connection. */
   wrongKeysMax: 5,
-  /** Maximum time that a client may take to read a response while that response blocks its next request. */
+  /** Time limit for a client to read its responses, once a full output buffer blocks its next request. */
   writeTimeoutMs: 30_000,
   /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,
   /** Idle time before the kernel sends TCP keep-alive probes. Go uses the same value. */
   keepAliveMs: 15_000,
-  /** Maximum number of one client's requests that are waiting for a response. */
+  /** Maximum number of requests that one client may have in flight. Further requests fail with `ERR_OVERLOAD`. */
   requestsWaitingMax: 1024,
-  /** First delay before a client restarts a stream. It doubles after each failure, up to `reconnectDelayMsMax`. */
+  /** A client's first delay before it restarts a stream. Each failure doubles it, up to `reconnectDelayMsMax`. */
   reconnectDelayMsMin: 100,
   reconnectDelayMsMax: 5_000,
 } as const;

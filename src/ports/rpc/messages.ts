@@ -6,7 +6,7 @@ import { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 import { responseHeader } from './protocol.ts';
 import type { ValueShape } from './shape.ts';
 
-// The MessagePack writer that all encoding calls share. Sharing is safe, because it is empty between calls.
+// All encoding calls share this writer. That is safe, because each call resets it and finishes synchronously.
 const writer = new MsgpackWriter('rpc');
 
 /** Encodes values one after another. Throws a RangeError for a value that cannot be sent. */

@@ -26,7 +26,7 @@ export interface NodeBackendOptions {
   shutdown?(this: void): void;
   /** Returns the configured event handlers, keyed by event. The command `stats` reports them. */
   eventHandlers?(): ReadonlyMap<string, string>;
-  /** Whether the first subscriber receives a join event for the existing members. Default false. */
+  /** Whether the first subscriber to events starts with a join event for all alive members. Default false. */
   readonly presentFirst?: boolean;
 }
 
@@ -36,7 +36,7 @@ export class NodeBackend implements RpcBackend {
   readonly #node: FolkmootNode;
   readonly #options: NodeBackendOptions;
   readonly event$: Observable<AgentEvent>;
-  /** The tag update in progress. The next update waits for it, and then changes the resulting tags. */
+  /** Resolves when the latest tag update has finished. The next update waits for this promise. */
   #tagged: Promise<unknown> = Promise.resolve();
 
   constructor(node: FolkmootNode, options: NodeBackendOptions = {}) {
@@ -169,8 +169,8 @@ export class NodeBackend implements RpcBackend {
 }
 
 /**
- * Builds a join event for the members that are already known: the node itself, and the members that it has rejoined.
- * Their real join events happen before anyone can subscribe. Serf's agent reports these members too.
+ * Builds a join event for the members that are alive already: this node, and any members that it rejoined at its start.
+ * No client could subscribe in time for their real join events. Serf's agent reports them too.
  */
 function arrival({ members }: FolkmootNode): MemberEvent {
   const alive = [...members.values()].filter(({ status }) => status === 'alive');
@@ -178,7 +178,7 @@ function arrival({ members }: FolkmootNode): MemberEvent {
   return { kind: 'member-join', at: processNow(), members: alive, cause };
 }
 
-/** Coalesces member events, and the user events that allow coalescing, as Serf's agent does. */
+/** The node's events for RPC clients. As in Serf, member events and user events with `coalesce` are coalesced. */
 function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<AgentEvent> {
   const member$ = defer(() =>
     presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,

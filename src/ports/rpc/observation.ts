@@ -1,4 +1,4 @@
-/** The request and response of `folkmoot-observe`. Later versions may only add fields. */
+/** The request and response of `folkmoot-observe`. For compatibility, fields may be added, but never changed. */
 
 import { Packr } from 'msgpackr/pack';
 
@@ -6,10 +6,10 @@ import type { OwnerDelta } from '../../model/catalogue-message.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/** Maximum time that a member holds an observer's poll. It then responds even without changes, to show it is alive. */
+/** Maximum time that a long poll waits for changes. The server then responds anyway, to show that it is alive. */
 export const observeWaitMs = 5_000;
 
-/** Marks how far an observer has read a member's changes. A cursor is valid only on the connection that issued it. */
+/** How far a client has read the changes of members (`facts`) and services (`owners`). Valid on one connection. */
 export interface ObserverCursor {
   readonly facts: number;
   readonly owners: number;
@@ -21,12 +21,12 @@ export interface Observation {
   readonly hasRegistry: boolean;
   readonly cursor: ObserverCursor;
   /**
-   * The complete member list. It is set in the first response, and whenever the observer is too far behind. In those
-   * responses, `owners` is complete too.
+   * The complete member list. It is sent only in the first response, and when the client has missed too many changes.
+   * If it is set, `owners` lists the services of all members.
    */
   readonly checkpoint: readonly Member[] | undefined;
   readonly facts: readonly Fact[];
-  /** For each member whose services have changed, all of its services. Epoch 0 means that they are all removed. */
+  /** The full service list of each member whose services changed. An entry with epoch 0 removes that member's list. */
   readonly owners: readonly OwnerDelta[];
 }
 

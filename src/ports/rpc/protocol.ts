@@ -17,10 +17,10 @@ import type { ValueShape, ValueOf } from './shape.ts';
 
 export const protocolVersion = 1;
 
-/** The header before each request. A missing field keeps its value from the previous header on the connection. */
+/** The header before each request. If a field is missing, its value from the previous request applies. */
 export const requestHeader = struct({ Command: optional(text), Seq: optional(uint64) });
 
-/** The header before each response and each stream record. `Error` is empty on success. */
+/** The header before each response and each stream record. Its field `Error` is empty on success. */
 export const responseHeader = struct({ Seq: uint64, Error: text });
 
 export const memberShape = struct({
@@ -56,8 +56,8 @@ const coordinateShape = struct({
 });
 
 /**
- * The request and response bodies of each command; `undefined` means that only a header is sent. An error response has
- * a body too, unless the error is about the protocol itself.
+ * The schemas of each command's request body and response body. `undefined` means that only a header is sent. An error
+ * response has a body too, except for protocol errors such as a missing handshake.
  */
 export const commands = {
   handshake: { request: struct({ Version: int }), response: undefined },
@@ -151,8 +151,8 @@ export const streamRecord = struct({
 });
 
 /**
- * The body of Folkmoot's own commands, which contains JSON. In a stream of such a command, each record has the `Type`
- * `more` (carries one value), `done`, or `error` (carries the message).
+ * The body of a command that Folkmoot adds to Serf's protocol. Its one field holds JSON. If the command streams, each
+ * record has a `Type`: `more` (with a value), `error` (with a message) or `done`.
  */
 export const extensionBody = struct({ Json: text });
 export const extensionRecord = struct({ Type: text, Json: text });

@@ -1,9 +1,9 @@
-/** Puts the equivalent Serf error message in front of a node's error message, because scripts look for Serf's text. */
+/** Prefixes Folkmoot's error messages with Serf's text for the same error, because scripts search for that text. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { base64Fault } from './base64-fault.ts';
 
-/** Runs an action of a node. If it throws a `FolkmootError`, prefixes the message with the result of `words`. */
+/** Runs `action`. If a `FolkmootError` is thrown, puts Serf's text (from `words`) in front of its message. */
 export async function inSerfsWords<T>(
   action: () => Promise<T>,
   words: (refusal: FolkmootError) => string | undefined,
@@ -30,7 +30,7 @@ export function eventWords(plainBytes: number): (refusal: FolkmootError) => stri
   };
 }
 
-/** Serf's error messages for oversized values other than user events, by Folkmoot's error code. */
+/** Serf's error messages for oversized tags, queries and responses, keyed by Folkmoot's error code. */
 const tooLarge: Partial<Readonly<Record<FolkmootError['code'], string>>> = {
   ERR_TAGS_SIZE: 'Encoded length of tags exceeds limit of',
   ERR_QUERY_SIZE: 'query exceeds limit of',

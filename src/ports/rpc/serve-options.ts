@@ -10,9 +10,7 @@ import type { NodeBackendOptions } from './node-backend.ts';
 import type { RpcServerOptions } from './server/rpc-server.ts';
 
 export interface ServeRpcOptions extends Omit<RpcServerOptions, 'listen'>, NodeBackendOptions {
-  /**
-   * The address to listen on, as a string or an object. Default `'127.0.0.1:7373'`, as in Serf. Port 0: any free port.
-   */
+  /** The address to listen on. Port 0 selects any free port. Default `'127.0.0.1:7373'`, as in Serf. */
   readonly listen?: Address | string;
 }
 
@@ -35,14 +33,13 @@ const anywhere = { ip: '127.0.0.1', port: rpcPort };
 const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
- * @throws FolkmootError `ERR_OPTION`, also for a misspelt option. An unknown option such as `token` is refused too: it
- * was probably meant as `authKey`, so ignoring it would leave the port unprotected.
+ * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. Without `authKey`, an option such as `token` is
+ * refused too: the user probably meant `authKey`, and the port would be left unprotected.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,
 ): RpcServerOptions & NodeBackendOptions {
-  // Refuse only unknown options that look like typos, because version 0.1.0 let programs pass their whole
-  // configuration.
+  // Refuse an unknown option only if it looks like a typo. Version 0.1.0 let programs pass extra options.
   refuseMistyped(options, names);
   if (!options.authKey) {
     const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));

@@ -10,7 +10,7 @@ import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 
 export interface ValueShape<T> {
-  /** Returns Go's zero value, which is used if nothing was sent. Each call creates a new value if it is mutable. */
+  /** Returns Go's zero value, the default for a field that was not sent. A mutable value is new at each call. */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Decodes a value. Throws a `WireError` if the data does not match this schema. */
@@ -51,7 +51,7 @@ export const int64: ValueShape<Uint64> = {
   read: (reader) => reader.int64(),
 };
 
-/** The schema of a signed integer that should be small, such as a count or a port. */
+/** The schema of a small signed integer, such as a count or a port. It is decoded as a `number`. */
 export const int: ValueShape<number> = {
   zero: () => 0,
   write: (writer, value) => writer.int64(value),
@@ -93,7 +93,7 @@ export function list<T>(item: ValueShape<T>): ValueShape<readonly T[] | null> {
   };
 }
 
-/** The schema of a map with string keys; nil is `null`. Keys are untrusted, so the result is a `Map`, not an object. */
+/** The schema of a map with string keys. It is decoded as a `Map`, because keys are untrusted. Nil becomes `null`. */
 export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | null> {
   return {
     zero: () => null,
@@ -124,7 +124,7 @@ export function struct<T extends object>(shapes: {
   readonly [Name in keyof T]: ValueShape<T[Name]>;
 }): ValueShape<Readonly<T>> {
   const fields = new StructFields(...Object.keys(shapes));
-  // The types can be erased safely, because each field is only used with its own schema from `shapes`.
+  // `unknown` loses no safety here, because each field is only ever used with its own schema from `shapes`.
   const shapeOf = new Map<string, ValueShape<unknown>>(Object.entries(shapes));
   const get = (name: string): ValueShape<unknown> => shapeOf.get(name) as ValueShape<unknown>;
   const declared = fields.declared.map((name) => ({ name, shape: get(name) }));

@@ -1,14 +1,11 @@
-/**
- * Splits a stream of bytes into MessagePack values, which follow each other without lengths or
- * separators.
- */
+/** Splits a byte stream into MessagePack values. The stream has no length prefixes or separators. */
 
 import { MsgpackScanner } from '../../wire/msgpack-scanner.ts';
 import { wireErrors } from '../../wire/wire-error.ts';
 
 const initialBytes = 1024;
 
-/** Maximum size of a buffer that is kept for reuse. A larger buffer is released once all its data was read. */
+/** Maximum size of a buffer that is reused. A larger buffer is released as soon as all of its data has been read. */
 const keptBytesMax = 64 * 1024;
 
 export class ValueReader {
@@ -63,7 +60,7 @@ export class ValueReader {
     this.#bytes = bytes;
     this.#start = 0;
     this.#end = size;
-    // Scan the incomplete value again, because it has moved in memory. This is rare, as the buffer grows by doubling.
+    // The scanner's position refers to the old buffer, so scan again. This is rare, as the buffer size doubles.
     this.#scanner = undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** Sends cluster changes to all browsers that show the web page. While there are none, it subscribes to nothing. */
+/** Sends cluster changes to all open web pages. Listens for changes only while at least one page is open. */
 
 import type { ServerResponse } from 'node:http';
 

@@ -1,4 +1,4 @@
-/** The stream of updates to one open web page. It buffers only a limited amount for a slow client. */
+/** The stream of updates to one open web page. The buffer for a slow client has a size limit. */
 
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
@@ -11,12 +11,12 @@ export class LivePage {
   readonly #sink: Writable;
   readonly #flush: () => void;
   readonly #all: () => string;
-  /** Number of bytes of updates that were written since the client last read all of its output. */
+  /** The size of the updates that were written since the output buffer filled up. Reset on `drain`. */
   #unreadBytes = 0;
   /** Whether changes were skipped, so that the page needs the full state again. */
   #isBehind = false;
 
-  /** `all` returns the full state. It is sent first, and again whenever the client has fallen behind. */
+  /** The callback `all` returns the full state, which is sent first and whenever the client has missed changes. */
   constructor(response: ServerResponse, isCompressed: boolean, all: () => string) {
     this.#response = response;
     this.#all = all;

@@ -1,4 +1,4 @@
-/** The files of the web page, built from `ui/`. The build inserts them here (`rolldown.config.mjs`). */
+/** The files of the web page. The build (`rolldown.config.mjs`) compiles them from `ui/` into this module. */
 
 export interface PageFile {
   readonly type: string;

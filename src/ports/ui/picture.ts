@@ -29,7 +29,7 @@ export class Picture {
   readonly #sources: PictureSources;
   readonly #touchedNodes = new Set<string>();
   readonly #touchedServices = new Set<string>();
-  /** The instances of each service that were last sent to the web page. They are immutable, so `===` compares them. */
+  /** The instances last sent to the web page, by service. Instances are immutable, so `===` detects changes. */
   readonly #told = new Map<string, ReadonlySet<ServiceInstance>>();
 
   readonly #timeline: Timeline;

@@ -1,7 +1,4 @@
-/**
- * The messages to the web page, as lines of JSON. All times are milliseconds since the Unix epoch, on the agent's
- * clock.
- */
+/** The messages to the web page, as lines of JSON. All times are Unix milliseconds on the agent's clock. */
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { MemberStatus } from '../../model/member.ts';
@@ -14,13 +11,13 @@ export interface ShownNode {
   readonly name: string;
   readonly address: string;
   readonly status: MemberStatus;
-  /** When the node got its current status. */
+  /** When the node entered its current status. */
   readonly since: number;
   readonly tags: Pairs;
 }
 
 export interface ShownInstance {
-  /** The service name. It is empty for the pseudo-instance that holds a node's own checks and maintenance mode. */
+  /** The service name. Empty if this entry is no real instance, but holds a node's own checks and maintenance. */
   readonly service: string;
   readonly id: string;
   readonly node: string;
@@ -72,8 +69,8 @@ export interface AllMessage {
 }
 
 /**
- * The changes since the last message. Applying them twice does no harm. Such a message is sent at least every {@link
- * beatMs}, so that the page notices when the agent is gone.
+ * The changes since the last message. Applying them twice is harmless. One such message is sent at least every
+ * {@link beatMs}, even without changes, so that the page notices when the agent is gone.
  */
 export interface ChangesMessage {
   readonly kind: 'changes';

@@ -10,7 +10,7 @@ import { dataRoutes } from './data-routes.ts';
 import { uiLimits } from './ui-limits.ts';
 import type { UiSources } from './ui-sources.ts';
 
-/** The browser runs only the page's own files, and does not let other sites embed the page. */
+/** This policy lets the browser run only the page's own files, and stops other sites from embedding the page. */
 const contentSecurityPolicy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -39,7 +39,7 @@ export class UiHandler {
     this.#routes = dataRoutes(sources);
   }
 
-  /** Whether a request is for a file of the page or for its data; `undefined` for any other request. */
+  /** Tells whether a request asks for a file of the web page or for data. Returns `undefined` for other requests. */
   static kindOf({ url = '/' }: Pick<IncomingMessage, 'url'>): 'file' | 'data' | undefined {
     const path = pathOf(url);
     if (path.startsWith('/ui/data/')) return 'data';
@@ -58,7 +58,7 @@ export class UiHandler {
     // The redirect is relative, because the handler may be mounted below another path.
     if (path === '/ui') return redirect(response, 'ui/');
     if (path.startsWith('/ui/data/') && !this.#registry.isReady) {
-      // On this 503 response, an open page keeps its data, shows the message, and retries.
+      // When the web page gets this 503, it keeps its old data, shows the message, and retries.
       response.setHeader('Retry-After', '1');
       return sendText(response, 503, 'The agent is starting, and does not know its cluster yet.');
     }

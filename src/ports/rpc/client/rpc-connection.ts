@@ -46,10 +46,7 @@ export interface StreamListener<T> {
   lost(this: void, error: FolkmootError): void;
 }
 
-/**
- * A request that waits for its response. It is kept after a timeout, because the response may still
- * come.
- */
+/** A request that waits for its response. The entry stays after a timeout, because the response may still come. */
 interface Waiting {
   readonly call: Call<unknown>;
   readonly timer: NodeJS.Timeout;
@@ -79,10 +76,7 @@ export function callOf<C extends CommandName>(command: C, body: RequestOf<C>): C
   };
 }
 
-/**
- * @throws FolkmootError `ERR_OPTION` for a value that the protocol cannot represent, such as half a
- * millisecond.
- */
+/** @throws FolkmootError `ERR_OPTION` if a value cannot be encoded, such as a fraction in an integer field. */
 function encodeBody<T>(command: string, shape: ValueShape<T>, body: T): Uint8Array {
   try {
     return encodeValues(valueOf(shape, body));
@@ -102,7 +96,6 @@ export class RpcConnection {
   #lastSeq = 0;
   /** The handler for the next MessagePack value, which is either a header or the body of the previous header. */
   #take: (value: Uint8Array) => void = (value) => this.#takeHeader(value);
-  /** Why the connection ended. */
   #loss: FolkmootError | undefined;
 
   private constructor(options: RpcConnectionOptions, socket: Socket) {
@@ -114,10 +107,9 @@ export class RpcConnection {
   }
 
   /**
-   * Connects, performs the handshake and authenticates.
+   * Connects, performs the handshake and authenticates. If `signal` aborts, rejects with the signal's reason.
    *
-   * @throws FolkmootError `ERR_RPC_CONNECTION`; `ERR_RPC` for an auth key that the agent refuses;
-   * the signal's reason.
+   * @throws FolkmootError `ERR_RPC_CONNECTION` if connecting fails. `ERR_RPC` if the agent refuses the auth key.
    */
   static async dial(options: RpcConnectionOptions, signal: AbortSignal): Promise<RpcConnection> {
     const { address, timeoutMs, authKey } = options;
@@ -148,15 +140,12 @@ export class RpcConnection {
     return this.#loss;
   }
 
-  /** Sends a command and resolves to the body of its response. Rejects with `ERR_RPC` and the agent's error message. */
+  /** Sends a command, and resolves to the response's body. If the agent returns an error, rejects with `ERR_RPC`. */
   request<Body>(call: Call<Body>): Promise<Body> {
     return this.#send(++this.#lastSeq, call);
   }
 
-  /**
-   * Starts a stream, and resolves when the agent has accepted it. Returns the sequence number,
-   * which `stop` needs.
-   */
+  /** Starts a stream. Once the agent accepts it, resolves to the stream's sequence number, which `stop` needs. */
   async open<T>(call: Call<unknown>, listener: StreamListener<T>): Promise<number> {
     const seq = ++this.#lastSeq;
     // Register the listener first, because records may arrive in the same TCP segment as the response.
@@ -195,8 +184,7 @@ export class RpcConnection {
     return new Promise((resolve, reject) => {
       const { responseTimeoutMs: timeoutMs } = this.#options;
       const timer = setTimeout(() => {
-        // Keep the request in `#waiting`, because its response may still come, and that response's body must be
-        // skipped.
+        // Keep the request in `#waiting`, so that a late response is still recognised and its body is skipped.
         const text = `The agent did not answer ${call.command} within ${timeoutMs} ms. It may still carry it out. Raise responseTimeoutMs to wait longer.`;
         reject(new FolkmootError('ERR_TIMEOUT', text, { timeoutMs, command: call.command }));
       }, timeoutMs);
@@ -233,7 +221,7 @@ export class RpcConnection {
     const seq = Number(Seq);
     const waiting = this.#waiting.get(seq);
     if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
-    // An error-free header that matches no request precedes a stream record, possibly of a stream already stopped.
+    // The header matches no request. Unless it is an error, a stream record follows, even for a stopped stream.
     if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
     return undefined;
   }
@@ -277,7 +265,7 @@ export class RpcConnection {
   }
 
   #end(error: FolkmootError): void {
-    // Skip streams that the agent has not accepted yet, because their pending request rejects instead.
+    // Notify only the streams that the agent has accepted. For any other stream, the `open` call rejects below.
     const begun = [...this.#running].filter(([seq]) => !this.#waiting.has(seq));
     this.#running.clear();
     for (const { timer, reject } of this.#waiting.values()) {

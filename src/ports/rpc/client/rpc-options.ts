@@ -10,21 +10,16 @@ import { optionError } from '../../../node/option-values.ts';
 import type { RpcAddress } from './dial.ts';
 
 export interface RpcClientOptions {
-  /**
-   * The agent's address as `host:port` or `[v6]:port`. The port defaults to 7373. Default `127.0.0.1:7373`, as in Serf.
-   */
+  /** The agent's address: `host`, `host:port` or `[IPv6]:port`. Host and port default to `127.0.0.1` and 7373. */
   readonly address?: string;
   readonly authKey?: string;
   /** Time limit for connecting, handshake and authentication together. Default 10,000. */
   readonly timeoutMs?: number;
-  /**
-   * Time limit for each response. Joins and leaves are answered only when they are complete.
-   * Default 60,000.
-   */
+  /** Time limit for each response. The agent answers a join or a leave only when it is complete. Default 60,000. */
   readonly responseTimeoutMs?: number;
   /**
-   * Whether to reconnect after a lost connection. The next request then connects again, and streams continue. Default
-   * false.
+   * Whether to reconnect after a lost connection. If so, the next request opens a new connection, and streams resume.
+   * Default false.
    */
   readonly reconnect?: boolean;
   /** Aborts the first attempt to connect. */
@@ -41,8 +36,7 @@ export interface ResolvedRpcOptions {
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
-  // Refuse only unknown options that look like typos, because version 0.1.0 let programs pass their whole
-  // configuration.
+  // Refuse an unknown option only if it looks like a typo. Version 0.1.0 let programs pass extra options.
   refuseMistyped(options, optionNames);
   const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
   const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;

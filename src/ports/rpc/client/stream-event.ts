@@ -28,7 +28,7 @@ export type StreamEvent =
 
 const noBytes = new Uint8Array(0);
 
-/** Converts a stream record to an event. Returns `undefined` for an unknown event kind, which no known agent sends. */
+/** Converts a stream record to an event. Returns `undefined` if the kind of event is unknown. */
 export function streamEvent(
   record: StreamRecord,
   respond: (id: number, payload: Uint8Array) => Promise<void>,

@@ -1,7 +1,4 @@
-/**
- * `folkmoot-doctor`: tests the connections between this agent and other members, and checks the
- * node's own statistics.
- */
+/** `folkmoot-doctor`: tests the connections to other members, and checks this node's own statistics. */
 
 import { Disputes } from '../../../diagnostics/doctor/disputes.ts';
 import type { Examination } from '../../../diagnostics/doctor/examination.ts';
@@ -14,7 +11,7 @@ import type { Registry } from '../../../registry/api.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 import { fieldsOf } from './request-body.ts';
 
-/** Creates the command `folkmoot-doctor`. From then on, this node also runs connection tests for other members. */
+/** Creates the command `folkmoot-doctor`. Also makes this node answer the connection tests of other members. */
 export function doctorCommand(
   node: FolkmootNode,
   registry: () => Registry | undefined,

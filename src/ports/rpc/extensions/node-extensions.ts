@@ -1,6 +1,6 @@
 /**
- * The RPC commands that Folkmoot adds to Serf's. They serve the registry, diagnose problems, explain a member's status,
- * and count refused messages.
+ * The RPC commands that Folkmoot adds to Serf's protocol. They give access to the registry, diagnose problems, explain
+ * a member's status, and count refused messages.
  */
 
 import { internalsOf } from '../../../node/internals.ts';
@@ -19,11 +19,11 @@ import { whyCommand } from './why-command.ts';
 export interface ExtensionContext extends RefusalCounters {
   /** The error message of registry commands if the node has no registry. It tells the user how to open one. */
   readonly withoutRegistry: string;
-  /** Whether the process runs nothing but the node, so that all of its memory and CPU time are the node's. */
+  /** The error message that registry commands return if no registry is open. It explains how to open a registry. */
   readonly isAgent?: boolean;
-  /** A function to register a client's service. If set, it is used instead of the registry's own method. */
+  /** Registers a service for an RPC client. Default: the registry's own `register`. */
   readonly register?: Register | undefined;
-  /** Rewords a message, so that the caller can replace the names of node options in it. */
+  /** Rewrites the text of `folkmoot-why`, for example to replace the names of node options. */
   readonly reword?: (text: string) => string;
 }
 
@@ -31,8 +31,8 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   const { node, withoutRegistry } = context;
   const internals = internalsOf(node);
   // Look up the registry at each call, because a program may open or close its registry at any time.
-  const registry = () => internals.openRegistry as ServiceRegistry | undefined; // The registry sets it.
-  // All RPC ports of a node share one doctor command, so that other members' test queries are answered only once.
+  const registry = () => internals.openRegistry as ServiceRegistry | undefined; // Set by `createRegistry`.
+  // Share one doctor command among the node's RPC ports. With several, each test query would get several answers.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry, context.register),
@@ -40,7 +40,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
     ['folkmoot-why', whyCommand(node, context.reword)],
     ['folkmoot-observe', observeCommand(node, registry)],
     ['folkmoot-top', topCommand(node, registry)],
-    ['folkmoot-doctor', internals.doctor as RpcExtension], // Set above.
+    ['folkmoot-doctor', internals.doctor as RpcExtension], // The `??=` above has set it.
     ['folkmoot-refusals', refusalsCommand(context)],
   ]);
 }

@@ -1,6 +1,6 @@
 /**
- * `folkmoot-observe`: a long poll that returns the changes of members and services since a cursor. The member keeps no
- * state for an observer, so a slow observer costs no memory.
+ * `folkmoot-observe`: a long poll that returns the changes of members and services since a cursor. The server keeps no
+ * state per client (observer), so a slow client costs no memory.
  */
 
 import { auditTime, firstValueFrom, merge, race, share, timer } from 'rxjs';
@@ -20,10 +20,10 @@ import { demandReady } from './readiness.ts';
 import type { Readiness } from './readiness.ts';
 import { bodyError, fieldsOf } from './request-body.ts';
 
-/** Maximum number of service changes that are remembered. An observer that is further behind gets the full state. */
+/** Maximum number of remembered service changes. A client that has missed older changes gets the full state. */
 const changesMax = 20_000;
 
-/** How long changes are collected before they are sent to an observer in one response. */
+/** How long to collect changes before they are sent to a client in one response. */
 const gatherMs = 10;
 
 export function observeCommand(
@@ -34,8 +34,7 @@ export function observeCommand(
   return {
     ask: async (body) => {
       const cursor = cursorOf(body);
-      // Refuse the request until the node is ready. An observer of any version then keeps its data and tries another
-      // member.
+      // Refuse the request until the node is ready. The client then keeps its old data and asks another member.
       await demandReady(registry() ?? node);
       return (feed ??= new ObserverFeed(node)).next(cursor);
     },
@@ -45,7 +44,7 @@ export function observeCommand(
 class ObserverFeed {
   readonly #node: FolkmootNode;
   readonly #change$: Observable<unknown>;
-  /** The names of the members whose services changed most recently, oldest change first. */
+  /** A log of recent service changes, oldest first. Each entry is the name of the member whose services changed. */
   readonly #changed: string[] = [];
   #forgotten = 0;
   /** The cached last response. It is reused for all observers that send the same cursor. */
@@ -80,7 +79,7 @@ class ObserverFeed {
   }
 
   get #store(): CatalogueStore | undefined {
-    return (internalsOf(this.#node).registry as NodeCatalogue | undefined)?.store; // The registry sets it.
+    return (internalsOf(this.#node).registry as NodeCatalogue | undefined)?.store; // Set by `catalogueOf`.
   }
 
   #since(from: ObserverCursor | undefined): Observation {

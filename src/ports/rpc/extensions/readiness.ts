@@ -11,7 +11,7 @@ import { rpcLimits } from '../limits.ts';
 import { notReadyError } from '../../../model/not-ready.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 
-/** A node, or its registry. */
+/** The part of a node or a registry that tells whether it is ready. */
 export type Readiness = Pick<FolkmootNode, 'isReady' | 'ready'>;
 
 export interface ReadyAnswer {
@@ -37,18 +37,18 @@ export function readyCommand(
   };
 }
 
-/** Waits briefly until a node or a registry is ready. @throws FolkmootError `ERR_STATE` if it is not. */
+/** Waits briefly for a node or registry to become ready. @throws FolkmootError `ERR_STATE` on timeout. */
 export async function demandReady<T extends Readiness>(subject: T): Promise<T> {
   if (!subject.isReady) {
     const signal = AbortSignal.timeout(rpcLimits.readyWaitMs);
-    // `ready` rejects at the deadline, and when the node shuts down.
+    // Ignore a rejection (a timeout or a shutdown), because `isReady` is tested below.
     await subject.ready({ signal }).catch(() => undefined);
   }
   if (subject.isReady) return subject;
   throw new FolkmootError('ERR_STATE', notReadyError, { state: 'starting' });
 }
 
-/** Subscribes to `value$` once the node or registry is ready. Until then, the RPC client keeps its old data. */
+/** Delays the subscription to `value$` until `subject` is ready, so that clients get no incomplete data. */
 export function onceReady<T>(subject: Readiness, value$: Observable<T>): Observable<T> {
   if (subject.isReady) return value$;
   const ready$ = new Observable<void>((subscriber) => {
@@ -56,7 +56,7 @@ export function onceReady<T>(subject: Readiness, value$: Observable<T>): Observa
     void subject
       .ready({ signal: stop.signal })
       .then(() => subscriber.next())
-      // The client has disconnected or the node has shut down, so the stream just completes.
+      // A rejection means that the client has disconnected or the node has shut down. Just complete the stream.
       .catch(() => undefined)
       .finally(() => subscriber.complete());
     return () => stop.abort();

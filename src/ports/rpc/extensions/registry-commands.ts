@@ -1,7 +1,4 @@
-/**
- * The RPC commands for the service registry: finding and watching services, and registering those
- * of this agent.
- */
+/** The RPC commands of the service registry: look up and watch any service, and register services on this agent. */
 
 import { auditTime, map, merge, startWith } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -24,7 +21,7 @@ import { demandReady, onceReady } from './readiness.ts';
 import { bodyError, fieldsOf, textOf } from './request-body.ts';
 import type { BodyFields } from './request-body.ts';
 
-/** A stream record with all instances of a watched service that match now. It replaces all earlier records. */
+/** A stream record that lists all matching instances of a watched service. It replaces all earlier records. */
 export interface WatchRecord {
   readonly service: string;
   readonly revision: number;
@@ -34,7 +31,7 @@ export interface WatchRecord {
 /** A response with all instances of several services, in any state. `folkmoot compare` and `mirror` use it. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
-  /** Why the instances may be outdated. It is set only while the registry is frozen after a mass failure. */
+  /** Why the instances may be outdated, if the registry is frozen (after a mass failure, say). Otherwise empty. */
   readonly outdated: string;
   /** When the agent started, in milliseconds since the Unix epoch. A new agent may not know all instances yet. */
   readonly startedAt: number;
@@ -43,15 +40,15 @@ export interface InstancesAnswer {
 /** How long the command `folkmoot-changes` collects service changes before it sends one notification. */
 const gatherMs = 100;
 
-/** A response that names the service that was registered or deregistered, or whose check result was reported. */
+/** The response to registering, updating or deregistering a service, or to a check report. Names the service. */
 export interface RegisteredAnswer {
   readonly service: string;
   readonly id: string;
 }
 
 /**
- * The kinds of checks that a client may register. Scripts are excluded, because every user of the machine can reach the
- * RPC port. With scripts, any of them could run commands as the agent's user.
+ * The kinds of checks that an RPC client may register. Script checks are not allowed: they would let any user of the
+ * machine run commands as the agent's user, because every user can reach the RPC port.
  */
 const allowedKeys: readonly string[] = Object.values(checkKinds)
   .filter(({ source }) => source === 'network' || source === 'report')
@@ -111,14 +108,14 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const keys = new Set(names.map((name) => nameKey(String(name))));
   const listed = [...keys].flatMap((key) => registry.listed(key));
   return {
-    // Send `nodeHealth` as a health check too, because `folkmoot mirror` before version 0.3.0 ignores that field.
+    // Also send `nodeHealth` as an entry of `checks`, because `folkmoot mirror` before 0.3.0 ignores `nodeHealth`.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),
   };
 }
 
-/** Emits a sequence number at the start and after each batch of service changes, so the client knows when to fetch. */
+/** Tells the client when to fetch again: emits a counter at the start, and after each batch of service changes. */
 function changes(registry: ServiceRegistry): Observable<number> {
   const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));
@@ -127,7 +124,7 @@ function changes(registry: ServiceRegistry): Observable<number> {
 async function register(offer: Register, body: unknown): Promise<RegisteredAnswer> {
   const input = fieldsOf(body);
   demandChecks(input);
-  // The cast is safe, because the registry validates all other fields.
+  // The cast is safe, because the registry validates the input when it registers the service.
   const { service, id } = await offer(input as unknown as ServiceInput);
   return { service, id };
 }
@@ -154,7 +151,7 @@ async function update(open: () => Registry, body: unknown): Promise<RegisteredAn
   const { registration, fields } = registrationOf(open(), body);
   demandChecks(fields);
   const { id: _id, ...change } = fields;
-  await registration.update(change); // It validates everything else.
+  await registration.update(change); // `update` validates the other fields.
   const { service, id } = registration;
   return { service, id };
 }
@@ -193,5 +190,5 @@ function registrationOf(registry: Registry, body: unknown): Registered {
   throw new FolkmootError('ERR_OPTION', text, { option: 'id', value: id });
 }
 
-/** Maximum number of ids in an error message. */
+/** Maximum number of service ids that an error message lists. */
 const idsShown = 20;

@@ -26,7 +26,7 @@ import type { ServiceSummary } from '../../../registry/api.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 
-/** A complete summary of the cluster, so a client can skip records. Times are milliseconds since the Unix epoch. */
+/** A complete summary of the cluster. It replaces all earlier records. All times are Unix milliseconds. */
 export interface TopRecord extends TopMembers, TopServices {
   /** The name of the node that reports this view of the cluster. */
   readonly observer: string;
@@ -36,13 +36,13 @@ export interface TopRecord extends TopMembers, TopServices {
 interface TopMembers {
   /** How many members have each status. */
   readonly members: Readonly<Record<MemberStatus, number>>;
-  /** Suspected and failed members, the latest first. */
+  /** The suspected and failed members. The most recently changed member comes first. */
   readonly ill: readonly {
     readonly name: string;
     readonly status: MemberStatus;
     readonly since: number;
   }[];
-  /** The recent changes in the cluster, the latest first. */
+  /** The recent changes in the cluster, newest first. */
   readonly steps: readonly TimelineStep[];
 }
 
@@ -51,15 +51,15 @@ interface TopServices {
   readonly services?: Readonly<Record<ServiceLevel, number>>;
   /** The services, the least healthy first. */
   readonly worst: readonly ServiceCondition[];
-  /** Why the registry is frozen, which means that it keeps the services of failed members; empty if not frozen. */
+  /** Why the registry is frozen; empty if it is not. A frozen registry keeps the services of failed members. */
   readonly freeze: string;
 }
 
 /** Maximum number of items in each list of a summary. This is more than a terminal can show. */
 const shownMax = 100;
-/** How long changes are collected before the next summary is sent. */
+/** How long to collect changes before the next summary is sent. */
 const gatherMs = 200;
-/** Maximum time between two records, so that the clock in `folkmoot top` stops only if the agent hangs. */
+/** Maximum time between two records. They advance the clock in `folkmoot top`, which shows that the agent is alive. */
 const beatMs = 1_000;
 
 export function topCommand(

@@ -22,7 +22,7 @@ export interface WhyAnswer {
 export interface WhyStep {
   readonly at: number;
   readonly text: string;
-  /** The recorded changes (facts) that make up this step of the member's history, each with its cause. */
+  /** The journal entries (facts) behind this step, each with its kind and its cause. */
   readonly facts: readonly { readonly kind: string; readonly cause: string }[];
 }
 

@@ -2,10 +2,10 @@
 
 import type { Socket } from 'node:net';
 
-/** The kind of output: responses or stream records. Some clients need each kind in a separate socket write. */
+/** Responses or stream records. The two kinds never share a socket write, because some clients cannot handle that. */
 export type OutputKind = 'answers' | 'records';
 
-/** Maximum average size of output chunks that are copied into one buffer. Larger chunks are faster to write singly. */
+/** Chunks are joined into one buffer if their average size is at most this. Larger chunks are faster to write apart. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Copy the chunks into one buffer only if the socket has no queued output. A queued copy would waste memory,
-    // because the original chunks may be shared with other connections.
+    // Join the chunks only if the socket has no queued output. Otherwise the copy would wait in the queue and take
+    // extra memory, whereas the original chunks can be shared between connections.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

@@ -1,7 +1,4 @@
-/**
- * The socket of one client. It splits the input into MessagePack values and processes them in order. It also limits how
- * much output is buffered.
- */
+/** The connection to one RPC client. Processes its MessagePack input in order, and limits its buffered output. */
 
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -25,7 +22,7 @@ export interface ConnectionOptions extends Omit<
   readonly held: HeldBytes;
   /** Called when a stream record was dropped, because the client is not reading its output. */
   dropped(): void;
-  /** Called when the server has disconnected the client, because its data was invalid, too late or too large. */
+  /** Called when the server disconnects the client for invalid or oversized data, a timeout, or its memory use. */
   refused(reason: string): void;
 }
 
@@ -73,7 +70,7 @@ export class ClientConnection implements Holder {
       this.#isFinished = true;
       if (!this.#isWorking) this.end(rpcLimits.writeTimeoutMs);
     });
-    // Without this listener, a socket error would be an uncaught exception. A `close` event follows each error.
+    // Ignore errors, because a `close` event always follows. Without a listener, an error would crash the process.
     socket.on('error', () => undefined);
     socket.on('close', () => this.#closed());
   }
@@ -86,14 +83,14 @@ export class ClientConnection implements Holder {
     this.#refuse('uses the most memory of all clients, and the limit is reached');
   }
 
-  /** Ends the connection once all output was sent, or after `graceMs`. */
+  /** Ends the connection when all output has been sent, but at the latest after `graceMs`. */
   end(graceMs: number = rpcLimits.closeGraceMs): void {
     if (!this.#isOver) {
       this.#isOver = true;
       this.#session.close();
       this.#output.flush();
       this.#socket.end();
-      // Read and discard further input. With unread input, the client would not notice that the connection has ended.
+      // Keep reading, and discard the input. Otherwise the client would not notice that the connection has ended.
       this.#socket.resume();
     }
     clearTimeout(this.#grace);
@@ -107,12 +104,12 @@ export class ClientConnection implements Holder {
     this.#account();
     // Reading pauses until the earlier requests are done, so that a fast client cannot fill the server's memory.
     if (this.#isWorking) this.#socket.pause();
-    else void this.#work(); // Never rejects.
+    else void this.#work(); // `#work` never rejects.
   }
 
   /**
-   * Processes the buffered requests. Do not `await` between the loop and clearing `#isWorking`, or a new chunk could
-   * stay unprocessed.
+   * Processes the buffered requests. Never add an `await` between the end of the loop and `#isWorking = false`: a chunk
+   * that arrives during that wait would stay unprocessed.
    */
   async #work(): Promise<void> {
     this.#isWorking = true;
@@ -120,7 +117,7 @@ export class ClientConnection implements Holder {
     try {
       for (let value = this.#next(); value !== undefined; value = this.#next()) {
         const taken = this.#session.take(value);
-        // Skip `await` for a synchronous result, because an `await` costs more than sending a cached response.
+        // Await only a promise. A needless `await` would take longer than sending a cached response.
         const verdict = typeof taken === 'string' ? taken : await taken;
         if (this.#isOver) break;
         if (verdict === 'close') this.end();
@@ -182,9 +179,9 @@ export class ClientConnection implements Holder {
     this.#account();
   }
 
-  /** Updates the count of buffered bytes, which covers incomplete requests and unsent output. */
+  /** Updates the server's count of buffered bytes with this connection's input buffer and unsent output. */
   #account(): void {
-    // Skip a closed socket, because its bytes have already been subtracted from the total.
+    // When a socket closes, its bytes are subtracted from the total. Do not count them again.
     if (this.#socket.destroyed) return;
     const heldBytes = this.#values.capacity + this.#output.unsentBytes;
     const more = heldBytes - this.#heldBytes;

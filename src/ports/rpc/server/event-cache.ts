@@ -5,7 +5,7 @@ import { encodeValues, valueOf } from '../messages.ts';
 import { memberEventRecord, userEventRecord } from '../protocol.ts';
 import { rpcMember } from './members-cache.ts';
 
-/** An event that is encoded in the same way for all clients, which is any event except a query. */
+/** Any event except a query. Such an event has the same encoding for all clients, so they can share it. */
 export type SharedEvent = Exclude<AgentEvent, { readonly kind: 'query' }>;
 
 export class EventCache {
@@ -21,7 +21,7 @@ export class EventCache {
   }
 }
 
-/** Turns an empty payload into nil, as Go agents do, because their clients print nil and empty differently. */
+/** Turns an empty payload into nil, as Serf's Go agent does. Go clients print nil and an empty payload differently. */
 export function payloadOf({ payload }: { readonly payload: Uint8Array }): Uint8Array | null {
   return payload.length === 0 ? null : payload;
 }

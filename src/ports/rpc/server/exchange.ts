@@ -9,7 +9,7 @@ import type { ClientStreams } from './streams.ts';
 /** What happens to the connection after a request. */
 export type AfterRequest = 'go-on' | 'close';
 
-/** The result of a handler; a promise only if it has to wait. */
+/** The result of a command handler. It is a promise only if the handler cannot finish synchronously. */
 export type Handled = AfterRequest | Promise<AfterRequest>;
 
 export interface Exchange<Body = unknown> {

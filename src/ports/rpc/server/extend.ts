@@ -1,4 +1,4 @@
-/** Runs the commands that Serf's protocol does not have. */
+/** Runs the extension commands, which Folkmoot adds to Serf's protocol. */
 
 import { rpcErrors } from '../protocol.ts';
 import type { ExtensionBody } from '../protocol.ts';
@@ -11,7 +11,7 @@ type ExtensionExchange = Exchange<ExtensionBody>;
 
 const nothing: ExtensionBody = { Json: 'null' };
 
-/** Runs a command that Folkmoot adds to Serf's. It responds only after `before`, the previous request's response. */
+/** Runs an extension command. To keep responses in order, it awaits `before` (the previous response) to reply. */
 export async function runExtension(
   exchange: ExtensionExchange,
   extension: RpcExtension,

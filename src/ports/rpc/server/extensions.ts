@@ -1,4 +1,4 @@
-/** Commands that Serf's protocol does not have. Their bodies are JSON, and Go agents do not know them. */
+/** The types of extension commands, which Folkmoot adds to Serf's protocol. Their bodies are JSON. */
 
 import type { Observable } from 'rxjs';
 
@@ -7,17 +7,16 @@ export type RpcExtension =
   /** A command that responds once. */
   | {
       ask(body: unknown): Promise<unknown>;
-      /**
-       * Whether requests for this command may run concurrently. `ask` must then apply them in the order of the calls.
-       */
+      /** Whether several requests may run concurrently. If so, `ask` must apply their effects in call order. */
       readonly mayOverlap?: boolean;
     }
   /** A command that streams values until its observable completes, the client stops it, or the connection ends. */
   | {
       follow(body: unknown): Observable<unknown>;
       /**
-       * Whether each value replaces the previous value. If so, a slow client skips values but always gets the latest.
-       * If not (the default), a slow client loses the values that arrive while it is behind.
+       * Whether each value is a complete state that replaces the previous value. With `true`, a slow client skips
+       * values, but always gets the latest value. With `false` (the default), values are dropped while the client is
+       * too slow.
        */
       readonly isState?: boolean;
     };

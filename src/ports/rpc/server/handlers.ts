@@ -105,7 +105,7 @@ export const handlers: Handlers = {
       answer$.subscribe({
         next: ({ kind: Type, from: From, payload: Payload }) =>
           running.send({ Type, From, Payload }),
-        // An error also ends the query. It means that the query was aborted, or that the node has ended.
+        // An error means that the query was aborted or that the node has ended, so end the query too.
         error: running.end,
         complete: running.end,
       });
@@ -173,7 +173,7 @@ async function runKeys(
   }
 }
 
-/** Converts a timeout from nanoseconds to milliseconds, at least 1. Zero or less selects the default timeout. */
+/** Converts a timeout from nanoseconds to at least 1 ms. For 0 or less, `undefined` selects the default timeout. */
 function timeoutMsOf(ns: number | bigint): number | undefined {
   return ns > 0 ? Math.max(1, Math.round(Number(ns) / 1e6)) : undefined;
 }

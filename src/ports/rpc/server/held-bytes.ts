@@ -1,10 +1,10 @@
-/** Counts the buffer memory of all connections of a server, and closes connections if it exceeds the limit. */
+/** Tracks the total buffer memory of a server's connections. Closes connections if the total exceeds the limit. */
 
-/** An object that holds buffer memory, such as a connection. It can be closed to release that memory. */
+/** An object that holds buffer memory, such as a connection. Closing the object releases that memory. */
 export interface Holder {
   /** The number of bytes in the holder's buffers at present. */
   readonly heldBytes: number;
-  /** Closes the holder, which releases its memory. */
+  /** Closes this object, so that its buffers are released. */
   giveWay(): void;
 }
 
@@ -22,9 +22,7 @@ export class HeldBytes {
     return this.#bytes;
   }
 
-  /**
-   * Adds `bytes`, which may be negative, to the total. If the total exceeds the limit, the largest holder is closed.
-   */
+  /** Adds `bytes` (may be negative) to the total. If it exceeds the limit, closes the holders that use the most. */
   add(bytes: number): void {
     this.#bytes += bytes;
     if (bytes < 0) return;

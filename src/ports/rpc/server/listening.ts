@@ -14,8 +14,8 @@ export function listenOn(server: Server, { ip, port }: Address): Promise<void> {
 }
 
 /**
- * Checks that an RPC server can listen at an address. An agent checks this before it joins the cluster, so that other
- * members do not see each failed start as a join followed by a failure.
+ * Throws unless an RPC server can listen at `address`. An agent calls this before it joins the cluster. Otherwise, each
+ * failed start would look to other members like a join followed by a failure.
  *
  * @throws FolkmootError `ERR_BIND`
  */

@@ -9,7 +9,7 @@ import type { RequestOf } from '../protocol.ts';
 
 type Matches = (text: string) => boolean;
 
-/** Compiles a member filter, anchoring its regular expressions as Serf does; `undefined` if invalid or too large. */
+/** Compiles a member filter, with Serf's anchoring. Returns `undefined` if the filter is invalid or too large. */
 export function memberFilter({
   Name,
   Status,
@@ -48,9 +48,8 @@ export function isFilterTooLarge(
 const literal = /^[\w-]+$/;
 
 /**
- * Compiles an expression between `^` and `$`. An empty expression matches everything. No group is added around the
- * expression, so `a|b` matches anything that begins with `a` or ends with `b`. Serf behaves the same way, and
- * operators' scripts must find the same members.
+ * Compiles `^expression$`. An empty expression matches everything. No parentheses are added, so `a|b` matches any text
+ * that begins with `a` or ends with `b`. This copies Serf, so that existing scripts find the same members.
  */
 function anchored(expression: string): Matches {
   if (expression === '') return () => true;
@@ -61,7 +60,7 @@ function anchored(expression: string): Matches {
   return (text) => pattern.matcher(text).find();
 }
 
-/** Caches match results, because members share most values and a look-up is 100 times cheaper than a match. */
+/** Caches the results of `matches`. Most members have the same values, and a look-up is 100 times faster. */
 function remembered(matches: Matches): Matches {
   const verdicts = new Map<string, boolean>();
   return (text) => {

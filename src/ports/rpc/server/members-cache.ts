@@ -30,7 +30,7 @@ export class MembersCache {
     return this.#body;
   }
 
-  /** The response body with the selected members. Matching may take long, so it is spread over several ticks. */
+  /** Encodes the response with the members that match `isMeant`. Matching can be slow, so it spans several ticks. */
   bodyOf(isMeant: (member: Member) => boolean): Promise<Uint8Array> {
     return this.#queue.resultOf(this.#select(isMeant));
   }
@@ -63,7 +63,7 @@ export class MembersCache {
   }
 }
 
-/** Converts a member for RPC clients, which do not know the status `suspect`. */
+/** Converts a member to the RPC format. A suspected member is reported as `alive`, as Serf has no `suspect`. */
 export function rpcMember(member: Member): RpcMember {
   const { versions } = member;
   return {

@@ -34,8 +34,8 @@ export interface RpcServerOptions {
   /** Commands that Serf does not have, by name. */
   readonly extensions?: RpcExtensions;
   /**
-   * Rewords a command's error message before it is sent. The agent uses this to replace option names with its
-   * configuration keys.
+   * Rewrites a command's error message before it is sent. The agent uses this hook to replace the names of library
+   * options with the keys of its configuration file.
    */
   readonly reword?: (error: string) => string;
 }
@@ -44,7 +44,7 @@ export interface RpcServerOptions {
 export interface RpcServerStats {
   readonly connections: number;
   readonly accepted: number;
-  /** Number of connections closed at once, because of `connectionsMax` or for lack of file descriptors. */
+  /** Number of connections closed right after `accept`, because of `connectionsMax` or too few file descriptors. */
   readonly overflowed: number;
   /**
    * Number of clients that the server disconnected. They sent invalid data, were too slow to authenticate or to read,
@@ -71,7 +71,7 @@ export interface RpcServerLog {
   requested?(from: string, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(from: string): void;
-  /** Called the first time that a stream record is dropped because this client is too slow. */
+  /** Called once per client, when it is first too slow and a stream record is dropped. */
   dropped?(from: string): void;
   /** Called when a connection could not be accepted. */
   failed?(error: Error): void;
@@ -129,7 +129,7 @@ export class RpcServer implements AsyncDisposable {
     };
   }
 
-  /** @throws FolkmootError `ERR_OPTION` if the address is not loopback and there is no `authKey`; `ERR_BIND`. */
+  /** @throws FolkmootError `ERR_OPTION` for a non-loopback address without `authKey`. `ERR_BIND` if binding fails. */
   async open(): Promise<void> {
     const { listen, authKey = '', allowUnauthenticated = false } = this.#options;
     if (isIP(listen.ip) === 0) {
@@ -150,7 +150,7 @@ export class RpcServer implements AsyncDisposable {
     this.#address = { ip: listen.ip, port };
   }
 
-  /** Accepts no more clients, and closes each connection once its output was sent. */
+  /** Stops accepting clients, and closes each connection after its remaining output has been sent. */
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());

@@ -1,7 +1,7 @@
 /**
- * The protocol state of one client: handshake, authentication, and the dispatch of requests. As in Go agents, requests
- * are processed one after another, and stream records are sent in between. Consecutive registrations may run
- * concurrently, but their responses stay in order.
+ * The protocol state of one client: handshake, authentication, and the dispatch of requests. As in Serf's Go agent,
+ * requests run one at a time, and stream records are sent between responses. Exception: consecutive requests to
+ * register a service may run concurrently, but their responses stay in order.
  */
 
 import type { Observable } from 'rxjs';
@@ -42,19 +42,19 @@ export interface SessionOptions {
   readonly extensions: RpcExtensions;
   /** Delay between a query's last answer and its `done` record. Default `rpcLimits.queryQuietMs`. */
   readonly queryQuietMs?: number;
-  /** Rewords the error of a command before it is sent. */
+  /** Rewrites a command's error message before it is sent to the client. */
   readonly reword?: ((error: string) => string) | undefined;
-  /** Called for the handshake and every request after it, whatever the outcome. */
+  /** Called for the handshake and for every later request, even if the request is refused or fails. */
   requested?(this: void, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(this: void): void;
-  /** Called for each request that is refused without being processed, except for wrong auth keys. */
+  /** Called for each request that the server refuses to process. A wrong auth key calls `wrongKey` instead. */
   commandRefused?(this: void): void;
-  /** Sends one message to the client, in several parts. */
+  /** Sends one message, given as a list of byte chunks, to the client. */
   send(this: void, parts: readonly Uint8Array[]): void;
-  /** Sends a stream record. Unless `isRequired` is set, it is dropped and counted if the client is too slow. */
+  /** Sends a stream record. If the client is too slow, the record is dropped and counted, unless `isRequired`. */
   sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void;
-  /** Emits once, as soon as the client has read enough output that more records can be sent. */
+  /** Emits once, as soon as the client's output buffer has room for more records. */
   readonly caughtUp$: Observable<unknown>;
 }
 
@@ -78,7 +78,7 @@ export class Session {
   #wrongKeys = 0;
   #lastSeq: Uint64 = 0;
   #lastCommand = '';
-  /** The requests that run concurrently because the session did not wait for their responses, oldest first. */
+  /** The responses to the requests that run concurrently (see `mayOverlap`), oldest first. */
   readonly #overlapping: Promise<AfterRequest>[] = [];
 
   constructor(options: SessionOptions) {
@@ -101,7 +101,7 @@ export class Session {
     return this.#hasShakenHands && this.#isAuthenticated;
   }
 
-  /** Whether any concurrent request may still be unanswered, although `take` has returned for it. */
+  /** Whether the session has started concurrent requests that may still be unanswered. */
   get isOverlapping(): boolean {
     return this.#overlapping.length > 0;
   }
@@ -158,12 +158,12 @@ export class Session {
     const refusal = isFree ? undefined : rpcErrors.authRequired;
     const command = this.#commandOf(name);
     if (command === undefined) {
-      // Close the connection. An unknown command may have a body, so the next value could be a body or a header.
+      // Close the connection: there is no way to tell whether a body follows an unknown command.
       this.#refuse(seq, refusal ?? rpcErrors.unsupportedCommand);
       return 'close';
     }
     if (typeof command !== 'string' || commands[command].request !== undefined) {
-      // The body of a refused command is read too. Otherwise it would be mistaken for the next header.
+      // Read the body even if the command is refused. Otherwise the body would be mistaken for the next header.
       this.#pending = { command, seq, refusal };
       return 'go-on';
     }
@@ -222,7 +222,7 @@ export class Session {
       this.#wrongKeys += 1;
       this.#options.wrongKey?.();
       this.#reply(seq, rpcErrors.invalidAuthToken);
-      // Close after too many wrong keys. A real client gives up after one, so a client that keeps trying is guessing.
+      // Close after too many wrong keys. A legitimate client tries only one key, so this client is guessing.
       return this.#wrongKeys < rpcLimits.wrongKeysMax ? 'go-on' : 'close';
     }
     this.#isAuthenticated = true;

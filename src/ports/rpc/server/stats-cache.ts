@@ -39,7 +39,7 @@ export class StatsCache {
     return this.#kept.body;
   }
 
-  /** Clears the cache. It is called for every command except `stats`, so that a client sees its own changes. */
+  /** Clears the cache. Every Serf command except `stats` calls this, so that a client sees its own changes. */
   clear(): void {
     this.#kept = undefined;
   }

@@ -24,7 +24,7 @@ export interface StreamsOptions {
   now(this: void): number;
   /** Delay between the last answer to a query and the `done` record that ends the query. */
   readonly queryQuietMs: number;
-  /** Emits once, as soon as the client has read enough output that more records can be sent. */
+  /** Emits once, as soon as the client's output buffer has room for more records. */
   readonly caughtUp$: Observable<unknown>;
   /** Sends a record. If `isRequired` is set, the record is sent even to a slow client. */
   send(this: void, seq: Uint64, record: Uint8Array, isRequired: boolean): void;
@@ -35,9 +35,9 @@ export interface StreamedQuery {
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   send(this: void, record: QueryRecord): void;
-  /** Tells the client that the query is over, at least `queryQuietMs` after the last answer. */
+  /** Sends the `done` record that ends the query, no sooner than `queryQuietMs` after the last answer. */
   end(this: void): void;
-  /** Removes a query that could not be started. */
+  /** Unregisters a query that failed to start. Sends nothing to the client. */
   cancel(this: void): void;
 }
 
@@ -92,7 +92,7 @@ export class ClientStreams {
     this.#monitor = { key: keyOf(seq), subscription };
   }
 
-  /** Streams the values of an extension command (one that Serf does not have) as JSON. */
+  /** Streams the values of a `folkmoot-*` command to the client, as JSON. */
   startValues(seq: Uint64, value$: Observable<unknown>, isState: boolean): void {
     const key = keyOf(seq);
     let lastBytes = 0;
@@ -127,7 +127,7 @@ export class ClientStreams {
     this.#monitor = undefined;
   }
 
-  /** Registers a query. It counts towards the connection's stream limit until it is over or the connection ends. */
+  /** Tracks a query that this client starts. The query counts towards `streamsPerConnectionMax` while it runs. */
   startQuery(seq: Uint64): StreamedQuery {
     const { now, queryQuietMs } = this.#options;
     const controller = new AbortController();
@@ -153,7 +153,7 @@ export class ClientStreams {
     return { signal, send, end, cancel };
   }
 
-  /** Finds a received query by the id that was sent to this client. A query can be found until its deadline. */
+  /** Finds a query that this client may answer, by the id in its stream record. `undefined` after the deadline. */
   pendingQuery(id: Uint64): QueryEvent | undefined {
     this.#forgetExpired();
     return this.#pending.get(Number(id));
@@ -190,8 +190,8 @@ export class ClientStreams {
   }
 
   /**
-   * Stores a query for this client to answer, and returns its id. If too many are stored, the oldest is removed,
-   * because it has probably expired.
+   * Stores a query until this client answers it, and returns the query's id. If the store is full, drops the oldest
+   * query, which has probably expired.
    */
   #remember(query: QueryEvent): number {
     this.#forgetExpired();
