@@ -1,4 +1,4 @@
-/** Tracks the instances that one `watch` has emitted. An update rereads only those that `touch` marked as changed. */
+/** Tracks the service instances that one `watch` has emitted. Only instances marked by `touch` are read again. */
 
 import type { ChangeSet, ServiceInstance } from './api.ts';
 import { byNodeAndId, positionOf } from './instance-list.ts';
@@ -6,7 +6,7 @@ import type { InstanceKey } from './instance-list.ts';
 
 export type Difference<Meta> = Pick<ChangeSet<Meta>, 'added' | 'removed' | 'changed' | 'previous'>;
 
-/** Returns the instance with this key if it matches the watch. The object is reused until the instance changes. */
+/** Returns the instance with this key if it matches the watch. Returns the same object until the instance changes. */
 export type FindInstance<Meta> = (key: InstanceKey) => ServiceInstance<Meta> | undefined;
 
 export class WatchedInstances<Meta> {

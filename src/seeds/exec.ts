@@ -1,6 +1,4 @@
-/**
- * Finds addresses to join for the seed `exec=COMMAND`. Runs the shell command and uses the addresses that it prints.
- */
+/** Finds addresses to join for the seed `exec=COMMAND`: runs the shell command and reads the addresses it prints. */
 
 import { spawn } from 'node:child_process';
 

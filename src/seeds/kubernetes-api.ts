@@ -55,12 +55,12 @@ export async function* listPods(
   environment: PodEnvironment,
   signal: AbortSignal,
 ): AsyncGenerator<Pod> {
-  // Read the token again for every look-up, because the kubelet replaces it before it expires.
+  // Read the token again for every look-up, because the kubelet rotates it.
   const access = accessOf(environment);
   const namespace = query.namespace ?? accountFile(environment, 'namespace');
   // Loaded on demand, so that programs outside Kubernetes do not pay for loading TLS.
   const https = await import('node:https');
-  // A separate HTTPS agent reuses one connection for all pages, and keeps the token away from any global proxy.
+  // Use a private HTTPS agent. It reuses one connection for all pages, and never sends the token via a global proxy.
   const agent = new https.Agent({ ca: access.ca, keepAlive: true });
   const headers = {
     Accept: 'application/json',

@@ -52,9 +52,9 @@ export function parsePort(text: string): number | undefined {
 }
 
 /**
- * Whether a pod may be running a Folkmoot node. Readiness is ignored, because a pod only becomes ready by joining. A
- * pending pod is included, because its status may be outdated and its sidecars may already run. A finished pod is
- * excluded, because its address may now belong to another pod.
+ * Whether a pod may be running a Folkmoot node. Pods that are not ready count, because a pod becomes ready only after
+ * joining. Pending pods count, because the status may be outdated or a sidecar may already run. Finished pods do not
+ * count, because another pod may have their address.
  */
 function mayGossip({ metadata, status }: Pod): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';

@@ -1,6 +1,6 @@
 /**
- * Resolves host names and SRV names with look-ups that can be aborted, unlike the system's `getaddrinfo`. If a DNS
- * server does not answer, a `getaddrinfo` call keeps the process alive, and two such calls block all other look-ups.
+ * Resolves host names and SRV names. Unlike the system's `getaddrinfo`, these look-ups can be aborted. That matters if
+ * a DNS server hangs: one stuck `getaddrinfo` call keeps the process alive, and two block all other look-ups.
  */
 
 import type { SrvRecord } from 'node:dns';
@@ -24,7 +24,7 @@ export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
 
 const queries = { timeout: 2_000, tries: 2 };
 
-/** Time to wait for IPv4 or IPv6 addresses once the other kind has arrived. Some servers never answer AAAA queries. */
+/** After one IP family has answered, how long to wait for the other. Some servers never answer AAAA queries. */
 const otherFamilyMs = 100;
 
 /** Uses the system's resolver, which cannot look up SRV records. */
@@ -36,16 +36,15 @@ export const systemResolver: NameResolver = {
   srv: () => Promise.resolve([]),
 };
 
-/** Whether a look-up failed because the name does not exist. Unlike a timeout, that is a definite answer. */
+/** Whether a look-up failed because the name or record does not exist, as opposed to a timeout or other error. */
 export function isAbsence(error: unknown): boolean {
   return ['ENOTFOUND', 'ENODATA'].includes(errorCode(error) ?? '');
 }
 
 /**
- * Creates a resolver. On Linux, it reads `/etc/hosts`, and then queries DNS with the search domains of
- * `/etc/resolv.conf`. If DNS returns no address, it asks the system's resolver, which may know other sources. Other
- * operating systems always use the system's resolver, because their `/etc/resolv.conf` does not reliably list the DNS
- * servers.
+ * Creates a resolver. On Linux, it tries three sources in order: `/etc/hosts`, DNS with the search domains from
+ * `/etc/resolv.conf`, and the system's resolver. Other platforms use only the system's resolver for host names, because
+ * their `/etc/resolv.conf` may not list the DNS servers.
  */
 export const openResolver: OpenResolver = (signal) => {
   let dns: Resolver | undefined;
@@ -81,8 +80,7 @@ export const openResolver: OpenResolver = (signal) => {
       const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
-        // If the DNS server answered with an error, it is responsive. So falling back to the system's resolver cannot
-        // hang.
+        // After an error reply, fall back to the system's resolver. It will not hang, as the DNS server responds.
         if (errorCode(error) === undefined || signal?.aborted === true) throw error;
         return [];
       });

@@ -21,13 +21,13 @@ export class GracefulClose {
   /** The services that still need the server to stay open. */
   readonly #services = new Set<ServedService>();
 
-  /** Wraps `server.close()`, so that it first stops all services of the server and only then closes the server. */
+  /** Wraps `server.close()`, so that all services of the server are stopped before the server closes. */
   constructor(server: Server) {
     this.#server = server;
     this.#close = server.close.bind(server);
     server.close = (callback) => {
       if (this.#services.size === 0) return this.#close(callback);
-      void this.#stopAll(callback); // A stop never rejects.
+      void this.#stopAll(callback); // Never rejects.
       return server;
     };
   }
@@ -57,11 +57,11 @@ export class GracefulClose {
 
   async #stopAll(onStopped: (() => void) | undefined): Promise<void> {
     await Promise.all(Array.from(this.#services, (service) => service.stopBy(undefined)));
-    // Run the callback outside this promise, so that its errors are uncaught exceptions, as with a plain `close()`.
+    // Use `nextTick`, so that an error in the callback is an uncaught exception, as with the original `close()`.
     if (typeof onStopped === 'function') process.nextTick(onStopped);
   }
 
-  /** Calls the server's original `close`, but keeps idle connections, on which a request may be about to arrive. */
+  /** Calls the server's original `close`, but keeps idle connections open, because a request may be on its way. */
   #stopAccepting(onClosed: () => void): void {
     const server: Server & { closeIdleConnections?: () => void } = this.#server;
     if (server.closeIdleConnections === undefined) return void this.#close(onClosed);

@@ -4,7 +4,7 @@ import { judgeCall, withoutCredentials } from '../model/check-result.ts';
 import type { CheckResult } from '../model/check-result.ts';
 import type { ServiceMode } from '../model/service.ts';
 
-/** The result of the function in `serve`'s option `health`. It has the same forms as a check function's result. */
+/** What the `health` function of `serve` may return. A check function returns the same type. */
 export type Health = CheckResult;
 
 export type HealthFunction = () => Health | Promise<Health>;
@@ -27,7 +27,7 @@ export interface HealthAnswer {
   readonly status: string;
 }
 
-/** Returns 200 if the server is healthy and in the mode `serving`, and otherwise 503. Never rejects. */
+/** Returns 503 if the server is unhealthy, draining or in maintenance, and normally 200 otherwise. Never rejects. */
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;
   if (!isOwnCheck && mode !== 'serving') return { code: 503, status: mode };
@@ -37,7 +37,7 @@ export async function healthAnswer(question: HealthQuestion): Promise<HealthAnsw
     case 'passing':
       return { code: 200, status: 'ok' };
     case 'warning':
-      // For a warning, the built-in check gets 429. Other clients get 200, because the server is still usable.
+      // The built-in check reads 429 as a warning. Other clients get 200, because the server is still usable.
       return { code: isOwnCheck ? 429 : 200, status: text || 'warning' };
     case 'critical':
       return { code: 503, status: text || 'not well' };

@@ -30,7 +30,7 @@ export interface LifetimeParts {
   close(this: void): Promise<void>;
 }
 
-/** The property key of a registry's `Lifetime` objects. A dual registry has two, one per underlying registry. */
+/** The key under which a registry stores its `Lifetime` objects: one for each backend that it uses. */
 export const lifetimes: unique symbol = Symbol.for('folkmoot.lifetimes');
 
 /** Returns a registry's `Lifetime` objects. Returns an empty array for any other value, such as a mock registry. */
@@ -39,7 +39,7 @@ export function lifetimesOf(registry: unknown): readonly Lifetime[] {
   return isOurs ? (registry[lifetimes] as readonly Lifetime[]) : [];
 }
 
-/** Returns a registry's `Lifetime`. For a dual registry, returns the `Lifetime` of its `read` registry. */
+/** Returns a registry's `Lifetime`. If the registry combines two backends, uses the backend that it reads from. */
 export function lifetimeOf(registry: unknown): Lifetime {
   const [lifetime] = lifetimesOf(registry);
   if (lifetime !== undefined) return lifetime;
@@ -62,7 +62,7 @@ export class Lifetime {
     this.judge = parts.judge;
   }
 
-  /** Whether the registry or its node is stopping or has stopped. New servers and followers are then refused. */
+  /** Whether the registry or its node is stopping or has stopped. If so, `serve` and `follow` start nothing new. */
   get isOver(): boolean {
     const state = this.#parts.node?.state ?? 'alive';
     return this.#isStopping || this.#isClosed || (state !== 'alive' && state !== 'restarting');
@@ -91,15 +91,15 @@ export class Lifetime {
     return (this.#stop ??= windDown(steps, timeoutMs));
   }
 
-  /** Called when the registry is closed. Its servers are then deregistered, but keep running until they are stopped. */
+  /** Called when the registry is closed. Stops all followers. The servers keep running, but are not registered. */
   closed(): void {
     this.#isClosed = true;
     void this.#stopFollowers(); // Never rejects.
   }
 
   /**
-   * Stops the servers first, and then everything that `follow` started. The order matters, because a running request
-   * may still need data from a followed peer.
+   * Stops the servers first, and then everything that `follow` started. In this order, requests that are still running
+   * can use the peers that `follow` connected to.
    */
   readonly #windUp = async (deadline: AbortSignal): Promise<void> => {
     this.#isStopping = true;
@@ -111,7 +111,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** Adds a server or a call of `follow`. While any exists, a stopping node waits for it before leaving the cluster. */
+  /** Adds a server or a follower to `set`. A stopping node stops these items before it leaves the cluster. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

@@ -15,8 +15,8 @@ export interface ReadinessAnswer {
 }
 
 /**
- * Tells a readiness probe whether this process should get requests. The process is ready if its node or registry knows
- * the cluster, all servers from `serve` are registered and healthy, and no stop has begun.
+ * Tells a readiness probe whether this process should get requests. It is ready if `target.isReady` is true, all
+ * servers from `serve` are registered and healthy, and the process is not stopping.
  *
  * @throws FolkmootError `ERR_OPTION` if `target` is neither a node nor a registry.
  */

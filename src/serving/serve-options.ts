@@ -23,13 +23,13 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   /** The options of the built-in check of the event loop, or `false` to turn it off. */
   readonly eventLoopCheck?: CheckOptions | false;
   /**
-   * How long the server keeps accepting requests after it has announced that it is draining, in milliseconds. Default:
-   * until no request has arrived for 250 ms, but at most 1,000 ms.
+   * How long the server keeps accepting requests after announcing that it is draining, in milliseconds. By default, it
+   * waits until no request has arrived for 250 ms, but for at most 1,000 ms.
    */
   readonly drainGraceMs?: number;
   /**
-   * A function that passes on data that would be lost with this process. It is awaited after the drain, while the
-   * server still answers requests and `follow` still runs. `deadline` is aborted when the stop times out.
+   * A function that hands this process's data over to other processes. It is awaited after the drain. At that point,
+   * the server still answers requests and `follow` is still active. `deadline` is aborted when the stop times out.
    */
   readonly handOver?: (deadline: AbortSignal) => unknown;
   /** Whether an incoming request's deadline also applies to the calls that its handler makes. Default `false`. */
@@ -39,8 +39,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
 export const healthPathDefault = '/health';
 
 /**
- * Validates the options as soon as `serve` is called, because errors in the later registration could only be logged.
- * `judge` throws if the registry would refuse the service.
+ * Validates the options when `serve` is called. The registration happens later, when errors can only be logged. `judge`
+ * throws if the registry would refuse the service.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */
@@ -89,8 +89,8 @@ function demandForms(options: ServeOptions): void {
 }
 
 /**
- * Corrects the index in `checks[N]` in an error message, so that it names the option that the user wrote. The indexes
- * differ, because the built-in checks are inserted before the user's checks.
+ * Corrects `checks[N]` in an error message, so that N is the index in the user's own `checks` option. Internally, the
+ * built-in checks come first and shift the indexes.
  */
 function inOwnWords(
   error: FolkmootError,

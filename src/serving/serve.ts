@@ -67,7 +67,7 @@ export async function serve(
   // After `listen(port, ip)`, `server.listening` only becomes true in the next tick.
   if (!server.listening) await nextTurn();
   if (!server.listening) {
-    // Do not wait for the server, because the caller may call `listen` only after `serve` has resolved.
+    // Register later instead of waiting here. The caller may await `serve` before it calls `listen`.
     server.once('listening', register);
     return served;
   }
@@ -82,13 +82,13 @@ export async function serve(
   }
 }
 
-/** Chooses the health check: an HTTP request if it is sure to reach this process, otherwise a function call. */
+/** Chooses the built-in health check: an HTTP request if one is sure to reach this process, else a function call. */
 async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
   const { healthPath: path = healthPathDefault, health } = options;
   const protocol = protocolOf(server);
   const isTls = server instanceof TlsServer;
   const wantsCertificate = isTls && 'requestCert' in server && server.requestCert === true;
-  // The workers of `node:cluster` share their ports, so a request could reach another worker.
+  // Workers of `node:cluster` share their ports, so an HTTP health check could reach the wrong worker.
   const { isWorker } = (await import('node:cluster')).default;
   if (path === false || protocol === 'other' || wantsCertificate || isWorker) {
     return { run: () => health?.() };

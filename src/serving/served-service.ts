@@ -16,7 +16,7 @@ import type { Traffic } from './traffic.ts';
 /** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
 const graceMsMax = 1_000;
 
-/** The parts that differ between a plain Node.js server and Fastify. */
+/** The inputs of a `ServedService`. Plain Node.js servers and Fastify each supply their own version. */
 export interface ServedParts {
   readonly service: string;
   readonly options: Pick<ServeOptions, 'drainGraceMs' | 'handOver'>;
@@ -81,8 +81,8 @@ export class ServedService implements Served, RunningServer {
   }
 
   /**
-   * Drains the service, and waits until clients have stopped sending requests. With `isPatient`, it waits for the whole
-   * default grace period even if the server is idle. Never rejects.
+   * Drains the service, and waits until clients have stopped sending requests. With `isPatient`, waits for the whole
+   * default grace period instead, even if no requests arrive. Never rejects.
    */
   drain({ isPatient = false } = {}): Promise<void> {
     this.#draining ??= this.#drain(isPatient);
@@ -152,15 +152,15 @@ export class ServedService implements Served, RunningServer {
   }
 
   async #announce(graceMs: number | undefined): Promise<void> {
-    // Wait for a pending registration first. Otherwise it would complete after the drain, and stay registered.
+    // Wait for a pending registration. If it completed after the drain, the service would stay registered.
     await this.#registering?.catch(() => undefined);
     const { signal } = this.#deadline;
     await this.#registration?.drain({ ...(graceMs !== undefined && { graceMs }), signal });
   }
 
   /**
-   * Runs one step of the stop. An error is only logged, because the server must close in any case. `ERR_STATE` is not
-   * even logged, because it only means that the registry is already closed.
+   * Runs one step of the shutdown. Errors are logged instead of thrown, because the server must close in any case.
+   * `ERR_STATE` is ignored, because it only means that the registry is already closed.
    */
   async #quietly(what: string, step: () => Promise<unknown> | undefined): Promise<void> {
     try {

@@ -59,7 +59,7 @@ export function serviceOptionsOf(
  * @throws FolkmootError `ERR_OPTION` if the server does not listen on a port.
  */
 export function addressInfo(address: AddressInfo | string | null | undefined): AddressInfo {
-  // If `address` is a string, it is the path of a Unix socket.
+  // A string is the path of a Unix socket, which cannot be registered.
   if (typeof address === 'object' && address !== null) return address;
   const where = typeof address === 'string' ? `on an IP address but on ${address}` : 'anywhere';
   const message = `The server does not listen ${where}, so it cannot be registered. Listen on a port.`;
@@ -83,7 +83,7 @@ function probeOf(ownCheck: OwnCheck, listening: AddressInfo): CheckInput {
 
 function localAddress({ address, family }: AddressInfo): string {
   if (!isWildcard(address)) return address;
-  // In a container with IPv6 turned off, a server can listen on `::`, but there is no `::1`.
+  // Check that `::1` exists. In a container with IPv6 turned off, a server can listen on `::` without it.
   return family === 'IPv6' && hasAddress('::1') ? '::1' : '127.0.0.1';
 }
 

@@ -23,8 +23,8 @@ export interface StopOnSignalsOptions extends StopOptions {
 }
 
 /**
- * The property of `process` that holds all unfinished calls of `stopOnSignals`. It ensures that a process with two
- * nodes exits only after both nodes have stopped.
+ * The key under which `process` stores the unfinished calls of `stopOnSignals`. A process with several nodes exits only
+ * after all of them have stopped.
  */
 const unfinished = Symbol.for('folkmoot.stopOnSignals');
 
@@ -54,12 +54,12 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
       console.error(error);
       process.exitCode = 1;
     }
-    // Keep the signal handlers installed, so that a further signal does not change how the process exits.
+    // The signal handlers stay installed. Without them, another signal would kill the process during its exit.
     calls.delete(stop);
     if (exit && calls.size === 0) process.exit();
   };
   const forget = processSignals().listen((signal) => {
-    // Exit with the code that a shell would report. Raising the signal again would not work if this process has PID 1.
+    // On a second signal, exit with the shell's code for that signal. Re-raising the signal would not kill PID 1.
     if (isStopping) process.exit(128 + constants.signals[signal]);
     isStopping = true;
     void stop(); // Never rejects.

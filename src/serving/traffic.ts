@@ -34,7 +34,7 @@ export function trafficOf(server: Server & { [traffic]?: Traffic }): Traffic {
 }
 
 export class Traffic {
-  /** The services of the server. HTTP keep-alive stays on while at least one of them is not draining. */
+  /** The services that use this server. HTTP keep-alive stays on until all of them are draining. */
   readonly services = new Set<{ readonly isDraining: boolean }>();
   readonly interceptors = new Set<Interceptor>();
   readonly #server: Server;
@@ -50,8 +50,8 @@ export class Traffic {
   constructor(server: Server) {
     this.#server = server;
     this.#isHttp = protocolOf(server) !== 'other';
-    // Wrap `emit` instead of adding a listener, because a listener cannot hide a request from the application. A
-    // listener would also change how Node.js treats upgrades and HTTP/2 streams.
+    // Wrap `emit`, so that a request can be intercepted before the application sees it. A listener could not do that,
+    // and would also change how Node.js treats upgrades and HTTP/2 streams.
     const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => boolean;
     server.emit = (event: string, ...args: unknown[]): boolean => {
       this.#observe(event, args);
@@ -94,7 +94,7 @@ export class Traffic {
   async finish(isClosed: () => boolean, deadline: AbortSignal): Promise<void> {
     await until(() => {
       for (const session of this.#sessions) session.close();
-      // Wait for a quiet period first, because a client may just be sending a request on a connection that looks idle.
+      // Close idle connections only after a quiet period, because a request may still be on its way.
       const usedAt = Math.max(this.#requestAt, this.#connectionAt, this.#drainAt ?? -Infinity);
       if (this.#running.size + this.#sessions.size === 0 && isLongAgo(usedAt)) this.#closeIdle();
       return isClosed();
@@ -109,8 +109,8 @@ export class Traffic {
   }
 
   #closeIdle(): void {
-    // Node.js closes idle connections, even those opened before `serve`, but skips those that never had a request. So
-    // the tracked sockets are destroyed as well.
+    // `closeIdleConnections` skips connections that never had a request. `#sockets` lacks connections that were opened
+    // before `serve` was called. So both steps are needed.
     (this.#server as { closeIdleConnections?(): void }).closeIdleConnections?.();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -136,7 +136,7 @@ export class Traffic {
   #beginResponse(request: IncomingMessage, response: ServerResponse): void {
     if (this.#drainAt !== undefined) response.shouldKeepAlive = false;
     this.#begin(response, request.headers);
-    // Listen on the socket too, because a queued pipelined response emits no `close` if its connection breaks.
+    // A pipelined response that is still queued emits no `close` if the connection breaks, so watch the socket too.
     if (response.socket === null)
       request.socket.once('close', () => this.#running.delete(response));
   }
@@ -158,7 +158,7 @@ function isLongAgo(at: number): boolean {
 
 async function until(isMet: () => boolean, deadline: AbortSignal): Promise<void> {
   for (;;) {
-    // Let I/O run first, because after a busy turn of the event loop unread requests may be waiting in the sockets.
+    // Let I/O run before checking. After the event loop was busy, the sockets may hold unread requests.
     await nextTurn();
     if (deadline.aborted || isMet()) return;
     await pause(lookEveryMs);

@@ -1,6 +1,6 @@
 /**
  * An append-only file of lines, which can also be replaced atomically. A crash may leave an incomplete ("torn") last
- * line. That line is removed before the next append, so that new data never turns it into a complete line.
+ * line. That line is removed before the next append, so that it cannot merge with the new data.
  */
 
 import { errorCode } from '../model/error-message.ts';
@@ -112,18 +112,18 @@ export class LogFile {
       await quietly(this.#disk.remove(path));
       throw error;
     }
-    // Ignore errors, because some file systems cannot sync a folder. On those, a power failure may undo the rename.
+    // Ignore errors: some file systems cannot sync a folder. There, a power failure may undo the rename.
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 
-  /** Replaces this file with the file at `path` by renaming it, and closes the old file. */
+  /** Renames the file at `path` to this file's path, and closes the replaced file. */
   async #renameOver(path: string): Promise<void> {
     try {
       await this.#disk.rename(path, this.#path);
       await this.close();
     } catch (error) {
       if (errorCode(error) !== 'EPERM') throw error;
-      // Windows does not replace a file while it is open.
+      // Windows cannot replace an open file, so close the file and try again.
       await this.close();
       await this.#disk.rename(path, this.#path).catch(async (again: unknown) => {
         this.#file = await this.#disk.open(this.#path, this.#identity.mode);

@@ -30,7 +30,7 @@ export const nodeDisk: Disk = {
     await rm(path, { force: true });
     const handle = await open(path, 'wx', mode);
     try {
-      await handle.chmod(mode); // The umask must not remove permissions of the old file.
+      await handle.chmod(mode); // Set the mode again, because `open` applies the umask.
       return new NodeDiskFile(handle);
     } catch (error) {
       await handle.close();
@@ -45,7 +45,7 @@ export const nodeDisk: Disk = {
       throw error;
     }
   },
-  // Wrapped in a function, so that the bundle loads `node:fs/promises` only when a snapshot is used.
+  // The wrapper delays the use of `rename`, so the bundle loads `node:fs/promises` only if a snapshot is used.
   rename: (from, to) => rename(from, to),
   remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {

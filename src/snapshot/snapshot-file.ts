@@ -33,7 +33,7 @@ export const recoveryIntervalMs = 30_000;
 /** Maximum size of a snapshot. A larger file is refused, and nothing is appended beyond this size. */
 export const snapshotBytesMax = 1024 * 1024 * 1024;
 
-/** The permissions of a new file, as in Serf. Unlike Serf, Folkmoot keeps a file's permissions when compacting. */
+/** The permissions of a new file, as in Serf. A compacted file keeps the old file's permissions, unlike in Serf. */
 const fileMode = 0o644;
 
 export interface SnapshotFileOptions extends FoldOptions {
@@ -45,7 +45,7 @@ export interface SnapshotFileOptions extends FoldOptions {
   note(note: Note): void;
   /** Returns the newest Lamport times seen so far, or `undefined` while the protocol engine is not running. */
   clocks(): SnapshotClocks | undefined;
-  /** The interval between writes. A longer one means fewer writes, but a killed process loses more history. */
+  /** The interval between writes. With a longer interval, a killed process loses more recent changes. */
   readonly flushIntervalMs?: number;
   readonly compactBytesMin?: number;
 }
@@ -193,8 +193,8 @@ export class SnapshotFile {
   }
 
   /**
-   * The size above which the file is compacted. Serf's threshold applies, and the file must also have doubled since the
-   * last compaction. Otherwise a file with long member names would be compacted all the time.
+   * The file size that triggers a compaction: Serf's threshold, but at least twice the size after the last compaction.
+   * Without that minimum, a file with long member names would be compacted all the time.
    */
   get #bytesMax(): number {
     return Math.max(
@@ -343,7 +343,7 @@ export class SnapshotFile {
   }
 }
 
-/** The number of bytes after which reading stops early if the file is clearly not a snapshot. */
+/** After this many bytes, reading stops if the file is clearly not a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
 /** Reads the file. If a read error occurs, the part that was already read is still used, as in Serf. */

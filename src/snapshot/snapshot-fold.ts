@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The newest Lamport times seen, or 0 if none was seen. Serf's clocks are always one higher than these times. */
+/** The latest Lamport times that this node has seen, or 0 if none. Serf's clocks are these times plus 1. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;
@@ -13,7 +13,7 @@ export interface SnapshotClocks {
 }
 
 export interface FoldOptions {
-  /** Whether to ignore a record saying that this node left. The node then rejoins as if it had been killed. */
+  /** Whether to ignore the `leave` record in the file, so that this node rejoins even after a graceful leave. */
   readonly rejoinAfterLeave: boolean;
   /** Maximum number of members to remember. Further members are counted, but not stored. */
   readonly nodesMax: number;
@@ -89,12 +89,12 @@ export class SnapshotFold implements SnapshotClocks {
     }
   }
 
-  /** Whether a record is safe to apply even if a crash may have cut off the end of its line. */
+  /** Whether a record from a line with no line break is safe to apply. A crash may have truncated that line. */
   isSafeIfCut(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':
       case 'failed':
-        // Port 794 could be a truncated 7946. Port 7946 must be complete, because one more digit would exceed 65535.
+        // The port is complete if one more digit would exceed 65535. So 7946 is safe, but 794 may be truncated.
         return record.address.port * 10 > portMax;
       case 'not-alive': {
         // The name `web-1` could be a truncated `web-10`.
@@ -102,7 +102,7 @@ export class SnapshotFold implements SnapshotClocks {
         const meant = known.filter((name) => name.startsWith(record.name));
         return meant.length === 1 && meant[0] === record.name;
       }
-      // A Lamport time with missing digits is too low. That is harmless unless it would set the Lamport clock back.
+      // A truncated Lamport time is too low. Accept the time unless it would move the clock backwards.
       case 'clock':
         return record.time >= this.memberTime;
       case 'event-clock':

@@ -17,11 +17,9 @@ export type SnapshotRecord =
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
   /** The member left or failed. */
   | { readonly kind: 'not-alive'; readonly name: string }
-  /**
-   * The member at this address has failed. The line has comment syntax, so Serf and older Folkmoot releases skip it.
-   */
+  /** The member at this address has failed. Written as a comment, so that Serf and older Folkmoot releases skip it. */
   | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
-  /** The newest time seen on one of the three Lamport clocks: for join and leave intents, user events or queries. */
+  /** The latest Lamport time of one clock. Serf has three clocks: for joins and leaves, user events and queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }
   /** This node left gracefully. All earlier lines are ignored, unless `rejoinAfterLeave` is set. */
   | { readonly kind: 'leave' };
@@ -46,10 +44,10 @@ const failedPrefix = '# failed: ';
 /** Maximum length of a member name in the file, in UTF-16 units. Serf's own limit is 128 bytes. */
 export const nameUnitsMax = 4_096;
 
-/** Maximum size of a line when reading, without its line break. Folkmoot only writes shorter lines. */
+/** Maximum size of a line that is read, without its line break. Every line that Folkmoot writes is shorter. */
 export const lineBytesMax = 3 * nameUnitsMax + 128;
 
-/** Maximum Lamport time. Above this value, a clock could not advance without exceeding JavaScript's safe integers. */
+/** Maximum Lamport time in a snapshot. It leaves a clock room to keep counting within the safe integers. */
 export const snapshotTimeMax = lastLamportTime;
 
 /**
@@ -112,8 +110,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a member name is safe to write. A name that contains `alive: ` is refused as a sign of a damaged file. Serf
- * produces such names when it appends to an incomplete line.
+ * Whether a member name is safe to write to the snapshot. A name that contains `alive: ` comes from a damaged file, in
+ * which Serf appended a new line to an incomplete one.
  */
 export function isRecordable(name: string): boolean {
   return (
@@ -121,7 +119,7 @@ export function isRecordable(name: string): boolean {
   );
 }
 
-/** Splits the value at its last space, because the name may contain spaces and the address does not. */
+/** Parses `NAME ADDRESS`. Splits at the last space, because only the name may contain spaces. */
 function parseAlive(value: string): ParsedLine {
   const blank = value.lastIndexOf(' ');
   const address = blank < 0 ? undefined : parseAddress(value.slice(blank + 1));

@@ -16,7 +16,7 @@ export interface SnapshotState extends SnapshotClocks, FileEnd {
   readonly nodes: ReadonlyMap<string, Address>;
   /** The most recently failed members, in the order in which they failed. */
   readonly failed: ReadonlyMap<string, Address>;
-  /** Whether this node left gracefully, and no member joined after that. */
+  /** Whether the file records that this node left gracefully, with no `alive` line after that. */
   readonly left: boolean;
   /** The number of occurrences of each warning. */
   readonly warnings: ReadonlyMap<SnapshotWarning, number>;
@@ -46,7 +46,7 @@ export class SnapshotReplay {
   #wholeBytes = 0;
   #tornBytes = 0;
   #lacksLineBreak = false;
-  /** The start of the file. */
+  /** The first bytes of the file, used to recognise whether it is a snapshot. */
   #head = '';
   #records = 0;
   #faults = 0;
@@ -80,7 +80,7 @@ export class SnapshotReplay {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
     if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
     if (this.#wholeBytes > 0) return false;
-    // After a crash, a snapshot may consist of a partial first line, or of zeros.
+    // A crash can leave a snapshot that has only a partial first line, or only zero bytes.
     const head = this.#head.replace(/\0+$/, '');
     const isLineStart = lineStarts.some(
       (start) => start.startsWith(head) || head.startsWith(start),
@@ -105,7 +105,7 @@ export class SnapshotReplay {
     else this.#skip();
   }
 
-  /** Finishes the replay. A last line without a line break is applied only if a crash cannot have truncated it. */
+  /** Finishes the replay. A last line that has no line break may be truncated, so it is applied only if safe. */
   end(): void {
     if (this.#rest.length === 0) return;
     const parsed = this.#parse(this.#options.text.decode(this.#rest));
@@ -141,8 +141,9 @@ export class SnapshotReplay {
   }
 
   /**
-   * Parses a line, and tolerates what text editors add, such as CR LF. A valid line is normally not trimmed, because a
-   * member name may end with a space. It is trimmed only if an earlier line showed that an editor added whitespace.
+   * Parses a line, and tolerates whitespace that text editors add, such as CR LF. Invalid lines are trimmed and parsed
+   * again. Once trailing whitespace was found that way, all later lines are trimmed too. Until then, valid lines are
+   * not trimmed, because a member name may end with a space.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
@@ -165,10 +166,10 @@ export class SnapshotReplay {
   }
 }
 
-/** Maximum number of invalid lines per valid line. A file that has more is not treated as a snapshot. */
+/** If a file has more than this many invalid lines for each valid line, it is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** Maximum size of a snapshot that has no valid line. A crash cannot explain a larger one, so it is not a snapshot. */
+/** A file with no valid line may be a snapshot that a crash damaged, but only up to this size. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

@@ -26,7 +26,7 @@ const linesPerChunk = 512;
 export interface Compaction {
   /** The text of the file, in parts. */
   readonly text: Iterable<string>;
-  /** Call this if the compaction failed. It restores the pending lines, so that they are appended to the old file. */
+  /** Call this if the compaction failed. The lines that were pending are then appended to the old file instead. */
   undo(): void;
 }
 
@@ -34,7 +34,7 @@ export class SnapshotWriter {
   /** The state of the file once all pending lines are written. */
   readonly #file: SnapshotFold;
   readonly #options: FoldOptions;
-  /** The address of each node that SWIM knows. They are kept here, because member events do not include addresses. */
+  /** The address of each known node. Needed because a `member-joined` change does not include the address. */
   readonly #addresses = new Map<string, Address>();
   #pending = '';
   #isIncomplete = false;
@@ -93,7 +93,7 @@ export class SnapshotWriter {
         this.#failed(fact.name);
         return;
       case 'member-reaped':
-        // Record the removal, unlike Serf. Otherwise a member pruned while leaving would stay in the file for ever.
+        // Unlike Serf, record the removal. Otherwise a member that is removed in the state `leaving` stays for ever.
         if (this.#file.nodes.has(fact.name) || this.#file.failed.has(fact.name)) {
           this.#record({ kind: 'not-alive', name: fact.name });
         }
@@ -152,14 +152,14 @@ export class SnapshotWriter {
     return text;
   }
 
-  /** Puts text back at the front of the pending lines, after appending it to the file has failed. */
+  /** Puts `text` back at the front of the pending lines. Call this if writing the text to the file failed. */
   putBack(text: string): void {
     const later = this.take();
     this.#append(text);
     this.#append(later);
   }
 
-  /** Returns the current state in as few lines as possible. That state includes the changes that are still pending. */
+  /** Starts a compaction. Returns the current state, including pending changes, in as few lines as possible. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;
@@ -180,14 +180,14 @@ export class SnapshotWriter {
     if (address !== undefined) this.#record({ kind: 'alive', name, address });
   }
 
-  /** Remembers a failed member. When this node restarts, that member may be up again and be the only reachable one. */
+  /** Records a failure, but keeps the address. After this node restarts, the member may be the only one reachable. */
   #failed(name: string): void {
     const address = this.#file.nodes.get(name);
     this.#record({ kind: 'not-alive', name });
     if (address !== undefined) this.#record({ kind: 'failed', name, address });
   }
 
-  /** Records the new address of a member. Serf omits this, so after a restart it contacts the old address. */
+  /** Records a member's new address. Serf does not do this, and so contacts the old address after a restart. */
   #moved(name: string, address: Address): void {
     const recorded = this.#file.nodes.get(name);
     if (recorded === undefined || sameAddress(recorded, address)) return;
@@ -214,7 +214,7 @@ export class SnapshotWriter {
   }
 
   #append(line: string): void {
-    // Once a line has been dropped, appending later lines would describe a state that never existed.
+    // After dropped lines, append nothing more. A file with a gap would describe a state that never existed.
     if (this.#isIncomplete) return;
     this.#pending += line;
     if (this.#pending.length <= pendingUnitsMax) return;
@@ -229,8 +229,7 @@ export class SnapshotWriter {
   #wholeFile(): readonly SnapshotRecord[] {
     const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#file;
     const leave: readonly SnapshotRecord[] = left ? [{ kind: 'leave' }] : [];
-    // Without `rejoinAfterLeave`, a leave line cancels all lines before it, so it must come first. In that case the
-    // leave has also reset the clocks in `#file` to 0.
+    // Without `rejoinAfterLeave`, write the leave line first, because on replay it cancels all earlier lines.
     const { rejoinAfterLeave } = this.#options;
     return [
       ...(rejoinAfterLeave ? [] : leave),

@@ -8,7 +8,7 @@ export const emittedMembersMax = 100_000;
 
 type MemberEventKind = MemberEvent['kind'];
 
-/** The last event of one member, held back until the burst of events is over. */
+/** The last event of one member, buffered until the burst of events is over. */
 interface Held extends Pick<MemberEvent, 'kind' | 'at' | 'cause'> {
   readonly member: Member;
   /** For `member-update`: the member's tags before the update. */
@@ -38,7 +38,7 @@ export class MemberCoalescer {
     return true;
   }
 
-  /** Returns one combined event per kind of event. The kinds are in the order of their first held-back event. */
+  /** Returns one combined event per kind, in order of first appearance, and empties the buffer. */
   flush(): readonly MemberEvent[] {
     const groups = new Map<MemberEventKind, Held[]>();
     for (const held of this.#latest.values()) {

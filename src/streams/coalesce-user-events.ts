@@ -33,7 +33,7 @@ export class EventCoalescer<T extends Coalescable> {
     return true;
   }
 
-  /** Returns all held-back events in order of Lamport time. Events with equal times are in order of arrival. */
+  /** Returns the buffered events, sorted by Lamport time. Events with equal times keep their order of arrival. */
   flush(): readonly T[] {
     const events = [...this.#latest.values()].flat().sort((a, b) => a.time - b.time);
     this.#latest = new Map();

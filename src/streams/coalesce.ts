@@ -10,34 +10,34 @@ import type { MemberEvent } from './member-events.ts';
 
 /** The options of `coalesceEvents` and `coalesceMembers`. The defaults are those of Serf's agent. */
 export interface CoalesceOptions {
-  /** Maximum time for which an event is held back, in milliseconds. Default 3,000. */
+  /** Maximum time for which an event is buffered, in milliseconds. Default 3,000. */
   readonly periodMs?: number | undefined;
-  /** Held events are emitted as soon as no event has arrived for this many milliseconds. Default 1,000. */
+  /** Buffered events are emitted once no new event has arrived for this many milliseconds. Default 1,000. */
   readonly quiescentMs?: number | undefined;
   /** The scheduler for the timers, which tests can replace. Default: `asyncScheduler` of RxJS. */
   readonly scheduler?: SchedulerLike | undefined;
 }
 
-/** Holds back the events of a burst, and combines them into fewer events. */
+/** Buffers a burst of events, and combines them into fewer events. */
 export interface Coalescer<T> {
-  /** The number of events that are being held back. */
+  /** The number of buffered events. */
   readonly size: number;
-  /** Tries to hold an event back. Returns `false` if the caller must emit the event immediately. */
+  /** Buffers an event. Returns `false` instead if the caller must emit the event immediately. */
   hold(event: T): boolean;
-  /** Returns the combined events, and empties the buffer of held-back events. */
+  /** Returns the combined events, and empties the buffer. */
   flush(): readonly T[];
 }
 
-/** Maximum number of events that one operator holds back. When it is reached, the events are emitted at once. */
+/** Maximum number of events that one operator buffers. A full buffer is emitted at once. */
 export const heldEventsMax = 4_096;
 
 /**
- * An RxJS operator for `member$` that keeps only the last event of each member in a burst. It emits one event for each
- * kind, with all affected members. `at` and `cause` come from the latest of the combined events. For an update,
- * `previous` has the tags from before the burst.
+ * An RxJS operator for `member$` that combines a burst of events. It keeps only the last event of each member, and
+ * emits one event per kind with all affected members. `at` and `cause` come from the latest combined event. For an
+ * update, `previous` has the tags from before the burst.
  *
- * An event is dropped if it has the same kind as the last event emitted for that member. Updates are never dropped this
- * way. Each update is emitted once, whereas Serf repeats it with later bursts.
+ * A member is omitted if its last emitted event had the same kind, unless the kind is `member-update`. Unlike Serf, the
+ * operator does not repeat an update in later bursts.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},
@@ -46,8 +46,8 @@ export function coalesceMembers(
 }
 
 /**
- * An RxJS operator for raw or decoded user events. For each name in a burst, it emits only the events with the highest
- * Lamport time. Events that were sent without `coalesce` are emitted at once, so they may overtake held events.
+ * An RxJS operator that combines a burst of raw or decoded user events. For each event name, it emits only the events
+ * with the highest Lamport time. Events sent without `coalesce` are emitted at once, and may overtake buffered events.
  */
 export function coalesceEvents<T extends Coalescable>(
   options: CoalesceOptions = {},
@@ -55,7 +55,7 @@ export function coalesceEvents<T extends Coalescable>(
   return coalesce(() => new EventCoalescer<T>(), options);
 }
 
-/** Builds the RxJS operator. Each subscriber gets its own event buffer, and the timers `periodMs` and `quiescentMs`. */
+/** Builds the RxJS operator. Each subscriber gets its own buffer and its own timers. */
 function coalesce<T>(
   create: () => Coalescer<T>,
   { periodMs = 3_000, quiescentMs = 1_000, scheduler = asyncScheduler }: CoalesceOptions,

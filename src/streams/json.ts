@@ -2,8 +2,8 @@
  * Makes records readable in JSON, and therefore in logs. By default, a map would become `{}`, a byte array would become
  * one number per byte, and a bigint would throw.
  *
- * A non-enumerable `toJSON` property fixes this, and the records can still be cloned and compared as plain data. Byte
- * arrays themselves do not get this property, because msgpackr would then encode them as strings.
+ * The fix is a `toJSON` property. It is not enumerable, so records can still be cloned and compared as plain data. Byte
+ * arrays do not get the property, because the MessagePack library would then encode them as strings.
  */
 
 import type { Fact } from '../model/fact.ts';

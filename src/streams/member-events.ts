@@ -29,11 +29,11 @@ export interface MemberFailedEvent extends EventAbout {
 /** A member changed its tags. */
 export interface MemberUpdateEvent extends EventAbout {
   readonly kind: 'member-update';
-  /** The previous tags of each of `members`, in the same order. */
+  /** The tags before the update: `previous[i]` belongs to `members[i]`. */
   readonly previous: readonly Tags[];
 }
 
-/** The record of a member that had failed or left was removed. */
+/** A member that had failed or left was removed from the member list. */
 export interface MemberReapEvent extends EventAbout {
   readonly kind: 'member-reap';
 }
@@ -56,9 +56,8 @@ export interface MemberRefutedEvent extends EventAbout {
 export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**
- * Converts a fact (a recorded change) to an event, or returns `undefined` if there is no event for it. `before` and
- * `after` are the member's records around the change. A suspicion of a node that is not a member, such as a pruned
- * node, causes no event.
+ * Returns the event for a fact (a recorded change), or `undefined` if there is none. `before` and `after` are the
+ * member's record before and after the change. Suspicions cause events only for nodes that are members.
  */
 export function eventOf(
   fact: Fact,
@@ -100,7 +99,7 @@ export function eventOf(
   }
 }
 
-/** Whether Serf lists the node as a member, so that users see it. */
+/** Whether the node is a member that users see, rather than a node that only the SWIM layer knows. */
 export function isListed(member: Member): boolean {
   return member.memberState !== 'none';
 }

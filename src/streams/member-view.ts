@@ -21,13 +21,13 @@ import type { StateObservable } from './state-observable.ts';
 import { StatusChanges } from './status-changes.ts';
 
 /**
- * Maximum number of updates that may be queued while subscribers are being called. Updates are queued only if a
- * subscriber causes new changes. So reaching this limit means that a subscriber is in an endless loop.
+ * Maximum number of updates that subscribers may cause from inside their callbacks. Reaching this limit means that a
+ * subscriber is in an endless loop.
  */
 export const pendingUpdatesMax = 100_000;
 
 export interface MemberViewOptions {
-  /** Stores every change that the view applies, in the same order. */
+  /** The journal that records each membership change, in the order in which the view applies the changes. */
   readonly journal?: Journal;
 }
 
@@ -55,7 +55,7 @@ export class MemberView {
   #isUpdating = false;
   #cause: Cause = checkpointCause;
 
-  /** The current members by name. Nodes that SWIM knows but Serf does not list are not included. */
+  /** The current members, by name. Excludes nodes that only the SWIM layer knows (`memberState: 'none'`). */
   readonly members: ReadonlyMap<string, Member> = new ReadOnlyMap(this.#listed);
 
   /**
@@ -65,17 +65,17 @@ export class MemberView {
    */
   readonly member$: Observable<MemberEvent> = this.#member.asObservable();
 
-  /** Emits suspicions and their refutations, in the same way as `member$`. */
+  /** Emits when a member is suspected, and when it refutes the suspicion. Otherwise behaves like `member$`. */
   readonly suspicion$: Observable<SuspicionEvent> = this.#suspicion.asObservable();
 
-  /** Emits every change of status, in the same way as `member$`. It emits right before `member$`. */
+  /** Emits every change of a member's status, right before `member$` emits. Otherwise behaves like `member$`. */
   readonly status$: Observable<StatusChange> = this.#status.asObservable();
 
   /**
    * Emits a frozen array of the members on subscription, and after each batch of changes.
    *
-   * Emitting for each single change would cost thousands of copies when thousands of members fail. The value is an
-   * array, because copying an array is far faster than copying a map. Nothing is copied until the value is read.
+   * Batching avoids thousands of copies when thousands of members fail. The value is an array, which is far faster to
+   * copy than a map. The array is built only when someone reads it.
    */
   readonly members$: StateObservable<readonly Member[]> = stateObservable(
     () => (this.#snapshot ??= Object.freeze(Array.from(this.#listed.values()))),
@@ -83,8 +83,8 @@ export class MemberView {
   );
 
   /**
-   * Emits the name of each member whose record changed in any way. It emits right before `status$`, `member$` and
-   * `suspicion$`, so that state derived from `members` is up to date for the subscribers of those streams.
+   * Emits the name of each member whose record changed in any way. Emits right before `status$`, `member$` and
+   * `suspicion$`. Use it to update derived state before the subscribers of those streams run.
    */
   readonly changed$: Observable<string> = this.#changed.asObservable();
 
@@ -95,7 +95,7 @@ export class MemberView {
     this.#journal = options.journal;
   }
 
-  /** All known nodes, including those that are not members. A restarted engine resumes from this map. */
+  /** All known nodes, including non-members. After an engine restart, the new engine starts from this map. */
   get known(): ReadonlyMap<string, Member> {
     return this.#known;
   }
@@ -106,9 +106,8 @@ export class MemberView {
   }
 
   /**
-   * Brings the view up to date with a checkpoint (a copy of all members). It derives the changes that it has missed,
-   * and applies them. So `member$` and the journal miss only the intermediate states. A change whose time is unknown
-   * gets the time `at`.
+   * Updates the view to match a checkpoint (a copy of all members). Each difference is applied as a normal change, so
+   * it appears in `member$` and in the journal. A change whose time is unknown gets the time `at`.
    */
   reset(checkpoint: Pick<Checkpoint, 'members'>, at: number): void {
     this.#update([{ kind: 'checkpoint', members: checkpoint.members, at }]);
@@ -128,8 +127,8 @@ export class MemberView {
       throw new Error('The subscribers of member$ cause member events without end.');
     }
     for (const update of updates) this.#pending.push(update);
-    // A subscriber caused these updates from inside its callback. Leave them queued, so that all subscribers get events
-    // in the same order.
+    // If this is a re-entrant call from a subscriber, leave the updates to the outer call. All subscribers then get the
+    // events in the same order.
     if (this.#isUpdating) return;
     this.#isUpdating = true;
     try {
@@ -174,19 +173,19 @@ export class MemberView {
   }
 
   #takeCheckpoint(members: readonly Member[], at: number): void {
-    // Reuse the known object for each unchanged record, because `factsBetween` skips identical objects.
+    // For unchanged members, pass the stored object itself, so that `factsBetween` can skip them by identity.
     const records = members.map((member) => this.#knownAs(member) ?? member);
     for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
     this.#cause = checkpointCause;
     for (const member of records) {
-      // Applying the derived changes should have produced the checkpoint's record. If not, overwrite the record.
+      // The changes above should have made the stored record equal to the checkpoint's. If not, overwrite it.
       if (this.#knownAs(member) !== undefined) continue;
       this.#known.set(member.name, shownRecord(member));
       this.#list(member.name, member);
     }
   }
 
-  /** Returns the stored record of this member if it is equal to `member`. */
+  /** Returns the stored record for `member.name` if it has the same content as `member`, and otherwise `undefined`. */
   #knownAs(member: Member): Member | undefined {
     const known = this.#known.get(member.name);
     return known === member || (known !== undefined && sameMember(known, member))

@@ -1,4 +1,4 @@
-/** A live view of a map that its users cannot change, not even by a type cast. */
+/** A read-only view of a map. It shows later changes of the map, but not even a type cast makes it writable. */
 
 const inspect = Symbol.for('nodejs.util.inspect.custom');
 

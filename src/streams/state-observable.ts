@@ -3,11 +3,11 @@
 import { Observable } from 'rxjs';
 
 /**
- * An observable that emits its current value on subscription, and again after each change. `onChange` and `getSnapshot`
- * are the arguments of React's `useSyncExternalStore`, and do not need `this`.
+ * An observable that emits its current value on subscription, and again after each change. You can pass `onChange` and
+ * `getSnapshot` to React's `useSyncExternalStore` without binding them.
  */
 export interface StateObservable<T> extends Observable<T> {
-  /** Returns the current value: the same object until something changes. */
+  /** Returns the current value. Repeated calls return the same object until the value changes. */
   readonly getSnapshot: () => T;
   /** Calls `listener` after each change. Returns a function that unsubscribes it. */
   readonly onChange: (listener: () => void) => () => void;

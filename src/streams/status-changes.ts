@@ -8,12 +8,12 @@ import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 /** Converts facts (recorded changes) to changes of status. The facts must be passed in order. */
 export class StatusChanges {
   /**
-   * The previous status of each member that SWIM has just reported as gone. The status change waits for Serf's matching
-   * change, because only that says whether the member has left or failed.
+   * The previous status of each member that SWIM has just declared dead or left. The status change is delayed until the
+   * Serf layer reports whether that member has left or failed.
    */
   readonly #unsettled = new Map<string, LifecycleState>();
 
-  /** Returns the status change that a fact (a recorded change) causes, if any, given the old and new record. */
+  /** Returns the status change that `fact` causes, if any. `before` and `after` are the member's old and new record. */
   changeBy(
     fact: Fact,
     before: Member | undefined,
@@ -32,7 +32,7 @@ export class StatusChanges {
   }
 }
 
-/** Whether SWIM has reported the member as gone, while Serf has not yet done so. */
+/** Whether the SWIM layer has declared the member dead or left, but the Serf layer has not caught up yet. */
 function isUnsettled({ nodeState, memberState }: Member): boolean {
   const isUp = nodeState === 'alive' || nodeState === 'suspect';
   return !isUp && (memberState === 'alive' || memberState === 'leaving');

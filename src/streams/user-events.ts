@@ -6,9 +6,9 @@ import type { LamportTime } from '../model/lamport.ts';
 export interface UserEvent<T = Uint8Array> {
   readonly name: string;
   readonly payload: T;
-  /** The Lamport time of the event. It is higher than the time of every event that the sender had received before. */
+  /** The event's Lamport time. It is higher than that of all events that the sender had seen before sending. */
   readonly time: LamportTime;
-  /** Whether a newer event of the same name may replace this one. Always `false` if it arrived by push/pull. */
+  /** Whether a newer event of the same name may replace this event. `false` for events from a push/pull sync. */
   readonly coalesce: boolean;
   /** When this node received the event, in Unix milliseconds. */
   readonly at: number;

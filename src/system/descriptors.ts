@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
- * The number of file descriptors reserved for files, outgoing connections and a new thread. Incoming connections may
- * not use them. With no free descriptor, Node.js would close new connections before any listener is called.
+ * The number of file descriptors that incoming connections may not use. They are reserved for files, outgoing
+ * connections and a new thread. If descriptors ran out, Node.js would close new connections without telling anyone.
  */
 export const descriptorsKept = 16;
 
@@ -27,7 +27,7 @@ function descriptorOf(socket: Socket): number {
   return handle?.fd ?? -1;
 }
 
-/** Reads the limit on open files from Linux's /proc. Other systems get `Infinity`, so nothing is reserved there. */
+/** Reads the limit on open files from Linux's /proc. On other systems, returns `Infinity` (no limit). */
 function readOpenMax(): number {
   try {
     const limits = readFileSync('/proc/self/limits', 'utf8');

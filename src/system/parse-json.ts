@@ -21,10 +21,10 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
-/** Maximum length of JSON that may contain comments. Removing comments takes much more memory than the text itself. */
+/** Comments are allowed only in JSON up to this length, because removing them takes a lot of memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 
-/** Replaces comments, trailing commas and odd whitespace with spaces, so that positions do not change. */
+/** Replaces comments, trailing commas and non-JSON whitespace with spaces. Error positions stay the same. */
 function strictJson(text: string): string {
   return stripJsonComments(text, { trailingCommas: true }).replace(textOrBlank, blanked);
 }
@@ -50,7 +50,7 @@ function demandShallow(text: string): void {
   }
 }
 
-/** Matches whitespace that JSON forbids, such as no-break spaces. Also matches strings, so that they are skipped. */
+/** Matches whitespace that JSON forbids, such as no-break spaces. Matches whole strings too, to leave them intact. */
 const textOrBlank = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\S\t\n\r ]/gs;
 
 function blanked(found: string): string {
@@ -79,7 +79,7 @@ function faultOf(message: string, text: string): TextFault {
   return new TextFault(at === undefined ? reason : `${reason} in line ${lineAt(text, at)}`);
 }
 
-/** Finds an error's position. V8's message either states the position or quotes ten characters on each side. */
+/** Finds the position of a syntax error. V8's message gives either the position or the text around the error. */
 function positionOf(message: string, text: string): number | undefined {
   const position = /at position (?<at>\d+)/.exec(message)?.groups?.['at'];
   if (position !== undefined) return Number(position);

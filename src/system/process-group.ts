@@ -6,8 +6,8 @@ import type { ChildProcess } from 'node:child_process';
 export const isWindows = process.platform === 'win32';
 
 /**
- * Options for `spawn` that give the child its own process group. On Windows, `detached` is off, because Windows has no
- * such groups and would open a console window.
+ * Options for `spawn` that give the child its own process group. Windows has no process groups, and `detached` would
+ * open a console window there.
  */
 export const ownGroup = { detached: !isWindows, windowsHide: true } as const;
 
@@ -24,7 +24,7 @@ export function killGroup(child: ChildProcess, signal: NodeJS.Signals): void {
 
 /** Kills a process tree on Windows. Windows has no signals, so the processes end immediately. */
 function killTree(child: ChildProcess): void {
-  // Once the child has exited, its process id may belong to another process.
+  // Do nothing if the child has exited, because another process may have its process id by now.
   if (child.exitCode !== null || child.signalCode !== null) return;
   const args = ['/pid', String(child.pid), '/t', '/f'];
   const taskkill = spawn('taskkill', args, { stdio: 'ignore', windowsHide: true });

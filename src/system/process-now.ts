@@ -1,7 +1,7 @@
 /**
- * A monotonic clock: the Unix time in milliseconds at process start, plus the time elapsed since then. Member events
- * get their timestamps from this clock. Compare them with this clock and not with `Date`, because `Date` jumps when the
- * system time changes.
+ * A monotonic clock, in Unix milliseconds: the start time of the process plus the elapsed time. Member events get their
+ * timestamps from this clock. Compare those timestamps with `processNow()`, because `Date` jumps when the system time
+ * changes.
  */
 export function processNow(): number {
   return performance.timeOrigin + performance.now();

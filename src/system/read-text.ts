@@ -5,10 +5,7 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 
 import { errorCode } from '../model/error-message.ts';
 
-/**
- * The reason why a file cannot be read as text. The message is meant for users, and quotes nothing from the
- * file.
- */
+/** Says why a file cannot be read as text. The message is meant for users, and never quotes the file. */
 export class TextFault extends Error {}
 
 /**
@@ -25,7 +22,7 @@ const chunkBytes = 64 * 1024;
 /** Maximum time to wait for another process to open a named pipe for writing. */
 export const pipeWriterMsMax = 2_000;
 
-/** Maximum time to wait for the end of a pipe's data. It is long because the writer may ask for a password. */
+/** Maximum time to wait for all data from a pipe. It is long, because the writing program may ask for a password. */
 export const pipeMsMax = 60_000;
 
 /**
@@ -85,7 +82,6 @@ function readAvailable(file: number, buffer: Buffer): number | undefined {
 export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
   try {
-    // `TextDecoder` removes the byte-order mark.
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
     if (encoding !== 'utf-8')

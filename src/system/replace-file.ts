@@ -26,7 +26,7 @@ export function replaceFile(path: string, content: string): void {
   // Refuse to replace a device. As root, the rename could replace even /dev/null for the whole machine.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
-  // The temporary file has an unusual name on purpose, because a file named `PATH.new` may belong to the user.
+  // Use an unusual suffix, so that the temporary file does not overwrite a user's file such as `PATH.new`.
   const temporary = `${target}.folkmoot.new`;
   rmSync(temporary, { force: true });
   try {
@@ -37,7 +37,7 @@ export function replaceFile(path: string, content: string): void {
     rmSync(temporary, { force: true });
     throw error;
   }
-  // Some file systems cannot sync a folder. On those, a power failure may bring the old file back.
+  // Ignore errors: some file systems cannot sync a folder. There, a power failure may bring the old file back.
   quietly(() => syncFolder(dirname(target)));
 }
 
@@ -51,7 +51,7 @@ function writeWhole(path: string, content: string): void {
   }
 }
 
-/** Copies the owner and permissions. Only root can change the owner, so a failure to do that is ignored. */
+/** Copies the owner and permissions. Failing to set the owner is ignored, because only root may do that. */
 function inherit(path: string, { mode, uid, gid }: Stats): void {
   quietly(() => chownSync(path, uid, gid));
   chmodSync(path, mode & 0o777);
@@ -79,6 +79,6 @@ function quietly(attempt: () => void): void {
   try {
     attempt();
   } catch {
-    // Errors are ignored, because this function only runs steps that are optional.
+    // The step is optional, so ignore its error.
   }
 }

@@ -1,4 +1,4 @@
-/** Explains a "not found" error for a script that exists: the interpreter named in its first line is missing. */
+/** Explains why running an existing script fails with "not found": the interpreter in its `#!` line is missing. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 

@@ -3,14 +3,14 @@
 /** A job for the queue, written as a generator. The job may be paused at each `yield`. */
 export type SlicedJob = Generator<void, void, void>;
 
-/** Maximum time that jobs may run in one event loop tick, measured from the first `yield`. */
+/** Maximum time that jobs may run in one event loop tick. The time starts when a job first yields. */
 const sliceMs = 5;
 
 export class SlicedQueue {
   readonly #jobs: SlicedJob[] = [];
   #sliceEndsAt: number | undefined;
 
-  /** Queues a job, and runs it at once if the queue was empty. A job's error is rethrown, but other jobs still run. */
+  /** Queues a job, and starts it at once if the queue was empty. A job's error is rethrown; later jobs still run. */
   add(job: SlicedJob): void {
     if (this.#jobs.push(job) === 1) this.#run();
   }
@@ -35,7 +35,7 @@ export class SlicedQueue {
     }
   }
 
-  /** Schedules the remaining jobs for the next tick. Returns the time at which the current slice ends. */
+  /** Starts a time slice if none is active, and schedules the next slice. Returns the time when the slice ends. */
   #beginSlice(): number {
     if (this.#sliceEndsAt !== undefined) return this.#sliceEndsAt;
     setImmediate(() => {

@@ -1,8 +1,6 @@
 /** Puts a timeout on the wait for an operation that may never complete, such as disk access. */
 
-/**
- * Resolves when `attempt` resolves or `timeoutMs` has passed, whichever is first. Rejects if `attempt` rejects first.
- */
+/** Waits for `attempt`, but at most `timeoutMs`. A timeout is not an error. Rejects if `attempt` rejects in time. */
 export async function within(timeoutMs: number, attempt: Promise<unknown>): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<void>((resolve) => {

@@ -1,7 +1,7 @@
 /**
- * Checks a node's catalogue (its copy of every member's services) after each engine step, until the process ends. The
- * copy of a member's services must match a state that this member really had. The copy must never go back to an older
- * state. The owner of a service (the member that offers it) must be a known member.
+ * Checks a node's catalogue (its copy of every member's services) after each engine step. Each member's entry must
+ * match a state that the member really had, and must never go back to an older state. The catalogue may hold only the
+ * services of known members.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -18,15 +18,15 @@ import {
 } from './catalogue-history.ts';
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
-/** Maximum number of service owners (members) for which the checker examines all owners after every step. */
+/** If a catalogue has at most this many members, all of them are checked after every engine step. */
 const ownersSwept = 16;
 /**
- * Number of engine steps between two checks of all service owners, if there are more than `ownersSwept` owners. An
- * owner that the engine reports as changed is always checked at once.
+ * If a catalogue has more than `ownersSwept` members, all of them are checked only once in this many engine steps. A
+ * member whose services have changed is still checked at once.
  */
 const stepsPerSweep = 64;
 
-/** The name of the tag that marks a member with a registry. Its value is `1:<epoch in base 36>` or `1-2:…`. */
+/** The tag that shows that a member has a registry. The part after the colon is the epoch (run id) in base 36. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services. An entry with a `body` sets a service; `body: null` deletes it. */
@@ -48,23 +48,22 @@ export class CatalogueChecker {
   readonly #node: CheckedNode;
   readonly #history: CatalogueHistory;
   readonly #isFull: boolean;
-  /** The epoch and version of each member's services, as seen in the previous check. */
+  /** The version of each member's services at the previous check. */
   readonly #seen = new Map<string, OwnerHead>();
-  /** The last epoch and version of the services of each member that has left. Kept while the node knows the member. */
+  /** The last version of the services of each member that has left. Removed when the node forgets the member. */
   readonly #gone = new Map<string, OwnerHead>();
   /** The services that this node offered at the last check. */
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
-  /** Caches the registry epoch that was parsed from each value of the `rg` tag. */
+  /** Caches the epoch (the id of a registry's run) for each value of the `rg` tag. */
   readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;
 
   /**
-   * Creates a checker. `known` holds the services that are inherited from an earlier engine. If `isFull` is true, the
-   * checker also examines the node's copies of other members' services. Otherwise it only records the node's own
-   * services, so that the copies on other nodes can be compared with them.
+   * `known` holds the services from before an engine restart. With `isFull`, the services of all members are checked.
+   * Otherwise only the node's own services are checked, and recorded as the reference for the checks on other nodes.
    */
   constructor(
     node: CheckedNode,
@@ -96,7 +95,7 @@ export class CatalogueChecker {
     this.#puts = this.#puts.filter((put) => put.command !== command);
   }
 
-  /** Checks the catalogue after an engine step. `changed` lists the owners that the step reported as changed. */
+  /** Checks the catalogue after an engine step. `changed` names the members whose services changed in that step. */
   stepped(changed: Iterable<string>): void {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
@@ -119,8 +118,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks two things for every member in the catalogue. The engine must have reported all changes to the member's
-   * services, unless the member has none. The catalogue must also be allowed to keep these services.
+   * Checks all members in the catalogue. Fails if a member's services changed without a report from the engine, or if
+   * the catalogue holds services that it should have dropped.
    */
   #sweep(catalogue: CatalogueView): void {
     let count = 0;
@@ -136,7 +135,7 @@ export class CatalogueChecker {
       this.#checkMembership(head);
     }
     for (const owner of this.#gone.keys()) {
-      // A node that forgets a member also forgets the last version of its services. The checker does the same.
+      // When the node forgets a member, forget the last version of that member's services too.
       if ((this.#node.members.get(owner)?.memberState ?? 'none') === 'none')
         this.#gone.delete(owner);
     }
@@ -162,7 +161,7 @@ export class CatalogueChecker {
     if (seen !== undefined && isBefore(head, seen)) {
       this.#fail(`went back from ${describeHead(seen)} to ${describeHead(head)}`);
     }
-    // A member that rejoins starts with no services, in any epoch. So compare versions only once it has services.
+    // A member that rejoins first appears with no services, in any epoch. Compare versions only once it has services.
     const gone = this.#gone.get(owner);
     if (gone !== undefined && head.version > 0) {
       this.#gone.delete(owner);
@@ -202,10 +201,7 @@ export class CatalogueChecker {
     }
   }
 
-  /**
-   * Whether a catalogue may keep an owner's services. The owner must be a known member that has a registry and has not
-   * left.
-   */
+  /** Whether a member's services may stay in the catalogue: the member is known, has a registry and has not left. */
   #mayBeKept(owner: string): boolean {
     const member = this.#node.members.get(owner);
     return isKept(member) && this.#epochOf(member) !== undefined;
@@ -223,8 +219,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks that the node's own services result from the user's requests. The requests must be applied in order, but the
-   * latest ones may still be pending.
+   * Checks that the node's own services are the result of applying the user's requests in order. The most recent
+   * requests may not have been applied yet.
    */
   #checkOwn(catalogue: CatalogueView): void {
     const head = catalogue.self;
@@ -234,7 +230,7 @@ export class CatalogueChecker {
     const state = stateOf(catalogue, head.owner);
     const problem = this.#history.record(head, state);
     if (problem !== undefined) this.#fail(problem);
-    // Match as few requests as possible to the current services, because later changes may need the other requests.
+    // Apply the pending requests one by one, and stop at the first result that equals the node's current services.
     const wanted = new Map(this.#own);
     for (const [index, put] of [undefined, ...this.#puts].entries()) {
       if (put !== undefined) apply(wanted, put.changes);

@@ -15,9 +15,9 @@ interface Holder {
 }
 
 /**
- * Describes the first mismatch in the service catalogues of the live nodes. A node's copy of a member's services may
- * differ from the original, or the original may differ from what the user registered. Nodes may keep the services of
- * failed members, but not of members that have left.
+ * Describes the first mismatch in the service catalogues of the live nodes, or returns `undefined`. Each node must
+ * offer what the user registered, and all other nodes must have an exact copy. Nodes may keep the services of failed
+ * members, but not of members that have left.
  */
 export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string | undefined {
   const holders = new Map<string, Holder>();
@@ -31,7 +31,7 @@ export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string |
   const owners = [...holders.values()];
   return (
     first(owners, differenceFromWish) ??
-    // Compare epochs and versions first, because that is cheap and reveals almost every difference.
+    // Compare epochs and versions before contents, because that is cheap and finds almost every difference.
     first(owners, (holder) => differenceOfHeads(holder, owners)) ??
     first(owners, (holder) => differenceOfStates(holder, owners)) ??
     first(owners, (holder) => leftover(holder, { holders, paused }))
@@ -61,7 +61,7 @@ function differenceOfHeads(holder: Holder, owners: readonly Holder[]): string | 
     const own = owner.catalogue.self;
     const seen = holder.catalogue.head(own.owner);
     if (seen?.epoch === own.epoch && seen.version === own.version) continue;
-    // If the owner has no services, a different epoch does not matter.
+    // If the member has no services (version 0), ignore a different epoch (run id).
     if (own.version === 0 && (seen?.version ?? 0) === 0) continue;
     return `${holder.node.id} knows ${describeHead(seen)} of ${describeHead(own)}`;
   }
@@ -78,7 +78,7 @@ function differenceOfStates(holder: Holder, owners: readonly Holder[]): string |
   return undefined;
 }
 
-/** Describes services that a node still keeps, although the member that offered them is gone or has no registry. */
+/** Describes services that a node should have dropped, because their member is gone or has no registry. */
 function leftover(
   { node, catalogue }: Holder,
   there: { readonly holders: ReadonlyMap<string, Holder>; readonly paused: ReadonlySet<string> },

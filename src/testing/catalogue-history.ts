@@ -1,4 +1,4 @@
-/** Records the history of each member's services. Another node's copy of them must match a recorded state. */
+/** Records every state of each member's services, so that the copies on other nodes can be checked against them. */
 
 import type { CatalogueEntry, OwnerHead } from '../model/catalogue-message.ts';
 import type { Bytes } from '../model/message.ts';
@@ -31,7 +31,7 @@ export class CatalogueHistory {
     return undefined;
   }
 
-  /** Returns a member's services at this epoch and version, or `undefined` if that version never existed. */
+  /** Returns a member's services at the given version, or `undefined` if that version never existed. */
   at({ owner, epoch, version }: OwnerHead): OwnerState | undefined {
     return this.#owners.get(owner)?.get(epoch)?.get(version);
   }
@@ -48,7 +48,7 @@ export function stateOf(catalogue: CatalogueView, owner: string): OwnerState {
   return new Map(delta.entries.map((entry) => [entry.id, entry]));
 }
 
-/** Whether `a` is older than `b`. The epochs are compared first, then the versions. */
+/** Whether version `a` is older than `b`. The epoch, which identifies one run of a registry, is compared first. */
 export function isBefore(
   a: Pick<OwnerHead, 'epoch' | 'version'>,
   b: Pick<OwnerHead, 'epoch' | 'version'>,

@@ -1,7 +1,6 @@
 /**
- * Simulates how the main thread keeps its copy of a node's service catalogue. The simulated thread reads the engine's
- * changes at random times. After a restart, it passes its copy to the new engine. This module also runs the catalogue's
- * invariant checks after each engine step.
+ * Simulates the main thread's copy of a node's service catalogue. The copy is updated from the engine at random times,
+ * and a restarted engine resumes from the copy. Also checks the catalogue's invariants after each engine step.
  */
 
 import { resumeVersionSkip } from '../catalogue/order.ts';
@@ -16,14 +15,14 @@ import { describeHead, describeState, nothing, sameState, stateOf } from './cata
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
 /**
- * The probability that the main thread reads the catalogue changes after an engine step. The value is low on purpose,
- * so that an engine often dies with unread changes.
+ * The probability that the main thread reads the catalogue changes after an engine step. The value is low, so that
+ * tests often crash an engine before its changes were read.
  */
 const readRate = 0.05;
 
 /**
- * Selects how much of a node's catalogue is checked. `own` only records the node's own services, so that other nodes'
- * copies of these services can be compared with the record.
+ * Selects how much of a node's catalogue is checked. `own` checks only the node's own services, and records them as the
+ * reference for the checks on other nodes.
  */
 export type CatalogueChecks = 'all' | 'own' | 'none';
 
@@ -70,17 +69,14 @@ export class CatalogueSide {
     return this.#checker.wanted;
   }
 
-  /**
-   * The limits that the catalogue was opened with, by this process or an earlier one. `undefined` if it was never
-   * opened.
-   */
+  /** The limits with which this machine last opened its catalogue, or `undefined` if it never did. */
   get limits(): CatalogueLimits | undefined {
     return this.#limits;
   }
 
   /**
-   * Returns the settings with which a new process opens its catalogue. The epoch (the id of this run) is the current
-   * time in ms. If that time equals the previous epoch, 1 is added.
+   * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process. It
+   * is the current time in ms, plus 1 if the previous run had the same value.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -96,9 +92,9 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns what a restarted engine needs to resume from the main thread's state. The caller must then send `services`
-   * (the full list) in a `put-services` command, because the latest changes may have been lost with the old engine.
-   * `without` lists the services that the user deregistered while no engine was running.
+   * Returns the state for a restarted engine, taken from the main thread's copy. The old engine may have lost the
+   * latest changes, so the caller must send the returned `services` again in a `put-services` command. `without` lists
+   * the services that the user deregistered while no engine was running.
    */
   resuming(
     without: readonly string[] = [],
@@ -113,7 +109,7 @@ export class CatalogueSide {
     const gone = [...(own?.state.keys() ?? [])].filter((id) => !wanted.has(id));
     const epoch = own?.head.epoch ?? this.#lastEpoch;
     const version = (own?.head.version ?? 0) + resumeVersionSkip;
-    // As on a real node, each restart raises the version of the node's services, even if no change was reported.
+    // As on a real node, each engine restart raises the version of the node's services, even if they are unchanged.
     const { name } = this.#node;
     this.#known.set(name, { head: { owner: name, epoch, version }, state: own?.state ?? nothing });
     const resume = [...this.#known.values()].map(({ head, state }): OwnerDelta => {
@@ -181,10 +177,7 @@ export class CatalogueSide {
     this.#unreadMarks.clear();
   }
 
-  /**
-   * Applies the engine's changes to one member's services to the main thread's copy. The changes must continue from the
-   * version that the main thread already has.
-   */
+  /** Copies the changes of one member's services from the engine to the main thread. Fails if a version is skipped. */
   #take(catalogue: CatalogueView, owner: string): void {
     const before = this.#known.get(owner);
     const delta = catalogue.since(owner, before?.head);
@@ -213,12 +206,12 @@ export class CatalogueSide {
     if (this.#checks === 'all') this.#compare(catalogue, owner);
   }
 
-  /** Checks that the main thread's copy of a member's services, built from reported changes, equals the engine's. */
+  /** Checks that the main thread and the engine have the same services for the member `owner`. */
   #compare(catalogue: CatalogueView, owner: string): void {
     const reported = this.#known.get(owner);
     const head = catalogue.head(owner);
     const state = stateOf(catalogue, owner);
-    // The engine does not have to report a member that has no services.
+    // If the member has no services (version 0), the epochs may differ: the engine need not report that change.
     const isNothing = (reported?.head.version ?? 0) === 0 && (head?.version ?? 0) === 0;
     const isSame = reported?.head.epoch === head?.epoch && reported?.head.version === head?.version;
     if ((isSame || isNothing) && sameState(reported?.state ?? nothing, state)) return;
@@ -229,9 +222,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Updates the main thread's copy of the catalogue so that it has the same members and epochs as the engine's. On a
-   * real node, members and epochs always match, because the engine reports member changes and catalogue changes in one
-   * batch. Only changes within an epoch can arrive late.
+   * Applies the unread changes in which a member was added, was removed or got a new epoch (restarted its registry). On
+   * a real node, the main thread never lags behind on these, because they arrive together with the membership changes.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

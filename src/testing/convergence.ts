@@ -28,7 +28,7 @@ export function isLive(node: SimulatedNode): boolean {
 export class ConvergenceCheck {
   #laggard: SimulatedNode | undefined;
 
-  /** Describes one difference between the actual cluster and a live node's member list. `undefined` if all agree. */
+  /** Describes one way in which a live node's member list is wrong. Returns `undefined` if all lists are right. */
   difference(
     nodes: Iterable<SimulatedNode>,
     rules: ConvergenceRules = { gone: 'not-alive' },
@@ -54,7 +54,7 @@ interface Truth {
   readonly live: ReadonlyMap<string, SimulatedNode>;
   /** For each live node, the member record that the node keeps about itself. */
   readonly own: ReadonlyMap<string, Member>;
-  /** The names of paused nodes. Other nodes may see a paused node with any status. */
+  /** The names of paused nodes. The check accepts any status for them. */
   readonly open: ReadonlySet<string>;
 }
 
@@ -85,7 +85,7 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     const said = describeDifference(seen, self);
     if (said !== undefined) return `${node.id} sees ${name} ${said}`;
   }
-  // The remaining check is for members that are not live. If the sizes are equal, the node lists no such member.
+  // Check the listed members that are not live. If the node lists only the live nodes, there are none.
   if (members.size === truth.own.size) return undefined;
   for (const [name, seen] of members) {
     if (seen.memberState === 'none' || truth.own.has(name) || truth.open.has(name)) continue;

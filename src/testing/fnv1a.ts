@@ -12,7 +12,7 @@ export class Fnv1a64 {
     let low = this.#low | 0;
     for (let index = 0; index < text.length; index += 1) {
       low ^= text.charCodeAt(index) & 0xff;
-      // Multiply the hash by the FNV prime, 2^40 + 0x1b3. The product is computed in parts that fit into 32 bits.
+      // Multiply the hash by the FNV prime (2^40 + 0x1b3), using only 32-bit arithmetic.
       const carry = ((low >>> 16) * prime + (((low & 0xffff) * prime) >>> 16)) >>> 16;
       high = (Math.imul(high, prime) + carry + (low << 8)) | 0;
       low = Math.imul(low, prime);

@@ -1,7 +1,4 @@
-/**
- * Derives independent random generators from one seed, so that an extra draw from one generator does not affect the
- * others.
- */
+/** Derives independent random generators from one seed. Drawing from one generator does not affect the others. */
 
 import { seededRandom } from '../model/random.ts';
 import type { Random } from '../model/random.ts';

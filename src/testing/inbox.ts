@@ -19,10 +19,10 @@ interface TetherEnd {
 export class KernelBuffer<Node> {
   readonly #datagrams: ReceiveBuffer<Datagram>;
   #connections: SimulatedStream<Node>[] = [];
-  // The results of finished TCP requests. No size limit is needed, because the engine limits its open requests.
+  // The results of finished TCP requests. The engine limits how many there can be.
   #outcomes: EndedExchange[] = [];
   #timeouts: number[] = [];
-  // The tethers (idle TCP connections) that have closed. No size limit is needed, as the engine limits its tethers.
+  // The idle connections to peers (tethers) that have closed. The engine limits how many there can be.
   #tetherEnds: TetherEnd[] = [];
 
   constructor(receiveBufferBytes: number) {

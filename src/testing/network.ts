@@ -8,9 +8,9 @@ import { quantise } from './node-clock.ts';
 /** Maximum number of link rules. Every rule is checked for every packet. */
 export const linkRulesMax = 256;
 
-/** The delay before a lost TCP segment is sent again. The value is Linux's minimum. Each further loss doubles it. */
+/** The delay before a lost TCP segment is sent again (Linux's minimum). The delay doubles with each further loss. */
 const retransmissionTimeoutMs = 200;
-/** Maximum number of simulated retransmissions of one TCP segment. After that many, the stream has timed out anyway. */
+/** Maximum number of retransmissions of one TCP segment. More are pointless, because the stream has timed out. */
 const retransmissionsMax = 8;
 
 /** A direction of traffic, given as the indexes of the sending and the receiving node. */

@@ -39,15 +39,15 @@ export abstract class NetworkedNode extends ObservedNode {
   }
 
   /**
-   * The cache that lets nodes pass messages to each other without encoding and decoding them again. `undefined` if this
-   * node needs real bytes: for full invariant checks, compression, encryption or a cluster label.
+   * The shared cache that lets nodes skip encoding and decoding. `undefined` if this node needs real bytes, because it
+   * uses full invariant checks, compression, encryption or a cluster label.
    */
   get sharedWire(): SharedWire | undefined {
     const isShared = !this.isFullyChecked && !this.world.compression && isPlain(this.security);
     return isShared ? this.world.sharedWire : undefined;
   }
 
-  /** Decodes a datagram. The result is cached for other nodes that have the same encryption keys. */
+  /** Decodes a datagram, and caches the result on it. The result is reused if the encryption keys are the same. */
   protected open(datagram: Datagram): OpenedPacket {
     const { security } = this;
     const { opened } = datagram;
@@ -67,7 +67,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return readStream({ bytes, cutAt, security, isDialer });
   }
 
-  /** Decodes a datagram without using its cached result. If the datagram was never encoded, its `parts` are read. */
+  /** Decodes a datagram, ignoring any cached result. A datagram with `parts` has no bytes, so the parts are used. */
   #openAnew({ bytes, parts, checksum }: Datagram): OpenedPacket {
     const { security } = this;
     if (parts === undefined) return openPacket(bytes, security);

@@ -1,7 +1,7 @@
 /**
- * Checks the invariants of one node after each step. The checker applies the node's facts (recorded changes) to its own
- * copy of the member list. That copy must stay equal to the engine's list. The copy also lets the checker compare each
- * member before and after a fact.
+ * Checks the invariants of one node after each step. The checker builds its own member list from the facts (recorded
+ * changes) that the node emits. That list must equal the engine's list. The checker also compares each member's state
+ * before and after a change.
  */
 
 import type { EngineOptions } from '../core/options.ts';
@@ -16,7 +16,7 @@ import type { SimulatedEngine } from './world.ts';
 const stepsPerFullCheck = 512;
 /** Number of engine steps between two invariant checks of the broadcast queues. */
 const stepsPerQueueCheck = 64;
-/** The size of a packet's checksum. As in memberlist, it is added last, so it may push a packet over the size limit. */
+/** The size of a packet's checksum. As in memberlist, it does not count towards the packet size limit. */
 const checksumBytes = 5;
 
 export class NodeChecker {
@@ -27,7 +27,7 @@ export class NodeChecker {
   #steps = 0;
   #problem: string | undefined;
 
-  /** If `isFull` is true, the checker also keeps its own copy of the member list to compare with the engine's. */
+  /** With `isFull`, the checker also builds its own member list, and compares it with the engine's list. */
   constructor(options: EngineOptions, engine: SimulatedEngine, isFull: boolean) {
     this.#options = options;
     this.#engine = engine;

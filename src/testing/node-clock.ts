@@ -1,6 +1,6 @@
 /** The clock of one simulated machine. Each clock has its own offset and speed, and may jump. */
 
-/** The resolution of virtual time, in ms. It lets a virtual time be added to a Unix time with no rounding error. */
+/** The resolution of virtual time, in ms. It is a power of two, so that sums of times have no rounding error. */
 export const timeQuantumMs = 1 / 64;
 
 /** Rounds a duration or time up to a multiple of `timeQuantumMs`. */
@@ -32,9 +32,7 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /**
-   * Lets the clock's readings go backwards once, because a new process may see an earlier time than the old process.
-   */
+  /** Forgets the highest reading, so that a restarted process can see an earlier time after a backward jump. */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }
@@ -44,11 +42,11 @@ export class NodeClock {
     return this.#base + (time - this.#since) * this.#rate;
   }
 
-  /** The earliest virtual time at which the clock shows at least `reading`. The result is never before `now`. */
+  /** Returns the virtual time at which this clock reaches `reading`, or `now` if that time has passed. */
   timeOf(reading: number, now: number): number {
     if (reading === Infinity) return Infinity;
     let time = Math.max(now, quantise(this.#since + (reading - this.#base) / this.#rate));
-    // If the clock runs fast or slow, rounding could wake the node before its deadline. So move the time later.
+    // Rounding may give a time at which the clock has not reached `reading` yet. If so, move the time later.
     while (this.wall(time) < reading) {
       if (this.#latest >= reading) break;
       time += timeQuantumMs;

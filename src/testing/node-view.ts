@@ -10,8 +10,8 @@ import type { UserOutputListener } from './user-output.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
 
 /**
- * Why a node is not running. With `host-down`, connections to the node time out instead of being refused. With
- * `thread-lost`, only the worker thread has died, so the process keeps the port open.
+ * Why a node is not running. `host-down`: the machine is off, so connections time out instead of being refused.
+ * `thread-lost`: only the worker thread has died, and the port stays open. `name-lost`: the node lost a name conflict.
  */
 export type DownReason =
   'not-started' | 'crashed' | 'thread-lost' | 'host-down' | 'stopped' | 'name-lost';
@@ -26,10 +26,10 @@ export interface NodeView {
   readonly address: Address;
   readonly isUp: boolean;
   readonly isPaused: boolean;
-  /** Why the node is not running; `undefined` while it runs. */
+  /** Why the node is not running, or `undefined` if it is running. */
   readonly downReason: DownReason | undefined;
   readonly localState: LocalState;
-  /** The members that the node knows, or knew when it stopped. Includes entries whose `memberState` is `none`. */
+  /** The members that the node knows, or knew when it stopped. Also includes non-members (`memberState: 'none'`). */
   readonly members: ReadonlyMap<string, Member>;
   /** The services of all members, as this node knows them. `undefined` until the node's registry is open. */
   readonly catalogue: CatalogueView | undefined;

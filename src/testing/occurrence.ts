@@ -11,29 +11,25 @@ export interface Datagram {
   readonly sender: string;
   readonly from: Address;
   readonly size: number;
-  /** The encoded datagram. This field is unused if a compound message is passed as `parts` instead. */
+  /** The encoded datagram. Unused if `parts` is set, which holds the parts of a compound message instead. */
   readonly bytes: Uint8Array;
   readonly parts: readonly Uint8Array[] | undefined;
   readonly checksum: boolean;
-  /**
-   * Caches the decoded packet. It is reused for a duplicate datagram or an invariant check, if the keys are the same.
-   */
+  /** The decoded packet, cached with the keys that were used. Saves decoding it again for duplicates and checks. */
   opened: { readonly with: Security; readonly packet: OpenedPacket } | undefined;
 }
 
 /** A stream that a node has opened, with its request. */
 export interface SimulatedStream<Node = unknown> {
   readonly dialler: Node;
-  /** Identifies the process that opened the stream, so that a restarted process does not receive the reply. */
+  /** How often the connecting node had been started. If it restarts again, the reply is dropped. */
   readonly diallerEpoch: number;
   readonly listener: Node;
   readonly exchange: number;
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /**
-   * The id that the connecting node gave to this stream, if the stream is to stay open as a tether (idle connection).
-   */
+  /** Set if the stream stays open as an idle connection (a tether): the id that the connecting node gave to it. */
   readonly tether: number | undefined;
 }
 
@@ -44,9 +40,7 @@ export type ExchangeOutcome =
 
 interface AtNode<Node> extends Scheduled {
   readonly node: Node;
-  /**
-   * Identifies the process that this event is for. If the node has restarted since, the new process ignores the event.
-   */
+  /** The node's number of starts when the event was scheduled. After a restart, the event is ignored. */
   readonly epoch: number;
 }
 

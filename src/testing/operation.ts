@@ -39,7 +39,7 @@ export type Expectation =
 
 /** One step of a scenario. Nodes are identified by id; times are in virtual ms. */
 export type Operation =
-  /** Starts new nodes, whose numbers follow those of the existing nodes. They join `via` (default: the first node). */
+  /** Starts `count` new nodes, continuing the numbering `n1`, `n2`, … They join `via` (default: the first node). */
   | {
       readonly kind: 'start-many';
       readonly count: number;
@@ -108,9 +108,7 @@ export type Operation =
   | { readonly kind: 'run'; readonly forMs: number }
   /** Marks the current moment. A later `no-event` expectation counts only the events after this mark. */
   | { readonly kind: 'mark' }
-  /**
-   * Lets time pass until the condition is met, for at most `withinMs`. With the default of 0, it must already be met.
-   */
+  /** Waits up to `withinMs` for the condition. The default is 0, so the condition must already hold. */
   | { readonly kind: 'expect'; readonly that: Expectation; readonly withinMs?: number };
 
 /** A test scenario: a title and a sequence of operations. */

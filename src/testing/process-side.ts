@@ -4,10 +4,7 @@ import type { Output } from '../core/output.ts';
 import type { DownReason } from './node-view.ts';
 
 export interface ProcessSide {
-  /**
-   * Called for each output of the engine. Returns `true` if the process has handled the output. The simulation then
-   * skips that output.
-   */
+  /** Called for each output of the engine. Return `true` if it was handled, so that the simulation skips it. */
   heard(output: Output): boolean;
   /** Called after a pause, once the node has read all input that arrived during the pause. */
   resumed(): void;

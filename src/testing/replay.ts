@@ -40,14 +40,14 @@ export interface ReplayOptions {
 
 export interface ReplayResult {
   /**
-   * How the result was produced. `engine`: a new engine processed all inputs from the start. `facts`: no engine was
-   * used, and the recorded changes (facts) were applied instead. `facts` is used if the start of the recording is
-   * missing, or if this Folkmoot version behaves differently from the version that made the recording.
+   * How the result was produced. `engine`: a new engine processed all inputs. `facts`: the membership changes were
+   * taken from the recording. That happens if the start of the recording is missing, or if this Folkmoot version
+   * behaves differently from the recorded one.
    */
   readonly by: 'engine' | 'facts';
   /** All facts (recorded changes), in order. */
   readonly facts: readonly Fact[];
-  /** Every node known at the end, by name, including nodes that Serf does not list as members. */
+  /** All nodes known at the end of the replay, by name. Includes nodes that are not members. */
   readonly members: ReadonlyMap<string, Member>;
   /** The number of inputs in the recording. */
   readonly inputs: number;
@@ -60,9 +60,9 @@ export interface ReplayResult {
 }
 
 /**
- * Replays a recording from `node.recording()`. With the Folkmoot version that made the recording, the replay is exact.
- * Another version may behave differently. The result then contains the recorded changes (facts), and says where the
- * difference starts.
+ * Replays a recording from `node.recording()`. The replay is exact if the same Folkmoot version made the recording. If
+ * this version behaves differently, the result has the membership changes from the recording, and `mismatchAt` says
+ * where the difference starts.
  *
  * @throws FolkmootError `ERR_OPTION` if the bytes are not a recording.
  */
@@ -71,8 +71,8 @@ export function replay(recording: Uint8Array, options: ReplayOptions = {}): Repl
   if (read.dropped > 0) return byFacts(read, options);
   const trial = byEngine(read, {});
   const { mismatchAt, mismatch } = trial;
-  // Use the facts (membership changes) from the recording, not those of the new engine. The inputs after a mismatch are
-  // replies to what the recorded engine sent, so the new engine derives wrong facts from them.
+  // After a mismatch, the recorded inputs do not fit the new engine, because they answer the old engine's messages. So
+  // take the membership changes (facts) from the recording instead.
   if (mismatch === 'facts' || mismatch === 'outputs')
     return { ...byFacts(read, options), mismatchAt, mismatch };
   return options.onStep === undefined ? trial : byEngine(read, options);

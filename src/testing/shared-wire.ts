@@ -1,8 +1,8 @@
 /**
  * A cache that saves simulated nodes from encoding and decoding the same bytes again and again. Each alive, suspect or
- * dead message is encoded and decoded only once. A compound message is never built: its parts are passed directly, and
- * only its length is computed. A push/pull message is encoded to get its length, but is not decoded. A test verifies
- * that the result is the same as without this cache.
+ * dead message is encoded and decoded only once. A compound message is passed as a list of parts, and only its length
+ * is computed. A push/pull message is encoded to get its length, but never decoded. A test verifies that simulations
+ * give the same results with and without this cache.
  */
 
 import type { Codec, Decoded } from '../core/codec.ts';
@@ -18,10 +18,9 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of a dummy buffer. Slices of this buffer stand for compound messages, and only their length matters. */
+/** The size of the dummy buffer. A slice of it replaces a compound message, so that no bytes have to be copied. */
 const blankBytes = 65_536;
 
-/** The size of a checksum in a packet. */
 const checksumBytes = 5;
 
 /** The size of a packet that contains this message, without encryption, compression or label. */
@@ -53,12 +52,12 @@ interface SharedAlive {
 
 export class SharedWire {
   /**
-   * The codec that simulated engines use. For a compound message, it returns only a dummy buffer.
-   * {@link SharedWire.partsOf} returns the parts of that message.
+   * The codec that simulated engines use. Instead of encoding a compound message, it returns a dummy buffer of the same
+   * length. Pass that buffer to {@link SharedWire.partsOf} to get the message's parts.
    */
   readonly codec: Codec;
   readonly #blank = new Uint8Array(blankBytes);
-  /** Maps each dummy buffer of the current step to the parts of the compound message that it represents. */
+  /** Maps each dummy buffer, which stands for a compound message, to the parts of that message. */
   readonly #compounds = new Map<Uint8Array, readonly Uint8Array[]>();
   /** The last alive message that was encoded about each node, keyed by node name. */
   readonly #alive = new Map<string, SharedAlive>();
@@ -84,8 +83,8 @@ export class SharedWire {
   }
 
   /**
-   * Returns the parts of a compound message, given its dummy buffer from {@link SharedWire.codec}. This works only once
-   * for each buffer. Returns `undefined` for a message with real bytes.
+   * Returns the parts of the compound message that a dummy buffer from {@link SharedWire.codec} stands for. Returns
+   * `undefined` if `message` is a real message, or if its parts were already returned.
    */
   partsOf(message: Uint8Array): readonly Uint8Array[] | undefined {
     const parts = this.#compounds.get(message);
@@ -124,7 +123,7 @@ export class SharedWire {
   #compound(parts: readonly Uint8Array[]): Uint8Array {
     let length = compoundHeaderBytes + compoundLengthBytes * parts.length;
     for (const part of parts) length += part.length;
-    // Create a new slice object for each compound message, because the slice is the message's key in `#compounds`.
+    // Each compound message needs its own slice object, because the slice is its key in `#compounds`.
     const message = this.#blank.subarray(0, length);
     this.#compounds.set(message, parts);
     return message;

@@ -36,9 +36,9 @@ import type { SimulatedEngine, World } from './world.ts';
 
 type TetherClosed = Extract<Input, { kind: 'tether-closed' }>;
 
-/** Maximum number of times that a node's timer may fire at one virtual time. More are treated as a livelock. */
+/** If a node's timer fires more often than this without time advancing, the simulation fails as a livelock. */
 const stepsAtOneInstantMax = 1_000;
-/** The first id of the simulator's own commands. It is high because an attached process numbers its commands from 1. */
+/** The first id for commands from the simulator. Lower ids are reserved for commands from the simulated process. */
 const ownCommandsFrom = 2 ** 40;
 
 export class SimulatedNode extends NetworkedNode implements NodeView {
@@ -56,7 +56,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   readonly #exchanges = new Set<number>();
   readonly #streams = new Map<number, SimulatedStream<SimulatedNode>>();
   #lastStream = 0;
-  /** Keeps the simulated main thread's copy of the service catalogue, and checks its invariants. */
+  /** Simulates the main thread's copy of the service catalogue, and checks the catalogue's invariants. */
   readonly catalogueSide: CatalogueSide;
   /** The simulated process that hosts the engine. If there is none, the simulator answers the engine's requests. */
   #process: ProcessSide | undefined;
@@ -99,7 +99,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.begin();
   }
 
-  /** Prepares a new process. The caller must create an engine from the result and pass it to {@link take}. */
+  /** Prepares a new process, and returns the engine's dependencies. Pass the new engine to {@link take} next. */
   awaken(options: EngineOptions, keyring: KeyringAccess | undefined): EngineDependencies {
     const world = this.world;
     this.#epoch += 1;
@@ -119,7 +119,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
 
   take(options: EngineOptions, engine: SimulatedEngine): void {
     this.engine = engine;
-    // A resumed engine has no state before its first step, so its invariant checker is created later, in `begin`.
+    // If the engine resumes from a checkpoint, `begin` creates the checker, once the first step has loaded the state.
     this.#checker = options.resume === undefined ? this.#newChecker(options, engine) : undefined;
     this.#trace('start', `${options.name} at ${formatAddress(options.advertise)}`);
   }
@@ -130,9 +130,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#checker ??= this.#newChecker(this.startedWith, this.engine);
   }
 
-  /**
-   * Attaches a simulated process. That process then receives the engine's outputs and answers the engine's requests.
-   */
+  /** Attaches a simulated process, which then receives the engine's outputs and answers its requests. */
   attach(process: ProcessSide, security: Security): void {
     this.#process = process;
     this.security = security;
@@ -140,8 +138,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /**
-   * Ends the process without leaving the cluster. Returns the streams that the kernel closes. The list is empty if the
-   * whole machine is down.
+   * Ends the process abruptly, without a graceful leave. Returns the incoming streams that the kernel closes as a
+   * result. With `host-down`, returns no streams, because the kernel is down too.
    */
   stop(reason: DownReason): readonly SimulatedStream<SimulatedNode>[] {
     this.down = reason;
@@ -184,10 +182,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#process?.resumed();
   }
 
-  /**
-   * Sends a command to the engine, and calls `done` when the engine answers. `id` is set if the attached process has
-   * already numbered the command.
-   */
+  /** Sends a command to the engine, and calls `done` once it is answered. Without `id`, a new id is assigned. */
   command(command: Command, done?: () => void, id?: number): PendingCommand {
     this.#running();
     const pending = this.#commands.add(command, done, id);
@@ -197,7 +192,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return pending;
   }
 
-  /** Passes an answer from the attached process to the engine, which had sent that process a request. */
+  /** Passes the simulated process's answer to a request from the engine. */
   answer(answer: Extract<Input, { kind: 'verdict' | 'check-outputs' }>): void {
     this.#step(answer);
   }
@@ -330,7 +325,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#streams.set(stream, connection);
     if (read.kind === 'message') {
       this.#trace('stream', `<- ${dialler.id} ${read.message.kind} (${request.length} B)`);
-      // The peer may be gone, but its request can still be read, as on a real socket.
+      // Deliver the request even if the sender has stopped since, as a real socket does.
       this.#step({ kind: 'stream-request', stream, from, message: read.message });
       return;
     }
@@ -416,7 +411,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
         return this.world.plan(() => this.#step({ kind: 'check-outputs', stream, body }));
       }
       case 'consult': {
-        // The simulator has no user callback (delegate) that could reject a member, so every member is accepted.
+        // The engine asks whether to accept a member. The simulator has no user callback to ask, so it accepts.
         const verdict = { kind: 'verdict', consult: output.id, verdict: { accept: true } } as const;
         return this.world.plan(() => this.#step(verdict));
       }
@@ -452,7 +447,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.catalogueSide.answered(id, result.ok);
     const outcome = result.ok ? 'done' : result.error.code;
     this.#trace('answered', `${pending.command.kind} ${outcome}`);
-    // Run the callback after this step, because anything that the callback does must be a separate step.
+    // Delay the callback until this engine step has ended, because the callback may start another step.
     if (pending.done !== undefined) this.world.plan(pending.done);
   }
 

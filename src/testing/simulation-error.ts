@@ -1,6 +1,6 @@
 /** The error of a failed simulation. It says what went wrong, and how to reproduce the failure. */
 
-/** The number of trace lines that an error includes. They are the last lines of the trace. */
+/** The number of lines from the end of the trace that an error includes. */
 export const failureTraceLines = 40;
 
 /** The state of a simulation when it failed. */

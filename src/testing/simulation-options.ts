@@ -10,7 +10,7 @@ import type { ProfileName } from '../node/profiles.ts';
 /** Overrides for the protocol limits of Serf and Folkmoot. A limit that is omitted keeps its default. */
 export type SimulatedLimits = Partial<Omit<ProtocolLimits, 'packetOverheadBytes'>>;
 
-/** Whether a node has a service registry. `true` uses the default limits, and an object sets other limits. */
+/** Whether a node has a service registry. `true` uses the default limits. Pass an object to set other limits. */
 export type RegistryOption = boolean | Partial<CatalogueLimits>;
 
 export interface SimulationOptions {
@@ -18,13 +18,10 @@ export interface SimulationOptions {
   readonly seed?: number;
   /** Number of nodes to start immediately. They are named `n1`, `n2`, … and join `n1`. Default 0. */
   readonly nodes?: number;
-  /**
-   * The protocol timing: memberlist's `lan` (default), `wan` or `local` profile, or an object that overrides parts of
-   * `lan`.
-   */
+  /** The timing profile, as in memberlist: `lan` (default), `wan` or `local`. An object overrides parts of `lan`. */
   readonly profile?: ProfileName | Partial<ProtocolTiming>;
   readonly limits?: SimulatedLimits;
-  /** Whether every node opens its registry when it starts. An object opens it with those limits. Default false. */
+  /** Whether every node opens its service registry at the start. Pass an object to set limits. Default false. */
   readonly registry?: RegistryOption;
   /** The default network conditions. Default: 0.25 to 1 ms of latency, no loss. */
   readonly network?: Partial<LinkConditions>;
@@ -32,18 +29,15 @@ export interface SimulationOptions {
   readonly keys?: readonly Uint8Array[];
   /** The cluster label of every node. Default: none. */
   readonly label?: string;
-  /**
-   * Whether packets and streams are compressed. Default false, because compression is slow and does not change results.
-   */
+  /** Whether packets and streams are compressed. Default false: compression is slow and does not change results. */
   readonly compression?: boolean;
   /** The order in which a node handles input and timers after its process was paused. Default `draining`. */
   readonly driver?: DriverStyle;
   /** Which invariants are checked after each step. Default `all`. Use `sampled` for thousands of nodes. */
   readonly checks?: CheckMode;
   /**
-   * Whether every packet is really encoded and decoded. If false, the messages of a compound packet are passed
-   * directly, which is faster and gives the same result. Default: true with `checks: 'all'` or `createEngine`,
-   * otherwise false.
+   * Whether every packet is really encoded and decoded. If false, messages are passed directly where possible, which is
+   * faster and gives the same result. Default: true with `checks: 'all'` or `createEngine`, otherwise false.
    */
   readonly bytes?: boolean;
   /** How much of the trace is kept. Default `hash`, which keeps the hash and only the last lines. */
@@ -82,8 +76,8 @@ export interface StartOptions {
 /** The options for starting a stopped node again. */
 export interface RestartOptions {
   /**
-   * The state that the node restarts with. With `checkpoint`, the node keeps the state that it had when it stopped,
-   * like a restarted worker thread. With `none` (default), the node starts as a new process with the same name.
+   * What the restarted node remembers. `checkpoint`: the state from when it stopped, as after a restart of the worker
+   * thread. `none` (default): nothing, like a new process with the same name.
    */
   readonly memory?: 'checkpoint' | 'none';
   /** The ids of services that the user deregistered while the node was down. Used only with `memory: 'checkpoint'`. */

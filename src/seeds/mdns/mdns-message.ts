@@ -9,19 +9,17 @@ import type { Address } from '../../model/address.ts';
 import { unmapIp } from '../../model/address.ts';
 import { labelBytesMax, serviceName } from './mdns-names.ts';
 
-/** A member that others can discover. */
+/** This node, as mDNS announces it to other members. */
 export interface MdnsService {
   readonly cluster: string;
   readonly nodeName: string;
   readonly address: Address;
 }
 
-/** How long others may cache an answer, in seconds. Serf's agents use the same value. */
+/** How long other hosts may cache an answer, in seconds. Serf's agents use the same value. */
 const timeToLive = 120;
 
-/**
- * Maximum number of questions that are copied from a query into its response. A one-shot mDNS client sends only one.
- */
+/** Maximum number of questions that a response repeats from the query. A legacy client sends only one. */
 const questionsRepeatedMax = 4;
 
 /** Whether two DNS names are equal, ignoring case. */
@@ -64,7 +62,7 @@ export function responseOf(
 function answersToOne({ name, type }: Question, service: MdnsService): readonly Answer[] {
   const all = serviceName(service.cluster);
   const instance = instanceName(service);
-  // The DNS library's TypeScript types do not include `ANY`, but clients do send such questions.
+  // Clients may ask for the type `ANY`, although the TypeScript types of dns-packet do not list it.
   const isAny = ['PTR', 'ANY'].includes(type);
   const ttl = timeToLive;
   if (sameName(name, '_services._dns-sd._udp.local') && isAny) {
@@ -74,18 +72,18 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
     return [{ type: 'PTR', name: all, ttl, data: instance }, ...instanceRecords(service)];
   }
   if (!sameName(name, instance)) return [];
-  // Answer PTR questions with all records, because Serf's agents ask for PTR whenever they lack a record.
+  // For a PTR question, return all records. Serf's agents ask for PTR whichever record they are missing.
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 
-/** Returns the DNS records of an instance. They are in Serf's order, because Serf's agents read them in sequence. */
+/** Returns an instance's DNS records. Keep their order: Serf's agents depend on it when they read a response. */
 function instanceRecords(service: MdnsService): readonly Answer[] {
   const { cluster, address } = service;
   const name = instanceName(service);
   const ip = unmapIp(address.ip);
   const ttl = timeToLive;
-  // Use the instance name as the host name too. The machine's real host name may resolve to another address, and
-  // another program may answer for it.
+  // Use the instance name as the SRV target. The machine's real host name may resolve to a different address, and
+  // another mDNS responder may own that name.
   const data = { port: address.port, target: name, priority: 10, weight: 1 };
   return [
     { type: 'SRV', name, ttl, data },
@@ -94,7 +92,7 @@ function instanceRecords(service: MdnsService): readonly Answer[] {
   ];
 }
 
-/** Builds the mDNS instance name. As in Serf, dots in the node's name separate DNS labels. Long labels are cut. */
+/** Builds this node's mDNS instance name. As in Serf, each dot starts a new DNS label. Long labels are truncated. */
 function instanceName({ cluster, nodeName }: MdnsService): string {
   const labels = nodeName.split('.').filter((label) => label !== '');
   return [...labels.map(cutLabel), serviceName(cluster)].join('.');

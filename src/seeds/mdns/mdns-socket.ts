@@ -12,7 +12,7 @@ export type Family = 'IPv4' | 'IPv6';
 
 const groups: Readonly<Record<Family, string>> = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' };
 
-/** The hop limit of mDNS packets. A packet that arrives with the value 255 cannot have passed through a router. */
+/** The hop limit (TTL) of mDNS packets. If it is still 255 on arrival, the packet has not passed a router. */
 const hops = 255;
 
 export interface MdnsSocketOptions {
@@ -79,15 +79,15 @@ export class MdnsSocket {
 }
 
 /**
- * Returns the address to bind. The multicast address is best, because it blocks unicast packets from other networks.
- * However, Windows cannot bind to that address, and an IPv6 socket can do so only if the interface is named.
+ * Returns the address to bind: if possible the multicast address, which keeps out unicast packets from other networks.
+ * Returns `undefined` (all addresses) where that is impossible: on Windows, and for IPv6 without an interface name.
  */
 function listenAt(family: Family, name: string | undefined): string | undefined {
   if (process.platform === 'win32' || (family === 'IPv6' && name === undefined)) return undefined;
   return scoped(groups[family], name);
 }
 
-/** Appends the interface name to an IPv6 multicast address, which needs it as its scope. */
+/** Appends `%name` to an IPv6 multicast address, to select the network interface. */
 function scoped(group: string, name: string | undefined): string {
   return name === undefined || !group.includes(':') ? group : `${group}%${name}`;
 }

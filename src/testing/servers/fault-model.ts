@@ -5,10 +5,10 @@ import type { Fault, FaultState } from './fault.ts';
 /** The kinds of faults: a network partition, packet loss and delay, a crash, and a paused process. */
 export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
 
-/** The random choices from which a fault is built, independent of the cluster's state. Smaller numbers are simpler. */
+/** The random choices for one fault, made without knowing the cluster's state. Smaller numbers give simpler faults. */
 export interface Wish {
   readonly kind: FaultKind | 'do';
-  /** Whether to end an active fault of this kind instead of starting a new one. Ignored if no such fault is active. */
+  /** Whether to end an active fault of this kind, if there is one, instead of starting a new fault. */
   readonly isEnd: boolean;
   /** Selects the affected server. For a network cut, the number is a bit mask that selects several servers. */
   readonly who: number;
@@ -135,12 +135,9 @@ function pick(nodes: readonly string[], who: number): string | undefined {
   return nodes[who % nodes.length];
 }
 
-/** The number of bits in the mask that selects servers. */
 const bits = 30;
 
-/**
- * Splits the servers in two by the bit mask `who`. Returns the smaller group or, if that is empty, the first server.
- */
+/** Splits the servers in two by the bit mask `who`, and returns the smaller group. It has at least one server. */
 function side(nodes: readonly string[], who: number): readonly string[] {
   const isChosen = (_: string, index: number): boolean => ((who >> (index % bits)) & 1) === 1;
   const chosen = nodes.filter(isChosen);

@@ -3,8 +3,8 @@
 /** One thing that happens to a cluster. Servers are identified by name. Times are in virtual milliseconds. */
 export type Fault =
   /**
-   * Blocks all traffic between these servers and the others. If `way` is set, only the traffic `to` or `from` these
-   * servers is blocked.
+   * Blocks all traffic between `nodes` and the other servers. With `way`, blocks only the traffic that goes to `nodes`,
+   * or only the traffic that comes from `nodes`.
    */
   | { readonly kind: 'cut'; readonly nodes: readonly string[]; readonly way?: 'to' | 'from' }
   /** Ends all network cuts. */

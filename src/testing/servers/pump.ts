@@ -24,11 +24,11 @@ export class Pump {
     this.#check = check;
   }
 
-  /** Called when a server is about to run code. Time stops until that code has finished or is waiting. */
+  /** Called when a server is about to run code. Virtual time stands still until that code finishes or waits. */
   running(): void {
     this.#hasRun = true;
     if (this.#isPumping) return;
-    // The test has called the server's code directly. Keep the simulated timers and clocks until its microtasks end.
+    // The test called the server's code directly. Keep the simulated timers installed until that code has finished.
     holdGlobals();
     void microtasksDone().then(releaseGlobals); // Never rejects.
   }
@@ -45,7 +45,7 @@ export class Pump {
     this.#isPumping = true;
     holdGlobals();
     try {
-      this.#hasRun = true; // The test may have just called a server's code directly.
+      this.#hasRun = true; // The test may have just called a server's code, so let that code finish.
       while (this.#waiters.size > 0) {
         await this.#codeDone();
         this.#wake();

@@ -49,6 +49,6 @@ export function resolveServerOptions(
     runtime: 'inline',
     compression: false,
   });
-  // Resolve seed addresses with the system's DNS lookup, because the simulator replaces no other DNS resolver.
+  // Use the system's resolver, because its `lookup` is the only DNS function that the simulator replaces.
   return { ...resolved, host: { openResolver: () => systemResolver, interfaces: () => ({}) } };
 }

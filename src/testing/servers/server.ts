@@ -28,7 +28,7 @@ export interface ServerStart {
 /** The code that a server runs. Its return value becomes the server's `app`. */
 export type ServerCode<App> = (node: FolkmootNode, start: ServerStart) => App | Promise<App>;
 
-/** An action that a server performs when a test's schedule (its list of faults and actions) names the action. */
+/** An action that a server performs during a test. The test's schedule refers to the action by name. */
 export type ServerAction<App> = (app: App, node: FolkmootNode) => unknown;
 
 export interface ServerParts<App> {
@@ -40,15 +40,12 @@ export interface ServerParts<App> {
   /** The functions of `ProcessWorld` that all servers share. */
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
-  /**
-   * Returns the name of the server to join in attempt number `tried`. If there is no such function, the server does not
-   * join the cluster automatically.
-   */
+  /** Returns the server to join in attempt number `tried`. If `seed` is `undefined`, there is no automatic join. */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;
 }
 
-/** One run of a server's process. `node` and `app` are set while the process starts up. */
+/** One run of a server's process. `node` and `app` are missing until the start-up has created them. */
 interface ServerProcess<App> {
   readonly process: VirtualProcess;
   node?: FolkmootNode;
@@ -116,7 +113,7 @@ export class Server<App> {
     });
   }
 
-  /** Kills the process without leaving the cluster. With `isThreadOnly`, kills only the node's worker thread. */
+  /** Kills the process without a graceful leave. With `isThreadOnly`, kills only the node's worker thread. */
   crash(isThreadOnly: boolean): void {
     const { process } = this.#running();
     const { cluster, machine } = this.#parts;

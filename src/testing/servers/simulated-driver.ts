@@ -17,7 +17,7 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import type { World } from '../world.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 
-/** The engine outputs that the simulated network handles itself. The simulated process never sees them. */
+/** The engine outputs that go to the simulated network instead of to the simulated process. */
 type Carried = Extract<
   Output,
   { readonly kind: 'send' | 'exchange' | 'stream-reply' | 'release-tether' }
@@ -109,7 +109,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   farewell(): void {
-    // Nothing to do: only an engine in a worker thread needs this call, and simulated engines have no thread.
+    // Nothing to do. This call tells peers that a worker thread is ending, and simulated engines have no thread.
   }
 
   /** Simulates closing the node's sockets. */
@@ -129,7 +129,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   heard(output: Output): boolean {
     if (isCarried(output)) return false;
     const emit = (): boolean => this.#emit(output);
-    // A command's result resumes the user's code. So stop virtual time until that code is waiting again.
+    // A command's result wakes the user's code, so use `run`, which stops virtual time while that code runs.
     return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
   }
 

@@ -1,4 +1,4 @@
-/** The runtime of a node on a simulated machine. It is the `inline` runtime with a simulated network. */
+/** Runs a node on a simulated machine. Works like the `inline` runtime, but with a simulated network. */
 
 import { Engine } from '../../core/engine.ts';
 import type { StartRuntime } from '../../node/start-runtime.ts';
@@ -17,7 +17,7 @@ export interface SimulatedRuntimeParts {
   readonly process: VirtualProcess;
 }
 
-/** The caller must be running inside the simulated `process`. */
+/** Creates the runtime for a node on a simulated machine. Call it from inside the simulated `process`. */
 export function simulatedRuntime({
   cluster,
   machine,

@@ -71,7 +71,7 @@ export async function startCluster<App>(
 
 /** A simulated cluster whose servers run your own code. Create it with {@link startCluster}. */
 export class TestCluster<App> {
-  /** Injects partitions, packet loss, delays, pauses and clock errors. {@link settle} ends all except clock errors. */
+  /** Injects partitions, packet loss, delays, pauses and clock errors. Only clock errors survive {@link settle}. */
   readonly faults: Faults;
   readonly #cluster: Cluster;
   readonly #network: LinkConditions;
@@ -130,8 +130,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * The value that the code of each running server has returned, by server name. You may read the values at any time.
-   * To make a server do something, use {@link call}.
+   * The result of each running server's code, by server name. You may read these values at any time. To make a server
+   * do something, use {@link call}.
    */
   get apps(): ReadonlyMap<string, App> {
     const ready = [...this.#servers.values()].filter(({ isReady }) => isReady);
@@ -229,8 +229,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * Applies the faults in order, and skips any fault that is impossible when its turn comes. `actions` maps the action
-   * names in the schedule to functions. The results of these functions are not awaited.
+   * Applies the faults in order, and skips those that are impossible at that point. `actions` maps the action names in
+   * the schedule to functions. These functions are called, but not awaited.
    */
   async play(
     { steps }: Pick<Schedule, 'steps'>,

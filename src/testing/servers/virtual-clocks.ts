@@ -21,10 +21,7 @@ export function virtualDateNow(before: () => number): () => number {
   return () => wallClock() ?? before();
 }
 
-/**
- * Simulates `performance.now`. Its result and `timeOrigin` are multiples of the same power of two, so their sum has no
- * rounding error.
- */
+/** Simulates `performance.now`. Adding the result to `performance.timeOrigin` causes no rounding error. */
 export function virtualPerformanceNow(before: () => number): () => number {
   return () => {
     const process = currentProcess();

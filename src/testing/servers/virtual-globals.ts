@@ -30,13 +30,10 @@ const {
   clearTimeout: realClear,
 } = globalThis;
 
-/**
- * How long the simulated timers and clocks stay installed after their last use. The delay avoids installing them again
- * and again, which costs 0.1 ms each time.
- */
+/** How long the simulated timers and clocks stay installed after their last use. Each reinstall costs 0.1 ms. */
 const lingerMs = 20;
 
-/** `require` returns module objects that can be changed. `syncBuiltinESMExports` then updates ES imports too. */
+/** Unlike `import`, `require` gives writable module objects. `syncBuiltinESMExports` applies changes to imports. */
 const require = createRequire(import.meta.url);
 
 const globals = new ReplacedProperties();

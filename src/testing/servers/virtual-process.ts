@@ -8,7 +8,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Random } from '../../model/random.ts';
 import { VirtualTimer } from './virtual-timer.ts';
 
-/** Maximum number of event loop ticks at one virtual time. More ticks are treated as an endless loop. */
+/** If a process runs more event loop ticks than this without time advancing, it counts as an endless loop. */
 const ticksAtOneInstantMax = 100_000;
 
 /** What a process needs from the simulation. */
@@ -59,13 +59,13 @@ export class VirtualProcess {
     return this.#isOver;
   }
 
-  /** Calls `work` in this process. */
+  /** Calls `work` in this process. Virtual time stands still until the code finishes or waits. */
   run<T>(work: () => T): T {
     this.world.running();
     return this.enter(work);
   }
 
-  /** Like {@link run}, but does not stop virtual time. Use it if `work` only schedules something for later. */
+  /** Like {@link run}, but virtual time does not wait for `work`. Use it if `work` only schedules something. */
   enter<T>(work: () => T): T {
     return processes.run(this, work);
   }

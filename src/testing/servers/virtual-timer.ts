@@ -7,10 +7,10 @@ interface TimerSetup {
   readonly arm: (timer: VirtualTimer, afterMs: number) => void;
 }
 
-/** The last timer id. It starts high to avoid collisions with the ids of real timers, which start at 1. */
+/** The most recently assigned timer id. Ids start high, so that they do not collide with those of real timers. */
 let lastId = 2 ** 40;
 
-/** The timers that were converted to numeric ids, so that `clearTimeout(id)` can find them. */
+/** Maps numeric ids to timers for `clearTimeout(id)`. A timer is added when code converts it to a number. */
 const byNumber = new Map<number, VirtualTimer>();
 
 /** Returns the simulated timer that `value` refers to, or `undefined`. */
@@ -26,7 +26,7 @@ export class VirtualTimer implements Disposable {
   readonly #id = ++lastId;
   #isOpen = true;
   #isReferenced = true;
-  /** Counts how often the timer was started or refreshed. Only the latest start can fire the timer. */
+  /** Increases each time the timer is started or refreshed. `ring` ignores calls that carry an older value. */
   arming = 0;
 
   constructor(call: () => void, setup: TimerSetup) {

@@ -17,10 +17,7 @@ type Timers = Pick<
   | 'clearImmediate'
 >;
 
-/**
- * Builds the simulated timer functions. `before` has the originals. `promises` is `node:timers/promises`, which is
- * replaced too.
- */
+/** Builds the simulated timer functions. `before` has the original functions. `promises` is `node:timers/promises`. */
 export function virtualTimers(
   before: Timers,
   promises: typeof TimersPromises,
