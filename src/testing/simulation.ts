@@ -131,7 +131,7 @@ export class Simulation {
     return node;
   }
 
-  /** Starts nodes that already know each other. Compared with joining, this saves time and most of the memory. */
+  /** Starts nodes that already know each other. This is faster than joining them, and needs far less memory. */
   startSettled(count: number): void {
     const added = Array.from({ length: count }, () => this.#add({}));
     const engines = added.map(({ engine }) => engine);
@@ -244,7 +244,7 @@ export class Simulation {
     );
   }
 
-  /** Sends any engine command to a node. The returned object has an `id`, by which later commands can refer to it. */
+  /** Sends any engine command to a node. Later commands can refer to this command by the `id` of the result. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }
@@ -271,8 +271,8 @@ export class Simulation {
   }
 
   /**
-   * Lets time pass until `isDone` returns `true`, and returns the virtual ms that passed. Throws a {@link
-   * SimulationError} on timeout. `what` describes the condition in the error message.
+   * Advances time until `isDone` returns `true`, and returns the virtual ms that passed. On timeout, throws a
+   * {@link SimulationError}. The option `what` describes the condition in that error's message.
    */
   runUntil(isDone: () => boolean, options: WaitOptions & { readonly what?: string } = {}): number {
     const begin = this.now;
@@ -300,8 +300,8 @@ export class Simulation {
   }
 
   /**
-   * Lets time pass until every live node with a registry knows exactly the services that the others offer. Returns how
-   * many virtual ms that took.
+   * Advances time until every live node with a service registry knows exactly the services that the other nodes offer.
+   * Returns the virtual ms that passed.
    */
   runUntilCataloguesConverged(options: WaitOptions = {}): number {
     const begin = this.now;
@@ -340,7 +340,7 @@ export class Simulation {
     return this.#cluster.trace.hash();
   }
 
-  /** The trace, oldest line first. Only `trace: 'full'` keeps all lines. Otherwise only the last lines are kept. */
+  /** The latest lines of the trace, oldest first. `trace: 'full'` keeps up to 200,000. Other modes keep far fewer. */
   traceLines(): readonly string[] {
     return this.#cluster.trace.lines();
   }
@@ -388,7 +388,7 @@ export class Simulation {
     if (registry !== false) this.openRegistry(id, registry === true ? {} : registry);
   }
 
-  /** Nodes without keys share one `Security` object, so that they can share decoded packets too. */
+  /** Nodes without keys or their own label share one `Security` object, so they can share decoded packets too. */
   #securityFor({ keys, label }: StartOptions): Security {
     if (keys === undefined && label === undefined && this.#security.keyring === undefined) {
       return this.#security;
@@ -456,7 +456,7 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/** Whether packets must really be encoded. A custom engine needs this, because it may examine the bytes it sends. */
+/** Whether every packet must be encoded to bytes. A custom engine needs this, because it may inspect those bytes. */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

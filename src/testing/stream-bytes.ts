@@ -12,7 +12,7 @@ export interface StreamBytes {
   /** The position at which the network split the bytes, or 0 if they arrived in one piece. */
   readonly cutAt: number;
   readonly security: Security;
-  /** Whether the reader is the side that opened the stream. */
+  /** Whether the node that reads these bytes is the node that opened the stream. */
   readonly isDialer: boolean;
 }
 
@@ -29,7 +29,7 @@ export function readStream(stream: StreamBytes): Exclude<StreamRead, { kind: 'mo
   return { kind: 'failed', reason: 'truncated', text: 'the stream ended early', answer: false };
 }
 
-/** Builds the failure that the engine is given when the reply to its request cannot be decoded. */
+/** Returns the failure to report to the engine when a reply cannot be decoded. */
 export function unreadable(reason: DropReason, text: string): ExchangeFailure {
   const isSecret =
     reason === 'undecryptable' || reason === 'not-encrypted' || reason === 'encrypted';

@@ -26,7 +26,7 @@ export interface StreamSurroundings {
   readonly world: World<SimulatedNode>;
   readonly network: SimulatedNetwork;
   readonly tethers: TetherLinks;
-  /** Returns the machine with this IP address, even if its process is not running. */
+  /** Returns the simulated node with this IP address, even if the node's process is not running. */
   hostAt(ip: string): SimulatedNode | undefined;
 }
 
@@ -87,7 +87,7 @@ export class SimulatedStreams {
     this.#connect({ node, host, output, afterMs: roundTripMs });
   }
 
-  /** Called when the request on a stream has reached the machine of the listening node. */
+  /** Called when a stream's request arrives at the destination machine. */
   arrive(connection: SimulatedStream<SimulatedNode>): void {
     const { dialler, listener, exchange } = connection;
     if (listener.accept(connection)) return;
@@ -172,8 +172,8 @@ export class SimulatedStreams {
 
   #roundTrip(node: SimulatedNode, host: SimulatedNode): number | undefined {
     const there = this.#flight(node, host);
-    // The latency of the way back also comes from the connecting node's random generator, so that the listening node's
-    // random sequence is not affected.
+    // Draw the return latency from the connecting node's random generator too. The listening node's random sequence
+    // then stays unchanged.
     const route = { from: host.index, to: node.index };
     const back = this.#network.flight(route, node.networkRandom);
     return there === undefined || back === undefined ? undefined : there + back;

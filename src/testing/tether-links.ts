@@ -1,7 +1,4 @@
-/**
- * Simulates tethers at the kernel level. A tether is an idle connection that is kept open only to notice when the other
- * process dies.
- */
+/** Simulates tethers: idle TCP connections that are kept open only to detect the death of the peer's process. */
 
 import type { SimulatedNetwork } from './network.ts';
 import type { SimulatedStream } from './occurrence.ts';
@@ -28,7 +25,7 @@ export class TetherLinks {
     this.#network = network;
   }
 
-  /** Called when the listening node agrees to keep a stream open. `tether` is the id that this node gave the stream. */
+  /** Called when the listening node agrees to keep a stream open. `tether` is that node's id for the stream. */
   add(
     { dialler, diallerEpoch, listener, tether: dialled }: SimulatedStream<SimulatedNode>,
     tether: number,
@@ -50,9 +47,7 @@ export class TetherLinks {
     }
   }
 
-  /**
-   * Called when a process has died. The kernel closes its tethers (idle connections), unless the machine is down too.
-   */
+  /** Called when a process has died. Closes its tethers (idle connections), unless the machine is down too. */
   sever(node: SimulatedNode, isHostDown: boolean): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node);

@@ -11,7 +11,7 @@ import { failureTraceLines } from './simulation-error.ts';
 /** How much of a simulation's trace is recorded. `off` records nothing, not even the hash, so it costs no time. */
 export type TraceMode = 'off' | 'hash' | 'full';
 
-/** Maximum number of trace lines that the mode `full` keeps. Older lines are dropped, but remain part of the hash. */
+/** Maximum number of trace lines kept in `full` mode. Older lines are dropped, but still count in the trace's hash. */
 export const traceLinesMax = 200_000;
 
 const timeColumn = 12;

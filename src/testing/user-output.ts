@@ -1,6 +1,6 @@
 /**
- * What a node emits to its user besides member events: user events, queries, responses to its own queries, and changes
- * of services.
+ * The outputs that a node gives its user: user events, queries, query responses and service changes. Member events are
+ * not included.
  */
 
 import type { Output } from '../core/output.ts';

@@ -34,7 +34,10 @@ export type EngineFactory = (
  */
 export type DriverStyle = 'draining' | 'naive';
 
-/** Selects the invariant checks after each step. `sampled` checks one node in 32 fully, and the others cheaply. */
+/**
+ * Selects the invariant checks that run after each step. With `sampled`, one node in 32 gets all checks, and the other
+ * nodes get only the cheap checks.
+ */
 export type CheckMode = 'all' | 'sampled' | 'none';
 
 /** The simulated world. Nodes interact with each other only through this interface. */
@@ -49,7 +52,7 @@ export interface World<Node = unknown> {
   readonly createEngine: EngineFactory;
   /** The cache that lets nodes pass packets without encoding them. If it is `undefined`, all packets are encoded. */
   readonly sharedWire: SharedWire | undefined;
-  /** The history of each member's services. Other nodes' copies of these services are checked against this history. */
+  /** The history of each member's services. The simulator checks every node's catalogue against this history. */
   readonly catalogues: CatalogueHistory;
   /** Calls `run` at the current virtual time, after the current step. */
   plan(run: () => void): void;

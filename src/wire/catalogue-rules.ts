@@ -12,7 +12,7 @@ export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
   let before = from;
   for (const { version, body, isWide } of entries) {
     if (version <= before) return false;
-    // A delta (list of changes) from version 0 replaces all of a member's services, so it must contain no deletions.
+    // With `from === 0`, the entries are the member's complete list of services, so they must contain no deletions.
     if (from === 0 && body === null) return false;
     if (isWide === true && (body === null || to < wideVersion)) return false;
     before = version;
@@ -20,7 +20,7 @@ export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
   return before <= to && haveUniqueIds(entries);
 }
 
-/** Whether a number is valid as an epoch, a version or a time. */
+/** Whether a number is a non-negative safe integer, as every epoch (run id), version and time must be. */
 export function isCount(value: number): boolean {
   return Number.isSafeInteger(value) && value >= 0;
 }

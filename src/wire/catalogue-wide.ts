@@ -8,7 +8,7 @@ import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import { reservedIdPrefix } from '../model/service.ts';
 
-/** A deliberately unreadable entry. It makes nodes older than 0.3.0 report that they are missing a record. */
+/** An entry that is invalid on purpose. A node older than 0.3.0 cannot read it, and so reports a missing record. */
 const notice: CatalogueEntry = {
   id: `${reservedIdPrefix}wide`,
   version: wideVersion,
@@ -16,7 +16,10 @@ const notice: CatalogueEntry = {
   body: Uint8Array.of(0xc0),
 };
 
-/** Splits the entries into lists for writing. A second list exists only if the member ever had a wide (large) entry. */
+/**
+ * Splits the entries of a delta into a list of normal entries and a list of wide (large) entries. The second list is
+ * omitted if the member has never had a wide entry, or if the delta is marked `isNarrowed`.
+ */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;
   if (to < wideVersion || isNarrowed) return [entries];
@@ -24,7 +27,7 @@ export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry
   const wide: CatalogueEntry[] = [];
   for (const entry of entries) {
     (entry.isWide === true ? wide : narrow).push(entry);
-    // Send a deletion to nodes older than 0.3.0, because they may still have an earlier, smaller form of the entry.
+    // Nodes older than 0.3.0 cannot read a wide (large) entry. Send them a deletion, so that they drop any old copy.
     if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
   }
   return [narrow.sort(byVersion), wide];

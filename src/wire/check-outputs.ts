@@ -12,7 +12,7 @@ import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 const usPerMs = 1000;
-/** The bytes reserved for the name, numeric fields and headers of each health check. The rest is for output text. */
+/** The bytes reserved per health check for its name, numbers and msgpack headers, but not for its output text. */
 const headerBytesPerOutput = 256;
 
 const kind: Shape<string> = {
@@ -61,7 +61,7 @@ const outputsOfChecks = list(
 const writer = new MsgpackWriter();
 
 /**
- * Encodes check outputs. If their total size is too large, each output is truncated to an equal share. Throws a
+ * Encodes the outputs of health checks. Each output is truncated to an equal share of the total size limit. Throws a
  * `RangeError` if a name or kind is too long, or if there are more checks than a service record can have.
  */
 export function encodeCheckOutputs(outputs: readonly CheckOutput[]): Bytes {

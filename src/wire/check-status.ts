@@ -1,4 +1,4 @@
-/** Encodes the name and status of a health check, for use in service records and in the outputs of checks. */
+/** Encodes the name and status of a health check. Service records and health check results both contain them. */
 
 import type { CheckStatus } from '../model/service.ts';
 import { limits } from './limits.ts';

@@ -30,8 +30,8 @@ export function sealedBytes(textBytes: number, version: EncryptionVersion): numb
 }
 
 /**
- * Encrypts a plaintext that is given in parts. Writes the envelope to `out.bytes` at `out.start`, and returns its end
- * index. Throws a `RangeError` for an empty plaintext, because that crashes older Serf agents.
+ * Encrypts the concatenation of the parts in `text`. Writes the result to `out.bytes` at `out.start`, and returns the
+ * end index. Throws a `RangeError` for an empty plaintext, which would crash older Serf agents.
  */
 export function seal(
   key: Uint8Array,
@@ -71,11 +71,11 @@ export function open(
   associated: Uint8Array,
 ): Uint8Array {
   const { start, end } = range;
-  // An empty range has no version byte. The byte at `start` would belong to other data.
+  // Check for an empty range first, because `bytes[start]` would then be outside the range.
   if (start >= end) throw wireErrors.undecryptable;
   const version = bytes[start];
   if (version !== 0 && version !== 1) throw wireErrors.undecryptable;
-  // A padded plaintext has at least one block.
+  // Version 0 pads the plaintext, so its ciphertext is at least one block long.
   const bytesMin = version === 1 ? envelopeBytes : envelopeBytes + blockBytes;
   if (end - start < bytesMin) throw wireErrors.truncated;
   for (const key of keyring.all) {

@@ -10,12 +10,11 @@ const quantified = /[*+?]/;
 
 /**
  * Estimates the number of instructions in a regular expression's compiled program, without compiling it. RE2 expands
- * `a{1000}` to a thousand instructions, and may run each of them for each character of the input. The counts of nested
- * repetitions are multiplied.
+ * `a{1000}` to a thousand instructions, and may run all of them for each input character. Nested repetitions multiply.
  */
 export function expressionSize(expression: string): number {
   if (compilingSteps(expression) > compilingStepsMax) return Infinity;
-  /** A stack of the groups that are still open. Each item has the size of the group and of the group's last element. */
+  /** A stack of the open groups. `total` is a group's size so far, and `atom` is the size of its last element. */
   const open = [{ total: 0, atom: 0 }];
   let at = 0;
   while (at < expression.length) {

@@ -26,7 +26,7 @@ const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr'
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
-/** The cost of compiling one instruction of a regular expression. The unit is the cost of one matching step. */
+/** The cost of compiling one regex instruction, measured in matching steps (one instruction on one character). */
 const stepsPerInstruction = 50;
 
 /** The node that the filters of a query are matched against. */
@@ -81,9 +81,9 @@ export class FilterMatcher {
   }
 
   /**
-   * Whether the node `subject` matches all filters of a query. A filter does not match if it is unreadable, has an
-   * unknown type or has an invalid regular expression. Once the work `budget` is used up, no further expression
-   * matches.
+   * Whether the node `subject` matches all filters of a query. A filter never matches if it is unreadable, has an
+   * unknown type, or has an invalid regular expression. `budget` limits the CPU work: once it is used up, new regular
+   * expressions count as not matching.
    */
   matches(
     filters: readonly Uint8Array[] | null,
@@ -113,7 +113,8 @@ export class FilterMatcher {
     if (budget === undefined) return find();
     const key = JSON.stringify([expression, subject]);
     if (!budget.results.has(key) && budget.steps > 0) {
-      // Take the compile cost from the budget even if the expression is cached, so that a replay has the same result.
+      // Charge the compile cost even for a cached expression. Otherwise the result would depend on the state of the
+      // cache, and a replay of recorded inputs could differ.
       const size = Math.min(expressionSize(expression), limits.filterProgramMax);
       budget.steps -= compilingSteps(expression) + size * (stepsPerInstruction + subject.length);
       budget.results.set(key, find());

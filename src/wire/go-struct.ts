@@ -29,6 +29,6 @@ export function goStruct<T extends object>(table: {
       if (field === undefined) reader.skip();
       else value[field.key] = field.read(reader);
     }
-    return value as T; // The table has each key of `T`.
+    return value as T; // The cast is safe, because `table` lists every key of `T`.
   };
 }

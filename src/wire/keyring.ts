@@ -7,10 +7,13 @@ import { FolkmootError } from '../model/error.ts';
 /** The key sizes of AES-128, AES-192 and AES-256, in bytes. */
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 export const nonceBytes = 12;
-/** The number of nonces generated at once. One call for random bytes has an overhead equal to generating 100 nonces. */
+/**
+ * The number of nonces generated at once. Each call for random bytes has a fixed overhead, which equals the time to
+ * generate 100 nonces.
+ */
 const noncesDrawn = 256;
 
-/** The result of a keyring operation. `changed` is false if the keyring was already in the requested state. */
+/** The result of a keyring operation. `changed` is false if there was nothing to change. */
 export type KeyringChange =
   | { readonly ok: true; readonly changed: boolean }
   | { readonly ok: false; readonly reason: 'bad-size' | 'not-installed' | 'is-primary' };

@@ -14,16 +14,14 @@ export const limits = {
    * 2,000 times.
    */
   packetDecompressedBytesMax: mebibyte,
-  /**
-   * Maximum nesting depth of `compound` and `compress` messages. Serf's deepest is a `compound` inside a `compress`.
-   */
+  /** Maximum nesting depth of `compound` and `compress` messages. Serf itself uses at most two levels. */
   packetNestingMax: 8,
-  /** Maximum number of messages in a packet, including dropped ones. Serf queues up to 1,024 messages of each kind. */
+  /** Maximum number of messages in a packet, valid or not. For scale, Serf queues up to 1,024 of each kind. */
   packetPartsMax: 4096,
   compoundPartsMax,
-  /** Maximum size of one part of a compound message, because the length field has two bytes. */
+  /** Maximum size of one part of a compound message. The part's length must fit into two bytes. */
   compoundPartBytesMax: 65_535,
-  /** Maximum size of the label, because the length field has one byte. */
+  /** Maximum size of the cluster label. The label's length must fit into one byte. */
   labelBytesMax: 255,
   /** Maximum size of an encrypted stream message. memberlist has the same limit. */
   streamEncryptedBytesMax: 20 * mebibyte,
@@ -34,20 +32,20 @@ export const limits = {
   /** Maximum number of nodes in one push/pull message. */
   streamNodesMax: 262_144,
   /**
-   * Minimum number of compressed bytes per node in a push/pull message, to stop decompression bombs. Even a cluster
-   * with no tags and with sequential names and addresses needs 7 bytes per node.
+   * A push/pull message with fewer compressed bytes per node is rejected as a decompression bomb. Real messages need at
+   * least 7 bytes per node, even with no tags and with sequential names and addresses.
    */
   packedNodeBytesMin: 2,
   /**
-   * Maximum number of items in all lists and maps of one message. A map entry counts as two items. The message with the
-   * most items is Serf's state.
+   * Maximum total number of list and map items in one message. A map entry counts as two items. Serf's push/pull state
+   * is the message that needs the most items.
    */
   messageItemsMax: 524_288,
   /** Maximum length of a regular expression in a query filter. Serf sends queries of at most 1,024 bytes. */
   filterExpressionLengthMax: 1024,
   /**
-   * Maximum number of instructions in a filter's compiled regular expression. A larger expression matches nothing. At
-   * this size, matching a tag of 512 bytes takes tens of milliseconds. Typical expressions have under 100 instructions.
+   * Maximum number of instructions in a filter's compiled regular expression. A larger expression matches nothing.
+   * Typical expressions have under 100. At the limit, matching a 512-byte tag takes tens of milliseconds.
    */
   filterProgramMax: 2000,
   /** Maximum length of the tag value that a filter is matched against. Longer values are truncated. */
@@ -74,6 +72,6 @@ export const limits = {
   catalogueFieldsMax: 64,
   /** Maximum size of a buffer that an encoder keeps for reuse. A larger buffer is released after use. */
   scratchBytesMax: 64 * kibibyte,
-  /** Size of a memory block that several encoded messages share. A block is freed only when all its messages are. */
+  /** Size of a memory block that several encoded messages share. One message in use keeps the whole block alive. */
   messageBlockBytes: 4 * kibibyte,
 } as const;

@@ -53,9 +53,9 @@ function unpack(
 }
 
 /**
- * Keeps the LZW string table. Each entry is the previous code's string plus the next byte. Those bytes are already
- * adjacent in the output, so an entry stores only their position and length. The decoder therefore never has to follow
- * a chain of prefixes.
+ * Keeps the LZW string table. Each entry is a string that already appears in the output: the previous code's string
+ * plus the byte after it. So an entry is stored as a position and a length in the output, instead of the usual chain of
+ * prefix codes.
  */
 class LzwDecoder {
   /** Width of the next code in bits. */
@@ -67,7 +67,7 @@ class LzwDecoder {
   #used = 0;
   /** The highest value that the next LZW code may have. Right after a table reset, this is `lzw.end`. */
   #high: number = lzw.end;
-  /** The start of the previous code's string in the output. `#lastLength` is 0 if the next code adds no table entry. */
+  /** Start and length of the previous code's string in the output. With length 0, the next code adds no entry. */
   #lastStart = 0;
   #lastLength = 0;
 
@@ -125,7 +125,7 @@ class LzwDecoder {
       from += length - 1;
       to = end - 1;
     }
-    // Copy forwards, byte by byte, because the entry's last byte may be the first byte that this copy writes.
+    // Copy forwards, byte by byte. The ranges can overlap: the last byte to read may be the first byte just written.
     while (to < end) bytes[to++] = bytes[from++] as number;
     this.#used = end;
     return length;

@@ -22,7 +22,7 @@ class LzwEncoder {
   readonly #bytes: Uint8Array;
   readonly #packedBytesMax: number;
   readonly #slots: Uint32Array;
-  /** The bit mask that maps a key to a slot. The number of slots in use is a power of two; the mask is one less. */
+  /** The bit mask that maps a key to a slot: the number of slots in use (a power of two), minus 1. */
   readonly #slotMask: number;
   #packed: Uint8Array;
   #used = 0;
@@ -69,7 +69,7 @@ class LzwEncoder {
   /** The index of the empty hash table slot at which the last unsuccessful lookup ended. */
   #free = 0;
 
-  /** Returns the code of the string with this key (prefix code and next byte), or 0 if the table lacks it. */
+  /** Looks up a string by its key (prefix code and next byte). Returns the string's code, or 0 if it is not found. */
   #find(key: number): number {
     const slots = this.#slots;
     let at = ((key >>> 12) ^ key) & this.#slotMask;

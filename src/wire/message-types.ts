@@ -31,9 +31,7 @@ export const serfTypes = {
   keyRequest: 7,
   keyResponse: 8,
   relay: 9,
-  /**
-   * Messages that replicate the service catalogue. They are a Folkmoot extension, and are never sent to Serf agents.
-   */
+  /** Messages that replicate the service catalogue. This Folkmoot extension is never sent to Serf agents. */
   catalogue: 200,
   /** A report that a node refuses connections. It is a Folkmoot extension. */
   refusalReport: 201,

@@ -13,13 +13,13 @@ export interface NodeMeta {
   readonly tags: Tags;
 }
 
-/** Caches decoded node metadata. This works well because a cluster usually has only a few different sets of tags. */
+/** Caches decoded node metadata. Most lookups hit, because a cluster usually has few distinct sets of tags. */
 export class MetaCache {
   readonly #kept = new Map<string, NodeMeta>();
 
   read(meta: Uint8Array | null): NodeMeta {
     const bytes = meta ?? new Uint8Array(0);
-    // Oversized metadata is not cached. No correct node sends it.
+    // Do not cache metadata that exceeds the protocol's size limit. Only a faulty node sends such metadata.
     if (bytes.length > metaBytesMax) return { bytes, tags: decodeTags(meta) };
     const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     const kept = this.#kept.get(key);

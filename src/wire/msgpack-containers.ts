@@ -1,4 +1,4 @@
-/** Small functions that read msgpack lists, maps and their items. They are meant to be passed as callbacks. */
+/** Helpers that read msgpack lists, maps and single items. The item readers can be passed as callbacks. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';

@@ -1,7 +1,7 @@
 /**
- * Reads msgpack values of an expected type, without losing information. The reader is as lenient as the newer version
- * of Go's codec. It accepts the msgpack types `raw` and `bin` for both bytes and strings, integers in any encoding, and
- * nil as a type's zero value.
+ * Reads msgpack values of an expected type, without losing information. Like newer versions of Go's msgpack library,
+ * the reader is lenient. Strings and bytes may both be `raw` or `bin`, integers may have any encoding, and nil is read
+ * as the type's zero value.
  */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
@@ -25,12 +25,12 @@ export class MsgpackReader {
   readonly #bytes: Uint8Array;
   readonly #end: number;
   #position: number;
-  /** The remaining number of list and map items that may be read. */
+  /** How many more list and map items the reader may read. */
   #items: number;
 
   /**
-   * `itemsMax` is the maximum total number of items in all lists and maps. It is needed because an item of one encoded
-   * byte may take a hundred bytes in memory.
+   * `itemsMax` limits the total number of items in all lists and maps. This bounds memory use: an item that is one byte
+   * on the wire may take a hundred bytes once decoded.
    */
   constructor(
     bytes: Uint8Array,
@@ -66,8 +66,8 @@ export class MsgpackReader {
   }
 
   /**
-   * Reads the name of a struct's next field. Returns `undefined` for an unknown field; the caller must then {@link
-   * skip} its value. `shape` is the result of {@link struct}. `index` is the number of fields read so far.
+   * Reads the name of a struct's next field. For an unknown field, returns `undefined`, and the caller must
+   * {@link skip} the value. `shape` is the result of {@link struct}. `index` is the number of fields read so far.
    */
   field<Name extends string>(
     fields: StructFields<Name>,
@@ -75,7 +75,7 @@ export class MsgpackReader {
     index: number,
   ): Name | undefined {
     if (shape < 0) return fields.declared[index];
-    // Try the field name at `index` first, because Go writes the fields in sorted order and rarely omits one.
+    // Try the expected field first. Go writes the fields in sorted order, and rarely omits a field.
     if (this.#isKey(fields.keys[index])) return fields.sorted[index];
     for (let other = 0; other < fields.keys.length; other += 1) {
       if (this.#isKey(fields.keys[other])) return fields.sorted[other];
@@ -185,7 +185,7 @@ export class MsgpackReader {
     return length;
   }
 
-  /** Reads a string of at most `max` bytes. Rejects nil, and rejects a longer string before decoding it. */
+  /** Reads a string of at most `max` bytes. Throws for nil. Also throws for a longer string, without decoding it. */
   textAtMost(max: number): string {
     const length = this.#rawLength(this.#take());
     if (length < 0 || length > max) throw wireErrors.malformed;
@@ -289,7 +289,7 @@ export class MsgpackReader {
     return items;
   }
 
-  /** Reads a list of small integers as a byte string, because Go accepts that encoding for a byte field. */
+  /** Reads a msgpack list of integers from 0 to 255 as a byte string. Go accepts that encoding too. */
   #bytesOfList(tag: number): Bytes {
     const length = this.#counted(this.#listLength(tag));
     const items: number[] = [];
@@ -350,7 +350,6 @@ export function copyBytes(bytes: Uint8Array, start: number, end: number): Bytes 
   return copy;
 }
 
-/** Converts a bigint to a number if it is a safe integer. Other values stay bigints. */
 function byValue(value: bigint): Uint64 {
   const safe = value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER;
   return safe ? Number(value) : value;

@@ -6,8 +6,8 @@
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Scans one value of any type. The scanner needs no stack, because it only counts the values that are still to come. So
- * neither deep nesting nor a large length in a header costs memory.
+ * Scans one value of any type. The scanner keeps only a count of the values that remain, and no stack. So it uses
+ * constant memory, even for deep nesting or a huge length in a header.
  */
 export class MsgpackScanner {
   #position: number;
@@ -17,7 +17,7 @@ export class MsgpackScanner {
     this.#position = position;
   }
 
-  /** The end index of the scanned value. While the scan is incomplete, the minimum input length needed to continue. */
+  /** The index after the scanned value. During a scan, the input must reach this index before the scan continues. */
   get position(): number {
     return this.#position;
   }
@@ -50,7 +50,7 @@ const lengthBytesOf = [
   0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
 ] as const;
 
-// The data size after each msgpack type tag from 0xc0 to 0xdf, for floats, integers and fixext (with its type byte).
+// The fixed data size for each msgpack type tag from 0xc0 to 0xdf, or 0. A fixext's size includes its type byte.
 const fixedBytesOf = [
   0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 0, 0, 0, 0, 0, 0, 0,
 ] as const;

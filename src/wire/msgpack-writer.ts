@@ -13,7 +13,7 @@ import { assertSendable } from './wire-error.ts';
 export type Dialect = 'old' | 'new';
 
 const initialBytes = 1024;
-/** Maximum size of a typed array that is cheap to allocate, because V8 stores its contents inside the object. */
+/** Typed arrays up to this size are cheap to allocate, because V8 stores their bytes inside the object. */
 const inPlaceBytesMax = 64;
 const blockBytes = limits.messageBlockBytes;
 const rawHeaderBytesMax = 5;
@@ -30,15 +30,13 @@ export class MsgpackWriter {
   #block = new ArrayBuffer(0);
   #taken = blockBytes;
 
-  /**
-   * The dialect `rpc` is the format of Serf's RPC port. It allows `str 8` headers, and writes byte strings as `bin`.
-   */
+  /** Use the dialect `rpc` for Serf's RPC port. It allows `str 8` headers, and writes byte strings as `bin`. */
   constructor(dialect: Dialect | 'rpc' = 'old') {
     this.#isOld = dialect !== 'new';
     this.#isRpc = dialect === 'rpc';
   }
 
-  /** Discards what an encoder wrote before it threw an error. */
+  /** Empties the buffer. This discards any bytes left by an earlier encoding that threw an error. */
   reset(): void {
     this.#position = 0;
   }
@@ -52,9 +50,9 @@ export class MsgpackWriter {
   }
 
   /**
-   * Like {@link finish}, but the result may share a block of memory with other messages. Sharing is faster, because in
-   * V8 one allocation of more than 64 bytes takes as long as writing a whole message. Use this method only for messages
-   * that are sent soon or wait in a bounded queue.
+   * Like {@link finish}, but faster: the result may share one memory block with other messages, which saves an
+   * allocation. (In V8, allocating more than 64 bytes takes as long as writing a whole message.) The result keeps the
+   * whole block in memory, so use this only for messages that are sent soon or wait in a bounded queue.
    */
   finishMessage(): Bytes {
     const length = this.#position;
@@ -87,9 +85,7 @@ export class MsgpackWriter {
     this.#put(value);
   }
 
-  /**
-   * Writes a string as the msgpack type `raw`, because older Serf versions drop messages that contain the type `bin`.
-   */
+  /** Writes a string as the msgpack type `raw`. Older Serf versions drop messages that use the type `bin`. */
   text(text: string): void {
     const length = text.length;
     this.#reserve(rawHeaderBytesMax + length);
@@ -126,7 +122,7 @@ export class MsgpackWriter {
     this.#unsigned(value);
   }
 
-  /** Writes an unsigned 64-bit integer. Even large values are never written as floats, because Go rejects those. */
+  /** Writes an unsigned 64-bit integer. Never uses a float encoding, because Go would reject it. */
   uint64(value: Uint64): void {
     this.#reserve(numberBytesMax);
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) {

@@ -103,7 +103,7 @@ function readEnvelope(bytes: Uint8Array, security: Security): Text {
   const start = readLabel(bytes, bytes.length, label);
   if (security.keyring === undefined) return { bytes, start };
   try {
-    // An encrypted packet starts with the encryption version, 0 or 1. So a higher first byte means no encryption.
+    // An encrypted packet starts with the encryption version, 0 or 1. Any higher first byte means a plaintext packet.
     if ((bytes[start] ?? 0) > 1) throw wireErrors.notEncrypted;
     const range = { start, end: bytes.length };
     return { bytes: open(security.keyring, bytes, range, encodeText(label)), start: 0 };

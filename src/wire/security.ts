@@ -5,8 +5,9 @@ import type { Keyring } from './keyring.ts';
 import { labelBytes, labelledBytes } from './label.ts';
 
 /**
- * The stages of turning on encryption or a label in a running cluster. In both stages, the node accepts messages with
- * and without that feature. Only in stage `sent` does the node use the feature for its own messages.
+ * The stages of turning on encryption or a cluster label in a running cluster. In both stages, the node accepts
+ * messages with and without the feature. In stage `accepted`, the node sends without the feature. In stage `sent`, it
+ * sends with the feature.
  */
 export type Stage = 'accepted' | 'sent';
 
@@ -21,7 +22,7 @@ export interface Security {
   readonly labelStage?: Stage | undefined;
 }
 
-/** Returns the keyring and label for outgoing messages. A feature that is only `accepted` so far is left out. */
+/** Returns the keyring and label for outgoing messages. Omits either one while its rollout stage is `accepted`. */
 export function outgoing(security: Security): Security {
   const { keyring, label, keyStage, labelStage } = security;
   if (keyStage !== 'accepted' && labelStage !== 'accepted') return security;
@@ -31,7 +32,7 @@ export function outgoing(security: Security): Security {
   };
 }
 
-/** The label to expect in a received message. While the label is being turned on, a message may have none. */
+/** The label to expect in a received message. During the rollout of a label, unlabelled messages are accepted too. */
 export function expectedLabel({ label, labelStage }: Security, isLabelled: boolean): string {
   return isLabelled || labelStage === undefined ? label : '';
 }

@@ -58,8 +58,8 @@ function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
 }
 
 /**
- * The number that encodes "no port". Folkmoot versions before 0.3.0 reject this number and skip the service record.
- * Port 0 is not used to mean "no port", because those versions would try to connect to it.
+ * The number that encodes "no port". Folkmoot versions before 0.3.0 reject this number and skip the service record. If
+ * 0 meant "no port", those versions would try to connect to port 0.
  */
 const noPort = portMax + 1;
 
@@ -137,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. If the record would exceed `bytesMax`, the texts that explain a maintenance are dropped,
- * and only `mode` shows the maintenance. So a service that fitted at registration still fits after any change of state.
+ * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out, and only
+ * `mode` shows the maintenance. So a service that fits when it is registered also fits in every later state.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */

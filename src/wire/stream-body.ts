@@ -11,11 +11,11 @@ import type { PushPullHeader } from './push-pull-reader.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Reads one stream message. The message has no length prefix, so its end is found by scanning. Call {@link read} again
- * whenever more bytes arrive in the same buffer. No byte is scanned twice.
+ * Reads one stream message. The message has no length prefix, so the reader scans the bytes to find the end. Call
+ * {@link read} again whenever more bytes arrive in the same buffer. No byte is scanned twice.
  */
 export class StreamBody {
-  /** Index of the next msgpack value that was not decoded yet. */
+  /** The index of the next msgpack value to decode. */
   #at: number;
   readonly #start: number;
   readonly #nodesMax: number;
@@ -37,10 +37,7 @@ export class StreamBody {
     this.#scanner = new MsgpackScanner(this.#at);
   }
 
-  /**
-   * Returns the message once it is complete in `bytes[0, end)`. Throws a `WireError` as soon as the bytes are
-   * invalid.
-   */
+  /** Returns the message once `bytes[0, end)` holds all of it. Throws a `WireError` if the bytes are invalid. */
   read(bytes: Uint8Array, end: number): StreamMessage | undefined {
     if (this.#start >= end) return undefined;
     switch (bytes[this.#start]) {
@@ -84,9 +81,8 @@ export class StreamBody {
   }
 
   /**
-   * Decodes the node entries of a push/pull message, once all of them have arrived. Decoding earlier would bypass the
-   * memory limit for unfinished streams. That limit counts received bytes, but a decoded entry can be a hundred times
-   * larger.
+   * Decodes the node entries of a push/pull message, once all have arrived. Decoding them earlier could exhaust memory:
+   * the limit for unfinished streams counts only received bytes, and a decoded entry can be a hundred times larger.
    */
   #nodes(bytes: Uint8Array, count: number): NodeEntry[] {
     const nodes: NodeEntry[] = [];
@@ -99,7 +95,6 @@ export class StreamBody {
     return nodes;
   }
 
-  /** Decodes the next msgpack value if it has arrived completely. */
   #value<T>(bytes: Uint8Array, end: number, read: (reader: MsgpackReader) => T): T | undefined {
     if (!this.#isThere(bytes, end)) return undefined;
     const value = read(new MsgpackReader(bytes, this.#at, this.#scanner.position));
@@ -120,8 +115,8 @@ export class StreamBody {
   }
 
   /**
-   * Returns the last `length` bytes of the message, if they have arrived. The bytes are not copied, because they may be
-   * many megabytes and the caller processes them immediately.
+   * Returns the last `length` bytes of the message, or `undefined` if they have not all arrived. The result is a view
+   * and not a copy, because it may be many megabytes long. The caller uses it immediately.
    */
   #rest(bytes: Uint8Array, end: number, length: number): Uint8Array | undefined {
     if (this.#at + length > end) return undefined;

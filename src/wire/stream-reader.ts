@@ -17,7 +17,7 @@ import { WireError, wireErrors } from './wire-error.ts';
 
 interface StreamReaderOptions {
   readonly security: Security;
-  /** Whether this side opened the connection. If so, it reads a reply, which has no label header. */
+  /** Whether this node opened the connection. If so, the message is a reply, and has no label header. */
   readonly isDialer: boolean;
 }
 
@@ -76,7 +76,7 @@ export class StreamReader {
     this.#stage = { kind: options.isDialer ? 'type' : 'label' };
   }
 
-  /** The encryption key and cluster label to use for the reply to this request. */
+  /** The keyring and cluster label to use for the reply to this request. */
   get replySecurity(): Security {
     const security = this.#security;
     if (security.labelStage === undefined) return security;
@@ -84,8 +84,8 @@ export class StreamReader {
   }
 
   /**
-   * Adds a chunk. Returns `more` until a whole message has arrived. Ignores any later bytes, and never throws. The
-   * message's payload or user state is not a copy: it shares memory with the bytes that were read.
+   * Adds a chunk of bytes. Returns `more` until a whole message has arrived, and ignores any bytes after the message.
+   * Never throws. The returned payload or user state is a view of the reader's buffer, not a copy.
    */
   push(chunk: Uint8Array): StreamRead {
     return this.#attempt(() => {
@@ -98,10 +98,7 @@ export class StreamReader {
     });
   }
 
-  /**
-   * Call this when the peer has closed its side. Returns the message if it was complete, and an error otherwise. Never
-   * throws.
-   */
+  /** Call this when the peer stops sending. Returns the complete message, or else a failure. Never throws. */
   end(): StreamRead {
     return this.#attempt(() => {
       throw this.#used === 0 ? wireErrors.empty : wireErrors.truncated;
@@ -109,8 +106,8 @@ export class StreamReader {
   }
 
   /**
-   * Lets the next decompression reuse the message's memory. No part of the message may be used afterwards. This method
-   * exists because garbage collection alone would be too slow if an attacker sent many messages.
+   * Frees the message's buffer for the next decompression. Do not use any part of the message afterwards. Without this
+   * reuse, a flood of messages could fill the memory faster than the garbage collector frees it.
    */
   release(): void {
     if (this.#result.kind === 'message') this.#result = released;
@@ -134,8 +131,8 @@ export class StreamReader {
   }
 
   /**
-   * Whether Serf would send an error reply. Serf does so for errors in encryption and compression, but not for a wrong
-   * label or an invalid message body.
+   * Whether to send the peer an error reply. Like Serf, Folkmoot replies to encryption and compression errors, but not
+   * to a wrong label or an invalid message body.
    */
   #isAnswered(): boolean {
     if (this.#isDialer || this.#used === 0) return false;
@@ -205,7 +202,6 @@ export class StreamReader {
     return true;
   }
 
-  /** Chooses the next stage for plaintext: `compressed` if the message is compressed, and `body` otherwise. */
   #plainStage(): Stage {
     if (this.#bytes[this.#start] !== messageTypes.compress) {
       return { kind: 'body', body: new StreamBody(this.#start) };
@@ -237,10 +233,7 @@ export class StreamReader {
     this.#isWhole = true;
   }
 
-  /**
-   * Appends a chunk. The first chunk is not copied. After that, the buffer doubles when it is full, so that small
-   * chunks cost little extra.
-   */
+  /** Appends a chunk. The first chunk becomes the buffer, without a copy. A full buffer doubles in size. */
   #append(chunk: Uint8Array): void {
     const needed = this.#used + chunk.length;
     if (needed > limits.streamBytesMax) throw wireErrors.tooLarge;

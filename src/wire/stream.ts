@@ -1,7 +1,4 @@
-/**
- * Encodes stream messages with compression, encryption and label. Each connection carries one message in each
- * direction.
- */
+/** Compresses, encrypts and labels stream messages. A connection carries one message in each direction. */
 
 import type { StreamMessage } from '../model/message.ts';
 import { compress } from './compression.ts';
@@ -23,8 +20,8 @@ export interface SealStreamOptions {
   /** Whether to compress the message. Unlike a packet, a stream message is compressed even if that makes it longer. */
   readonly compression: boolean;
   /**
-   * Whether this side opened the connection. Only that side writes the label header, but encryption authenticates the
-   * label in both directions.
+   * Whether this node opened the connection. Only the node that opened it writes the label header. With encryption, the
+   * label is part of the authenticated data in both directions.
    */
   readonly isDialer: boolean;
   /** A fixed nonce of 12 bytes, for tests. By default, the nonce is random. */

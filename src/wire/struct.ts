@@ -11,8 +11,8 @@ import { assertSendable, WireError, wireErrors } from './wire-error.ts';
 
 /**
  * Reads a struct that must have at least `required` fields. The callback `read` reads up to `known` fields, and any
- * further fields are skipped. Use this function for frequent messages, because it is twice as fast as the more concise
- * {@link struct}.
+ * further fields are skipped. Use this function for frequent messages: it needs more code than {@link struct}, but is
+ * twice as fast.
  */
 export function readStruct<T>(
   reader: MsgpackReader,
@@ -60,7 +60,7 @@ export function struct<T extends object>(fields: {
   if (shapes.slice(0, required).some((shape) => 'isOptional' in shape)) {
     throw new Error('a required field after an optional one');
   }
-  // A template object. Each decoded struct starts as a copy of it, so that V8 knows the layout from the start.
+  // Each decoded struct starts as a copy of this template. That is faster, because V8 then knows the object's shape.
   const blank = Object.fromEntries(names.slice(0, required).map((name) => [name, undefined])) as T;
   const readFields = (reader: MsgpackReader, length: number): T => {
     const value = { ...blank };

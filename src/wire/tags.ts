@@ -24,8 +24,8 @@ export function encodeTags(tags: Tags): Uint8Array {
 }
 
 /**
- * Decodes node metadata into tags. If the magic byte is missing, the whole metadata is the value of the tag `role`. If
- * the map is truncated, the tags before the cut are returned, as in Serf.
+ * Decodes node metadata into tags. Metadata that does not start with the magic byte is read as one tag, `role`. If the
+ * tag map is truncated, the complete tags are returned, as in Serf.
  */
 export function decodeTags(meta: Uint8Array | null): Tags {
   const tags = new Map<string, string>();

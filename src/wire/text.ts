@@ -25,7 +25,7 @@ export function decodeText(bytes: Uint8Array, start: number, end: number): strin
   return start === end ? '' : latin1Slice.call(bytes, start, end);
 }
 
-/** Encodes a string as UTF-8. A lone surrogate becomes U+FFFD, unless it stands for an escaped invalid byte. */
+/** Encodes a string as UTF-8. U+DC80…U+DCFF become the raw bytes 0x80…0xFF. Other lone surrogates become U+FFFD. */
 export function encodeText(text: string): Uint8Array {
   if (text === '') return empty;
   const length = textBytes(text);
@@ -71,9 +71,9 @@ export function writeText(text: string, bytes: Uint8Array, start: number): numbe
   return to;
 }
 
-/** Replaces each escaped invalid byte with U+FFFD, because Go's regular expressions read invalid bytes as U+FFFD. */
+/** Replaces each lone surrogate (an invalid byte) with U+FFFD, which is how Go's regular expressions see that byte. */
 export function replaceInvalid(text: string): string {
-  // Valid surrogate pairs match the first alternative, so the second one matches only lone surrogates.
+  // The first alternative of the regex matches valid surrogate pairs. The second matches the remaining lone surrogates.
   return text.replaceAll(/[\ud800-\udbff][\udc00-\udfff]|[\ud800-\udfff]/g, (units) =>
     units.length === 2 ? units : '\ufffd',
   );
@@ -103,8 +103,8 @@ function writeThree(point: number, bytes: Uint8Array, to: number): number {
 
 function decodeWide(bytes: Uint8Array, start: number, end: number): string {
   const text = utf8Slice.call(bytes, start, end);
-  // Node.js decodes invalid bytes as U+FFFD. So if that character appears, decode again and preserve the invalid bytes.
-  // If the sender wrote a real U+FFFD, the second decoding only costs time.
+  // Node.js decodes invalid bytes as U+FFFD. If that character appears, decode again with the slower function that
+  // preserves invalid bytes. The result is also correct if the sender wrote a real U+FFFD.
   return text.includes('\ufffd') ? decodeEscaping(bytes, start, end) : text;
 }
 

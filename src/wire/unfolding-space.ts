@@ -1,12 +1,12 @@
 /**
- * Reuses the memory of decompressed messages. Without reuse, many small messages that decompress to large ones would
- * fill the memory faster than the garbage collector frees it.
+ * Reuses the buffers of decompressed messages. A small message can decompress to a large one. Without reuse, a flood of
+ * such messages would fill the memory faster than the garbage collector frees it.
  */
 
 /** The buffer that is available for reuse. The reference is weak, so that an unused buffer is garbage-collected. */
 let spare: WeakRef<Uint8Array> | undefined;
 
-/** Takes the recycled buffer, if there still is one. The buffer may have any size, and contains old bytes. */
+/** Takes the spare buffer, if there is one. The buffer may have any size, and still contains old data. */
 export function takeSpace(): Uint8Array | undefined {
   const space = spare?.deref();
   spare = undefined;

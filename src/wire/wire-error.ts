@@ -14,8 +14,8 @@ export class WireError extends Error {
 }
 
 /**
- * These errors are created only once, because invalid packets can trigger them at a high rate. Capturing a stack trace
- * costs more than reading a valid packet.
+ * Preallocated errors. Invalid packets can arrive at a high rate, and capturing a stack trace for a new error takes
+ * longer than reading a valid packet.
  */
 export const wireErrors = {
   empty: new WireError('empty', 'nothing inside'),
@@ -38,7 +38,7 @@ export function dropReasonOf(error: unknown): DropReason {
   throw error;
 }
 
-/** Throws a `RangeError` for a value that must not be sent. Such a value is a bug in Folkmoot, not invalid input. */
+/** Throws a `RangeError` unless `condition` is true. It guards outgoing values, so a failure is a bug in Folkmoot. */
 export function assertSendable(condition: boolean, text: string): asserts condition {
   if (!condition) throw new RangeError(`not sendable: ${text}`);
 }

@@ -1,18 +1,19 @@
 /**
- * One timer for all deadlines of a node. It prevents false timeouts after the process was paused. Node.js runs expired
- * timers before it reads sockets, so an answer that arrived in time may still be unread. The alarm therefore lets the
- * event loop run until a tick reads nothing, and only then checks the deadlines
- * (docs/internals/adr/0004-drain-before-judge.md).
+ * One timer for all deadlines of a node. It prevents false timeouts after the process was paused.
  *
- * This would be unnecessary if Node.js read its sockets before running late timers.
+ * Node.js runs expired timers before it reads sockets, so an answer that arrived in time may still be unread. The alarm
+ * therefore waits for an event loop tick that reads no network data, and only then checks the deadlines
+ * (docs/internals/adr/0004-drain-before-judge.md).
  */
 
-/** Maximum number of event loop ticks spent reading sockets before the deadlines are checked anyway. */
+/** Maximum number of event loop ticks to spend reading sockets. After that, the alarm checks the deadlines. */
 export const drainTicksMax = 256;
 
 /**
- * Maximum time between two firings of the timer. It bounds the inaccuracy of a measured process pause. The value equals
- * the probe interval of the `lan` profile, so an idle node needs no extra wake-up.
+ * Maximum time between two firings of the timer. A process pause is measured by how late the timer fires, so the
+ * measured pause can be too short by up to this time.
+ *
+ * The value equals the probe interval of the `lan` profile, so an idle node needs no extra wake-ups.
  */
 export const heartbeatMs = 1_000;
 
@@ -20,18 +21,15 @@ export const heartbeatMs = 1_000;
 export const pauseThresholdMs = 200;
 
 export interface AlarmOptions {
-  /** A clock in milliseconds that never goes backwards. */
+  /** Returns the time in milliseconds. The time must never go backwards. */
   now(): number;
   /** A counter that increases with everything read from the network. */
   reads(): number;
-  /**
-   * Handles all deadlines up to `now()`, and returns the next deadline. `pausedMs` is how long the process was paused,
-   * or 0.
-   */
+  /** Handles all due deadlines, and returns the next one. `pausedMs` is how long the process was paused, or 0. */
   judge(pausedMs: number): number;
 }
 
-/** A timer for a node's next deadline. Call {@link Alarm.set} to start it, and whenever that deadline changes. */
+/** A timer for a node's next deadline. Call {@link Alarm.set} at the start, and whenever the deadline changes. */
 export class Alarm {
   readonly #options: AlarmOptions;
   #timer: NodeJS.Timeout | undefined;
@@ -41,7 +39,7 @@ export class Alarm {
   #isStopped = false;
   #isReferenced = true;
   #pausedMsMax = 0;
-  /** The length of a process pause during the handling of deadlines. It is reported when the timer next fires. */
+  /** How long the process was paused during the last `judge` call. The next `judge` call reports this pause. */
   #heldMs = 0;
 
   constructor(options: AlarmOptions) {
@@ -54,14 +52,14 @@ export class Alarm {
   }
 
   /**
-   * Sets the next deadline. The alarm goes off at that deadline or at the next heartbeat, whichever is first.
-   * Postponing a deadline starts no new timer.
+   * Sets the next deadline. The timer fires at that deadline, or after `heartbeatMs` if that is sooner. If the deadline
+   * only moves later, the running timer is kept.
    */
   set(deadline: number): void {
     if (this.#isStopped || this.#isDraining) return;
     this.#deadline = deadline;
     const now = this.#options.now();
-    // A deadline in the past is treated as due now, so that the time before this call does not count as a pause.
+    // Treat a past deadline as due now. Otherwise the timer would seem late, and that would count as a process pause.
     const wakeAt = Math.max(now, Math.min(deadline, now + heartbeatMs));
     if (this.#timer !== undefined && wakeAt >= this.#wakeAt) return;
     this.#wake(now, wakeAt);
@@ -95,7 +93,7 @@ export class Alarm {
     const now = this.#options.now();
     const pausedMs = Math.max(this.#pauseSince(this.#wakeAt, now), this.#heldMs);
     if (pausedMs === 0 && now < this.#deadline) {
-      // No deadline is due: the timer fired only to detect process pauses, and it fired on time.
+      // No deadline is due and the process was not paused, so only restart the timer.
       this.#wake(now, Math.min(this.#deadline, now + heartbeatMs));
       return;
     }
@@ -114,10 +112,10 @@ export class Alarm {
   #drain(pausedMs: number, tick: number): void {
     const readsBefore = this.#options.reads();
     const tickAt = this.#options.now();
-    // Runs after the sockets were read in this tick.
+    // The `setImmediate` callback runs after the event loop has read the sockets in this tick.
     setImmediate(() => {
       if (this.#isStopped) return;
-      // If the process was paused during this tick, another tick must read what arrived during the pause.
+      // If the process was paused during this tick, run one more tick to read the data that arrived meanwhile.
       const heldMs = this.#pauseSince(tickAt);
       const longestMs = Math.max(pausedMs, heldMs);
       const isDry = heldMs === 0 && this.#options.reads() === readsBefore;

@@ -1,6 +1,4 @@
-/**
- * Delivers a batch of engine outputs to the runtime's listener, and sends the listener's results back to the engine.
- */
+/** Delivers a batch of engine outputs to the runtime's listener, and returns the listener's results to the engine. */
 
 import type { CheckRun, RegistrarReply } from '../checks/registrar-protocol.ts';
 import type { DelegateRequest } from '../core/delegate-request.ts';
@@ -17,11 +15,11 @@ import type { PendingRequests } from './pending-requests.ts';
 import type { QueryProgress, RuntimeListener } from './runtime.ts';
 import type { SlicedJob } from '../system/sliced-queue.ts';
 
-/** Approximate number of facts (recorded changes) that are delivered before the event loop may run again. */
+/** Approximate number of member changes (facts) to deliver before yielding to the event loop. */
 const factsPerStep = 16;
 const ownersPerStep = 4;
 
-/** The number of members in a full state copy (checkpoint) that are compared before the event loop may run again. */
+/** The number of members to compare with a checkpoint (the full state) before yielding to the event loop. */
 const membersPerStep = 64;
 
 export interface DispatcherParts {
@@ -32,7 +30,7 @@ export interface DispatcherParts {
 
 /**
  * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes only to the
- * engine that asked for it, because a restarted engine uses the same ids for other calls.
+ * engine that asked for it. A restarted engine reuses the request ids, and would take an old result for a new one.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
@@ -67,8 +65,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers the differences between a checkpoint (a full copy of the state) and the known members as single changes,
-   * in small steps. Applying a large checkpoint at once would block the event loop.
+   * Compares a checkpoint (a full copy of the state) with the known members, and delivers each difference as a separate
+   * change. The work is split into small steps, so that a large checkpoint does not block the event loop.
    */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
     if (members.length <= membersPerStep) return;
@@ -93,8 +91,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers facts (recorded changes) in small steps. Consecutive facts about one member stay in the same step, so that
-   * readers never see half of a change.
+   * Delivers member changes (facts) in small steps. Consecutive facts about the same member are delivered in one step,
+   * so that the listener never sees a half-updated member.
    */
   *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
     for (let from = 0; from < facts.length;) {

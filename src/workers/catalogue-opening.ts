@@ -47,15 +47,14 @@ export class CatalogueOpening {
     }
   }
 
-  /** Opens the catalogue, and retries after each engine restart. The retries end because restarts are limited. */
+  /** Opens the catalogue, and retries after each engine restart. Rejects once no more restarts are allowed. */
   async #openInSomeInstance(start: CatalogueStart): Promise<void> {
     for (;;) {
       await this.#runtime.running();
       if (this.#isGivenToInstance) return;
       try {
         const value = await this.#runtime.open(start);
-        // Keep the catalogue's epoch (run id) that the engine returns, because another process that shares the node may
-        // have set it first.
+        // Use the epoch (run id) that the engine returns. Another process that shares the node may have set it first.
         if (value.kind === 'open-catalogue') this.#start = { ...start, epoch: value.epoch };
         return;
       } catch (error) {

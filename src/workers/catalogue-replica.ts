@@ -13,7 +13,7 @@ interface OwnerState {
 export class CatalogueReplica {
   readonly #owners = new Map<string, OwnerState>();
 
-  /** Applies catalogue changes from an engine. Each delta builds on the previous delta for the same member. */
+  /** Applies service changes from the engine. The deltas (lists of changes) of a member must arrive in order. */
   apply(deltas: readonly OwnerDelta[]): void {
     for (const delta of deltas) this.#apply(delta);
   }
@@ -30,9 +30,9 @@ export class CatalogueReplica {
   }
 
   /**
-   * Like {@link states}, but for an engine that is about to start. It also raises the catalogue version of the local
-   * node, `own`. The previous engine may have gossiped changes that the main thread never received, and their version
-   * numbers must not be reused.
+   * Like {@link states}, but for restarting the engine. It also increases the catalogue version of the local node
+   * (`own`), so that no version number is reused. The previous engine may have gossiped versions that the main thread
+   * never saw.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);
@@ -43,7 +43,7 @@ export class CatalogueReplica {
   }
 
   #apply({ owner, epoch, from, to, entries }: OwnerDelta): void {
-    // An epoch of 0 means that the engine has forgotten this member and its services.
+    // `epoch` identifies one run of the member. The value 0 means that the engine has forgotten the member.
     if (epoch === 0) {
       this.#owners.delete(owner);
       return;

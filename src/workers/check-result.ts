@@ -1,10 +1,10 @@
-/** Runs a function check (a health check given as a function) on the main thread. */
+/** Runs a health check that the user supplied as a function. Such checks run on the main thread. */
 
 import type { CheckRun, CheckRunResult } from '../checks/registrar-protocol.ts';
 import { errorMessage } from '../model/error-message.ts';
 import type { RuntimeListener } from './runtime.ts';
 
-/** Runs a health check function, and never rejects. A check that throws or is missing gets the status critical. */
+/** Runs a health check function. Never rejects. If the function throws or is missing, the status is `critical`. */
 export async function checkResult(
   run: CheckRun,
   listener: RuntimeListener,

@@ -28,15 +28,15 @@ export interface DiallerOptions {
   readonly security: Security;
   readonly compressedBytesMin: number;
   /**
-   * Passes the outcome of a TCP exchange to the engine. If the engine is processing another input, the outcome is
-   * queued. The message of a reply must not be used after this call returns.
+   * Passes the outcome of a TCP exchange to the engine, or queues it if the engine is busy with another input. Do not
+   * keep the reply's `message` after this call returns, because its memory is reused.
    */
   report(outcome: Extract<Input, { kind: 'exchange-replied' | 'exchange-failed' }>): void;
   /** The driver's clock, in milliseconds. */
   now(): number;
   readonly tally: DriverTally;
   readonly tethers: TetherKeeper;
-  /** Wraps a listener so that its errors are not thrown inside socket callbacks. */
+  /** Wraps a listener, so that an error in the listener is reported as an engine crash. */
   guarded(listener: ConnectionListener): ConnectionListener;
   countDrop(reason: DropReason): void;
 }
@@ -187,9 +187,9 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Receives all events once the connection is kept open to detect the peer's death (see `TetherKeeper`). */
+  /** Set if the connection is kept open to detect the peer's death. This listener then receives all its events. */
   heldBy: ConnectionListener | undefined;
-  /** Bytes of the reply received so far. */
+  /** The number of reply bytes received so far. */
   bytes = 0;
   isFinished = false;
 

@@ -151,7 +151,7 @@ export class Driver {
     });
   }
 
-  /** Opens the sockets, awaits `whenBound`, and creates the engine. Rejects with `ERR_BIND`. */
+  /** Opens the sockets, awaits `whenBound`, and creates the engine. Rejects with `ERR_BIND` if binding fails. */
   async open(whenBound?: () => Promise<void>): Promise<Address> {
     const bound = await this.#transport.open(this.#options.bind, {
       packet: (bytes, from) => this.#receive(bytes, from),
@@ -194,7 +194,7 @@ export class Driver {
     return this.#engine?.catalogue;
   }
 
-  /** The engine's Lamport clocks after its last complete step; available after a crash, too. */
+  /** The engine's Lamport clocks after the last input that it fully processed. Still available after a crash. */
   clocks(): Clocks {
     return this.#clocks;
   }
@@ -226,7 +226,7 @@ export class Driver {
     };
   }
 
-  /** Tells peers that only this thread is ending, so that they do not take the closed connections for a dead node. */
+  /** Tells peers that only this thread is ending. Otherwise the closed connections would look like a dead node. */
   farewell(): void {
     this.#tethers.farewell();
   }
@@ -277,10 +277,7 @@ export class Driver {
     return listener && this.#guarded(listener);
   }
 
-  /**
-   * Wraps a listener so that its errors are reported as an engine crash instead of an uncaught exception. Any such
-   * error is a bug in Folkmoot.
-   */
+  /** Wraps a listener. If the listener throws, which is a bug in Folkmoot, the error is reported as an engine crash. */
   #guarded(listener: ConnectionListener): ConnectionListener {
     const guard = (call: () => void): void => {
       if (this.#engine === undefined) return;
@@ -311,7 +308,7 @@ export class Driver {
     return this.#deadline;
   }
 
-  /** Logs that the process was paused. It logs at most once a minute, because a CPU quota causes frequent pauses. */
+  /** Logs that the process was paused, at most once a minute. Under a CPU quota, pauses are frequent. */
   #notePause(pausedMs: number): void {
     const unsaid = this.#pauseThrottle.suppressed('paused', this.#tick());
     if (unsaid === undefined) return;

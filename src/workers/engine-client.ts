@@ -1,6 +1,6 @@
 /**
- * Serves one main thread from the engine's thread. It holds that main thread's outgoing queue (outbox) and health check
- * runner (registrar), and handles its requests.
+ * Serves one main thread, from inside the engine's thread. A client handles that main thread's requests, queues its
+ * outputs (in an outbox), and runs its health checks (in a registrar).
  */
 
 import type { Command } from '../core/input.ts';
@@ -25,7 +25,7 @@ export type ClientRequest = Exclude<ToEngine, { readonly kind: 'port-free' | 'cl
 export interface EngineAudience extends Omit<DriverListener, 'crashed'> {
   /** The queue of engine outputs for the main thread of this process. */
   readonly outbox: Outbox;
-  /** Called once the engine has started. If it fails, it rejects with a `FolkmootError`. */
+  /** Called once the engine has started. The promise rejects with a `FolkmootError` on failure. */
   started(message: Extract<ToHost, { readonly kind: 'started' }>): Promise<void>;
   keysChanged(keys: readonly Uint8Array[]): void;
   /** Handles a request from the main thread of this process. */

@@ -11,7 +11,7 @@ import type { RuntimeOptions } from './runtime.ts';
 /** Why an engine instance ended unexpectedly. */
 export interface Loss {
   readonly reason: string;
-  /** The error to report to the caller. It is set only if the caller can do something about it. */
+  /** The error to report to the user's code. It is set only for problems that the user can fix. */
   readonly error: FolkmootError | undefined;
 }
 
@@ -19,8 +19,8 @@ export interface Loss {
 export interface InstanceListener {
   message(message: ToHost): void;
   /**
-   * Optional replacement for `message`. It receives a worker thread's message still encoded, so that the listener can
-   * call `decode` later.
+   * If defined, this is called instead of `message` for a worker thread's messages. It lets the listener postpone the
+   * decoding: `decode` returns the message.
    */
   encodedMessage?(decode: () => ToHost): void;
   /**
@@ -32,7 +32,7 @@ export interface InstanceListener {
 
 export interface EngineInstance {
   post(message: ToEngine): void;
-  /** Tells the engine that its output batch with this number, and all earlier batches, have been processed. */
+  /** Tells the engine that the main thread has processed all output batches up to the number `batch`. */
   taken(batch: number): void;
   /** Closes the sockets and ends the engine. Idempotent; never rejects. */
   close(): Promise<void>;

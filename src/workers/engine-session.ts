@@ -131,8 +131,7 @@ export class EngineSession {
     // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
-      // Start the engine before sending its full state, because starting restores members without reporting the
-      // changes.
+      // Start the engine first, and then send the full state. The start restores members without reporting them.
       this.#driver.start();
       outbox.sendCheckpoint();
     } else {
@@ -201,7 +200,7 @@ export class EngineSession {
     });
   }
 
-  /** Asks the main thread to release the gossip port, which it has kept open since the previous engine ended. */
+  /** Asks the main thread to release the gossip port. The main thread keeps the port open during an engine restart. */
   #portFree(): Promise<void> {
     return new Promise((resolve) => {
       this.#goOn = resolve;
@@ -239,13 +238,13 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** Gives Serf's key queries access to the keyring. The main thread gets each change before the query is answered. */
+/** Lets Serf's key queries use the keyring. Each change is sent to the main thread before the query is answered. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,
   changed: (keys: readonly Uint8Array[]) => void,
 ): KeyringAccess | undefined {
-  // Refuse key queries while unencrypted messages are accepted, or anybody could list or replace the keys.
+  // Refuse key queries while the node still accepts unencrypted messages. Otherwise anybody could read or set the keys.
   if (keyring === undefined || keyStage !== undefined) return undefined;
   return announcedKeyring(keyringAccess(keyring, file), () => changed(keyring.all));
 }

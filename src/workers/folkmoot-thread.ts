@@ -22,13 +22,13 @@ export interface StartTask {
   readonly options: RuntimeOptions;
   /** The message port to the main thread. It is transferred to the worker, not copied. */
   readonly port: MessagePort;
-  /** The shared memory through which the main thread acknowledges the engine's output. See {@link Receipts}. */
+  /** The shared memory in which the main thread acknowledges the engine's output. See {@link Receipts}. */
   readonly receipts: SharedArrayBuffer;
 }
 
 /**
- * Opens the sockets and starts the engine. Returns failures instead of rejecting, because an error would lose
- * its class and code on the way to the main thread.
+ * Opens the sockets and starts the engine. A failure is returned as plain data, because a thrown error would lose its
+ * class and code on the way to the main thread.
  */
 export default function start(task: StartTask): Promise<StartResult> {
   return startSession(task, {});
@@ -53,14 +53,14 @@ export async function startSession(
       },
       receipts: new Receipts(receipts),
       crashed: (error) => {
-        // Rethrow, because an uncaught error ends the thread, and the main thread then notices the crash.
+        // Rethrow on purpose. The uncaught error ends this thread, which tells the main thread about the crash.
         throw error;
       },
       closed: () => port.close(),
     });
     const opened = session;
     port.on('message', (message: ToEngine) => opened.receive(message));
-    // Runs when the thread exits or has an uncaught error, but not when the process is killed.
+    // This handler runs when the thread exits or has an uncaught error, but not when the process is killed.
     process.once('exit', () => opened.farewell());
     await session.open();
     return { ok: true };

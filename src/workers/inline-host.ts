@@ -1,7 +1,7 @@
 /**
- * Runs an engine in the caller's thread, so blocking that thread also blocks the node. Batches, replies and supervision
- * work as with a worker thread. This is meant for tests, for many nodes in one process, and for runtimes without worker
- * threads.
+ * Runs an engine in the caller's thread, so blocking that thread also blocks the node. Output batches, replies and
+ * restarts work as with a worker thread. Use this mode for tests, for many nodes in one process, and where worker
+ * threads are not available.
  */
 
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
@@ -125,9 +125,9 @@ class InlineInstance implements EngineInstance {
   #lose(error: unknown): void {
     if (this.#isOver || this.#isLost) return;
     this.#isLost = true;
-    // Report the crash only after the messages sent so far have arrived, as happens with a worker thread.
+    // Report the crash after the engine's earlier messages have arrived. A worker thread gives the same order.
     setImmediate(() => {
-      if (!this.#isOver) void this.#end(error); // Closing does not fail; an error of the listener may surface as an unhandled rejection.
+      if (!this.#isOver) void this.#end(error); // Rejects only if the listener throws. That rejection stays unhandled.
     });
   }
 

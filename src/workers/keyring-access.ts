@@ -5,7 +5,7 @@ import { errorMessage } from '../model/error-message.ts';
 import type { Keyring, KeyringChange } from '../wire/keyring.ts';
 import { saveKeyringFile } from './keyring-file.ts';
 
-/** The error messages for key queries. They are the same as in Serf, because operators may search for them. */
+/** The error messages for key queries. They match Serf's wording, because operators may search for that text. */
 const reasons = {
   'bad-size': 'key size must be 16, 24 or 32 bytes',
   'not-installed': 'requested key is not in the keyring',
@@ -13,8 +13,9 @@ const reasons = {
 } as const;
 
 /**
- * Returns the operations that read and change a keyring. Each change is also written to the file at `path`, if given. A
- * failed write is reported, but the change stays in effect (as in Serf), because other members may already use the key.
+ * Returns the operations that read and change a keyring. Each change is also saved to the file at `path`, if given.
+ *
+ * If saving fails, the error is reported but the change is kept, as in Serf. Other members may already use the key.
  */
 export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {

@@ -1,6 +1,6 @@
 /**
- * Keeps statistics across engine restarts. Each engine counts from zero, so the totals of earlier engines are added. A
- * counter therefore never decreases.
+ * Keeps statistics across engine restarts. Each new engine counts from zero, so this module adds the totals of the
+ * earlier engines. As a result, counters never decrease.
  */
 
 import type { CatalogueStats } from '../catalogue/view.ts';
@@ -10,7 +10,7 @@ import type { Samples } from '../model/samples.ts';
 import type { RuntimeMeasures } from './driver-tally.ts';
 import type { DriverStats } from './runtime.ts';
 
-/** The statistics that are counters. The others are gauges, such as the lengths of queues. */
+/** The statistics that are counters. All other statistics are gauges, such as queue lengths. */
 const counters = [
   'packetsReceived',
   'packetsSent',
@@ -41,7 +41,7 @@ export class LifetimeStats {
   /** The engine instance that `#latest` came from. */
   #instance: object | undefined;
   #latest: DriverStats | undefined;
-  /** The counter totals of the engines before the last restart. Counts made after an engine's last reading are lost. */
+  /** The counter totals of earlier engines. Each engine's counts are included only up to its last `stats` reply. */
   #earlier: DriverStats | undefined;
 
   /** Adds the totals of earlier engines to the statistics of the engine `instance`. */

@@ -20,14 +20,12 @@ import type { CommandAnswer, EngineMessage, PositionedMessage, Batch } from './p
 import type { Receipts } from './receipts.ts';
 import { RegistryOutbox } from './registry-outbox.ts';
 
-/**
- * Maximum number of log entries in one batch. Further entries are only counted, and one extra entry reports the count.
- */
+/** Maximum number of log entries in one batch. Further entries are dropped, and a warning says how many. */
 export const notesPerBatchMax = 64;
 
 /**
- * The number of unacknowledged batches at which the outbox stops sending partly filled batches. Full batches fit more
- * changes within the limit on unacknowledged batches.
+ * Once this many batches are unacknowledged, the outbox sends only full batches. The number of unacknowledged batches
+ * is limited, so half-empty batches would waste capacity.
  */
 const batchesUntakenEager = 2;
 
@@ -41,7 +39,7 @@ export interface OutboxOptions {
   catalogue(): Pick<CatalogueView, 'self' | 'since'> | undefined;
   /** The service catalogue that the main thread already received before the engine restarted. */
   readonly catalogueSent?: readonly OwnerDelta[] | undefined;
-  /** Runs `flush` soon, after the current call has returned. Only one call is scheduled at a time. */
+  /** Runs `flush` soon, but not synchronously. The outbox schedules only one flush at a time. */
   schedule(flush: () => void): void;
 }
 
@@ -56,7 +54,7 @@ export class Outbox {
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];
-  /** Whether the next batch must start with the full state, because changes were dropped or nothing was sent yet. */
+  /** Whether the next batch must start with the full state. True for the first batch, and after dropping changes. */
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;
@@ -91,7 +89,7 @@ export class Outbox {
       else this.#schedule();
       return;
     }
-    // The batch is full and cannot be sent: the main thread is blocked.
+    // The batch is full, and the main thread is blocked. Drop the changes, and send the full state later.
     this.#hasGap = true;
     this.#forgetFacts();
   }
@@ -175,7 +173,7 @@ export class Outbox {
     return this.#untaken < batchesUntakenMax;
   }
 
-  /** Whether the batch has its maximum number of facts (recorded changes), and the send limit allows another batch. */
+  /** Whether the batch is full of member changes (facts), and few enough batches are unacknowledged to send it. */
   #mayPostFacts(): boolean {
     if (this.#facts.length < factsPerBatchMax) return false;
     const facts = this.#options.memberCount() * factsUntakenPerMember;

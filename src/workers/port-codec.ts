@@ -1,9 +1,9 @@
 /**
- * Encodes the engine's messages to the main thread as transferable bytes. It uses msgpackr, because the main thread
- * decodes that much faster than a structured clone (docs/internals/adr/0003-worker-thread-and-port.md).
+ * Encodes the engine's messages to the main thread as transferable bytes. The main thread decodes msgpack much faster
+ * than a structured clone (docs/internals/adr/0003-worker-thread-and-port.md).
  */
 
-// This entry point of msgpackr loads no native code.
+// Import `msgpackr/pack`, because this entry point loads no native code.
 import { Packr } from 'msgpackr/pack';
 
 import type { ToHost } from './port-protocol.ts';

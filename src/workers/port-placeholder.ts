@@ -1,6 +1,6 @@
 /**
- * Keeps a node's port open while its engine restarts, because peers take a refused connection as a sign that the
- * process is dead. While the port is open, only failed SWIM probes can mark the node as dead.
+ * Keeps a node's port open while its engine restarts. If connections were refused, peers would conclude that the
+ * process is dead. With the port open, peers mark the node as dead only if SWIM probes fail.
  */
 
 import type { Address } from '../model/address.ts';

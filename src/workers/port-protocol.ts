@@ -32,16 +32,15 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * The number of unacknowledged facts (recorded changes) allowed per member, which raises the limit in a large cluster.
- * Otherwise, when many members change at once, a slightly slow main thread would need expensive full copies of the
- * state.
+ * Raises the limit on unacknowledged batches in a large cluster, to this many changes (facts) per member. Otherwise,
+ * when many members change at once, even a slightly slow main thread would lose changes and need a full state copy.
  */
 export const factsUntakenPerMember = 4;
 
 /** Maximum number of pending commands and other requests per runtime. Further requests fail with `ERR_OVERLOAD`. */
 export const requestsPendingMax = 1024;
 
-/** The engine outputs that are delivered to the node's user, other than facts (recorded changes). */
+/** The engine's outputs for the node's user, except for member changes (facts). */
 export type EngineMessage = Extract<
   Output,
   {
@@ -49,7 +48,7 @@ export type EngineMessage = Extract<
   }
 >;
 
-/** A message and its position in a batch. `facts` is the number of recorded changes in the batch that precede it. */
+/** A message with its position in a batch. `facts` is the number of member changes that come before the message. */
 export interface PositionedMessage {
   readonly facts: number;
   readonly message: EngineMessage;
@@ -67,7 +66,7 @@ export interface RegistrarAnswer {
 
 /** Updates about services. They are delivered in the order of these fields. */
 export interface RegistryUpdates {
-  /** The service changes, with at most one delta per member. Each delta builds on the member's previous delta. */
+  /** The service changes: at most one delta (list of changes) per member, relative to the previous batches. */
   readonly catalogue: readonly OwnerDelta[];
   readonly expiries: readonly Expiry[];
   /** Health checks that are due and must run on the main thread, because they are functions. */
@@ -76,9 +75,9 @@ export interface RegistryUpdates {
 }
 
 /**
- * The engine's outputs since the previous batch. They are delivered in this order: the full state (if changes were
- * dropped), member changes and messages, service updates, command results. The main thread acknowledges batches through
- * {@link Receipts}.
+ * The engine's outputs since the previous batch. The main thread acknowledges each batch through {@link Receipts}. The
+ * order of delivery is: the full state (if present), then member changes and messages, then service updates, and
+ * finally command results.
  */
 export interface Batch {
   readonly kind: 'batch';
@@ -114,7 +113,8 @@ export type ToHost =
       readonly coordinates: CoordinateView;
     }
   /**
-   * The engine's recorded inputs. `bytes` is undefined if recording is off. `id` is 0 if a crash caused the message.
+   * The engine's recorded inputs. `bytes` is undefined if recording is off. After a crash, this message is sent without
+   * a request, and `id` is 0.
    */
   | {
       readonly kind: 'recording';
@@ -122,8 +122,8 @@ export type ToHost =
       readonly bytes: Uint8Array | undefined;
     }
   /**
-   * The new keys after a keyring change, for use after a restart. If processes share the node, `version` counts
-   * changes.
+   * The keys after a keyring change. The main thread keeps them for the next engine restart. `version` counts the key
+   * changes, and is set only if several processes share the node.
    */
   | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
@@ -139,11 +139,11 @@ export type ToEngine =
       readonly names: readonly string[] | undefined;
     }
   | { readonly kind: 'recording'; readonly id: number }
-  /** A request to the registrar (the manager of local services). Its reply follows the changes that it caused. */
+  /** A request to the registrar, which manages local services. The reply arrives after the resulting changes. */
   | { readonly kind: 'registrar'; readonly id: number; readonly request: RegistrarRequest }
   /** The result of a health check function that ran on the main thread. */
   | { readonly kind: 'check-ran'; readonly result: CheckRunResult }
-  /** A batch was acknowledged. Sent only if the engine has asked for this notification through {@link Receipts}. */
+  /** The main thread acknowledged a batch. Sent only if the engine asked for it through {@link Receipts}. */
   | { readonly kind: 'taken' }
   /** The main thread has closed the socket that held the port, so the engine can bind it. */
   | { readonly kind: 'port-free' }
@@ -151,8 +151,7 @@ export type ToEngine =
   | { readonly kind: 'close' };
 
 /**
- * The result of starting an engine in the thread. An error is sent as a plain record, because an `Error` would lose its
- * class and code between threads.
+ * The result of starting an engine. The error is plain data, as an `Error` loses its class and code between threads.
  */
 export type StartResult =
   { readonly ok: true } | { readonly ok: false; readonly error: ErrorRecord };

@@ -25,7 +25,7 @@ export class ReadModel {
     this.#catalogue.apply(deltas);
   }
 
-  /** The members by name. A full state update replaces this map, but a single change modifies it in place. */
+  /** The members by name. A checkpoint (full state) replaces this `Map` object. Other changes update it in place. */
   get members(): ReadonlyMap<string, Member> {
     return this.#members;
   }

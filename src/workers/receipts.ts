@@ -1,6 +1,6 @@
 /**
- * Lets the main thread acknowledge batches of engine output through a counter in shared memory. A message per batch
- * would wake the engine's thread as often as network packets do.
+ * Lets the main thread acknowledge batches of engine output through a counter in shared memory. Acknowledging by
+ * message would wake the engine's thread once per batch, which can be as often as once per packet.
  */
 
 const taken = 0;
@@ -16,13 +16,13 @@ export class Receipts {
     this.#cells = new BigInt64Array(shared);
   }
 
-  /** The number of the last processed batch, or 0 before the first. Batches are processed in order. */
+  /** The number of the last batch that the main thread has processed, or 0 if none. Batches are processed in order. */
   get taken(): number {
     return Number(Atomics.load(this.#cells, taken));
   }
 
   /**
-   * Acknowledges all batches up to this one. The main thread calls this.
+   * Acknowledges all batches up to and including the number `batch`. The main thread calls this method.
    * @returns whether the engine has asked to be notified
    */
   take(batch: number): boolean {
@@ -31,8 +31,8 @@ export class Receipts {
   }
 
   /**
-   * Asks for a notification at the next acknowledgement; called by the engine. Read {@link taken} again
-   * afterwards, because an acknowledgement just before this call causes no notification.
+   * Asks to be notified of the next acknowledgement. The engine calls this method, and must then read {@link taken}
+   * again: an acknowledgement that came just before the call causes no notification.
    */
   await(): void {
     Atomics.store(this.#cells, isAwaited, 1n);

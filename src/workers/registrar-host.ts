@@ -1,7 +1,7 @@
 /**
- * Runs the registrar (which manages local services and their health checks) in the engine's thread. Forwards requests
- * to the registrar, and its service records to the engine. It is loaded lazily, because a node without services does
- * not need it.
+ * Runs the registrar in the engine's thread. The registrar manages the local services and their health checks. This
+ * module passes the main thread's requests to the registrar, and the registrar's service records to the engine. The
+ * registrar is loaded on first use, because a node without services does not need it.
  */
 
 import type {
@@ -33,14 +33,14 @@ export type DrivenRegistrar = Pick<Registrar, 'request' | 'ran' | 'outputs' | 'c
 
 export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegistrar>;
 
-/** Timeout for stopping all health checks on close. It allows a check script one second to end after SIGTERM. */
+/** Timeout for stopping all health checks. It is long enough to give a check script one second after SIGTERM. */
 export const registrarCloseTimeoutMs = 1_500;
 
 export class RegistrarHost {
   readonly #options: RegistrarHostOptions;
   /** The registrar's pending `put-services` commands, by command id. */
   readonly #puts = new Map<number, (result: CommandResult) => void>();
-  /** The id of the registrar's last command. These ids count down, so they never collide with users' positive ids. */
+  /** The id of the registrar's last command. These ids are negative, so they never collide with user command ids. */
   #lastPut = -1;
   #loading: Promise<DrivenRegistrar> | undefined;
   #registrar: DrivenRegistrar | undefined;
@@ -130,7 +130,7 @@ export class RegistrarHost {
     const id = this.#lastPut;
     return new Promise((resolve) => {
       this.#puts.set(id, resolve);
-      // Call the engine outside this promise, so that an engine error crashes the thread instead of rejecting.
+      // Call the engine outside the promise executor. An engine error must crash the thread, not reject the promise.
       setImmediate(() => {
         if (this.#puts.has(id)) {
           this.#options.command(id, { kind: 'put-services', services, awaitSpread });

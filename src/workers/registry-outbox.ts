@@ -1,7 +1,7 @@
 /**
- * Queues service updates for the main thread. For catalogue changes, it stores only the names of the changed members
- * (owners), and reads their entries when a batch is sent. So the queue does not grow while the main thread is blocked,
- * and that thread misses only intermediate states.
+ * Queues service updates for the main thread. For catalogue changes, the queue stores only the names of the members
+ * that changed. Their services are read when a batch is sent. So the queue stays small while the main thread is
+ * blocked, and the main thread then gets the latest state of each member.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -10,12 +10,12 @@ import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 import type { RegistrarAnswer, RegistryUpdates } from './port-protocol.ts';
 
 /**
- * Approximate maximum size of the catalogue updates in one batch. One member's changes are never split, so they may
- * exceed this size.
+ * Approximate maximum size of the catalogue updates in one batch. A batch can be larger, because the changes of one
+ * member are never split across batches.
  */
 export const catalogueBatchBytesMax = 256 * 1024;
 
-/** Approximate encoded size of an entry without its id and body. */
+/** Approximate encoded size of a catalogue entry, not counting the entry's id and body. */
 const entryOverheadBytes = 32;
 
 export interface RegistryOutboxOptions {
@@ -38,7 +38,7 @@ export class RegistryOutbox {
   #runs = new Map<string, CheckRun>();
   /** Expired registrations. The list is bounded, because each registration expires only once. */
   #expiries: Expiry[] = [];
-  /** The registrar's replies. The list is bounded, because each pending request gets only one reply. */
+  /** Replies to the main thread's requests about local services. There is at most one per pending request. */
   #replies: RegistrarAnswer[] = [];
 
   constructor(options: RegistryOutboxOptions) {
@@ -62,7 +62,7 @@ export class RegistryOutbox {
     this.#options.wake();
   }
 
-  /** Queues a health check for the main thread. Replaces an unsent run of the same check, which has timed out. */
+  /** Queues a health check for the main thread. If an earlier run is still queued, it has timed out and is replaced. */
   checkDue(run: CheckRun): void {
     this.#runs.set(`${run.id.length} ${run.id} ${run.check}`, run);
     this.#options.wake();
@@ -73,9 +73,7 @@ export class RegistryOutbox {
     this.#options.wake();
   }
 
-  /**
-   * Queues a reply to a request. This node's service changes are sent first, because the request may have caused them.
-   */
+  /** Queues a reply. The reply is delivered after the changes to local services that its request caused. */
   replied(id: number, reply: RegistrarReply): void {
     this.#replies.push({ id, reply });
     this.#options.wake();
@@ -100,7 +98,7 @@ export class RegistryOutbox {
     const view = this.#options.catalogue();
     const deltas: OwnerDelta[] = [];
     if (view === undefined) {
-      // The engine has stopped. Drop its changes, because the next engine will send its own catalogue.
+      // The engine has stopped. Drop the queued changes, because the next engine will send its own catalogue.
       this.#changed.clear();
       return deltas;
     }

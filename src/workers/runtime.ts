@@ -1,4 +1,4 @@
-/** The main thread's interface to a running engine, whether that runs in a worker thread or on the main thread. */
+/** The main thread's interface to a running engine. The engine runs in a worker thread or on the main thread. */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type {
@@ -44,7 +44,7 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** The stage of a gradual rollout, while encryption or the cluster label is being turned on in a running cluster. */
+  /** The rollout stage of encryption in a running cluster. `labelStage` is the same for the cluster label. */
   readonly keyStage?: Stage;
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
@@ -57,15 +57,15 @@ export interface RuntimeOptions {
   readonly sharing?: Sharing;
 }
 
-/** How a process shares its node with others. */
+/** The settings with which this process shares its node with other processes. */
 export interface Sharing {
   /** The path of the Unix socket on which the primary (the process that runs the engine) listens. */
   readonly path: string;
   /** A random id for this process. */
   readonly process: string;
-  /** The ids of the processes last known to share the node, in the order in which they would take over the engine. */
+  /** The ids of the processes that share the node (as last known), in the order in which they take over the engine. */
   readonly successors: readonly string[];
-  /** The number of changes to the node's keys that this process knows of. Default 0. */
+  /** How many times the node's keys have changed, as far as this process knows. Default 0. */
   readonly keysVersion?: number;
   /** The latest known `setTags` call, made by any of the processes that share the node. */
   readonly tagsChange?: TagsChange;
@@ -93,7 +93,7 @@ export interface RuntimeStats extends EngineStats {
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-/** The statistics of one run of the engine. `restarts` is omitted, because a restart begins a new run. */
+/** The statistics of one engine, from its start to its end. They therefore have no `restarts` counter. */
 export type DriverStats = Omit<RuntimeStats, 'restarts'>;
 
 /**
@@ -102,7 +102,7 @@ export type DriverStats = Omit<RuntimeStats, 'restarts'>;
  * runtime continues.
  */
 export interface RuntimeListener {
-  /** Receives new facts (recorded changes) in order, with no gap since the previous call or full state copy. */
+  /** Receives member changes (facts) in order. None is missing since the previous call or {@link checkpoint}. */
   facts(facts: readonly Fact[]): void;
   /**
    * Receives a full copy of the state, which replaces all known state. It is called at the start, after an engine
@@ -110,30 +110,30 @@ export interface RuntimeListener {
    */
   checkpoint(checkpoint: Checkpoint): void;
   /**
-   * Receives a user event. Events and facts arrive in their original order. An event is lost only if the main thread
-   * was blocked for a long time.
+   * Receives a user event. User events and member changes arrive in their original order. An event is lost only if the
+   * main thread was blocked for a long time.
    */
   userEvent?(event: ReceivedEvent): void;
-  /** Receives a query, which a `respond` command can answer. It has the same guarantees as {@link userEvent}. */
+  /** Receives a query. Answer it with a `respond` command. Ordering and loss are as for {@link userEvent}. */
   query?(query: ReceivedQuery): void;
   /**
-   * Asks a delegate (a user's callback) for a decision. Called only for the kinds listed in the engine's `consults`
-   * option. If the promise rejects or is late, the engine decides by itself at its deadline.
+   * Asks a delegate (a user's callback) for a decision. Called only for the request kinds in the engine's `consults`
+   * option. If the promise rejects or takes too long, the engine makes its own decision when the deadline passes.
    */
   askDelegate?(request: DelegateRequest): Promise<Verdict>;
   /**
-   * Receives changes of the service catalogue, with at most one delta per member. Earlier facts are delivered first.
-   * Even a main thread that was blocked receives the latest state of each member whose services changed.
+   * Receives changes of the service catalogue, with at most one delta (list of changes) per member. Earlier member
+   * changes are delivered first. If the main thread was blocked, it still receives the latest services of each member.
    */
   catalogue?(deltas: readonly OwnerDelta[]): void;
-  /** Runs a health check function that is due. The promise need not settle, as the caller enforces a timeout. */
+  /** Runs a health check function that is due. The caller enforces a timeout, so the promise may stay pending. */
   runCheck?(run: CheckRun): Promise<CheckRunResult>;
   /** A service instance was deregistered because one of its checks had been critical for too long. */
   expired?(expiry: Expiry): void;
-  /** Reports that the process was paused for `forMs` milliseconds. Pauses arrive in order with member changes. */
+  /** Reports that the process was paused for `forMs` ms. Pauses and member changes arrive in their original order. */
   paused?(pause: { readonly forMs: number; readonly at: number }): void;
   note(note: Note): void;
-  /** The cluster voted on a name conflict, and the other member with this name won. The runtime is closing. */
+  /** Another member has the same name as this node, and won the cluster's vote on it. The runtime is closing. */
   nameLost(vote: { readonly matching: number; readonly responses: number }): void;
   /**
    * Reports that the engine has ended unexpectedly (`lost`), runs again (`restored`), or will not be restarted
@@ -154,7 +154,7 @@ export interface QueryProgress {
 
 /** Receives progress reports about a command before the command's result arrives. */
 export interface CommandListener {
-  /** Receives the command's id synchronously. `end-query` needs this id to end a query. */
+  /** Receives the command's id synchronously. Pass this id to the `end-query` command to end a query. */
   asked?(id: number): void;
   /** The query was accepted and sent. */
   accepted?(): void;
@@ -166,7 +166,7 @@ export interface Runtime {
   readonly bound: Address;
   /** The address that the node advertises. */
   readonly advertised: Address;
-  /** The members that the snapshot file listed at startup, in the order in which to try joining them. */
+  /** The members listed in the snapshot file at startup. Try to join them in this order. */
   readonly remembered?: readonly JoinTarget[] | undefined;
   /** Whether the node is shared and its engine currently runs in another process. */
   isSecondary?(): boolean;
@@ -179,15 +179,15 @@ export interface Runtime {
   /** Returns the network coordinates of the named members (default: all). Members without a coordinate are omitted. */
   coordinates(names?: readonly string[]): Promise<CoordinateView>;
   /**
-   * Opens the node's service catalogue. After each engine restart, it is reopened from the main thread's copy. A call
-   * during a restart waits for the new engine. Rejects with `ERR_STATE` if the catalogue is already open. If the engine
-   * refuses, the call rejects with the engine's error and may be retried.
+   * Opens the node's service catalogue, and reopens it after each engine restart. During a restart, the call waits for
+   * the new engine. Rejects with `ERR_STATE` if the catalogue is already open. If the engine refuses to open it, the
+   * call rejects with the engine's error and may be retried.
    */
   openCatalogue(start: CatalogueStart): Promise<void>;
   /**
-   * Sends a request to the registrar, which manages local services in the engine's thread and ends with the engine.
-   * Resolves once the resulting catalogue changes have been delivered. Rejects with `ERR_STATE` after a shutdown, and
-   * with `ERR_WORKER` if the engine is restarting or ends before it answers.
+   * Sends a request to the registrar, which manages local services in the engine's thread. Resolves once the resulting
+   * catalogue changes have been delivered. Rejects with `ERR_STATE` after a shutdown. Rejects with `ERR_WORKER` if the
+   * engine is restarting or ends before it answers. The registrar does not survive an engine restart.
    */
   registrar(request: RegistrarRequest): Promise<RegistrarReply>;
   /**

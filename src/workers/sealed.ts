@@ -1,4 +1,4 @@
-/** Encodes TCP stream messages, and detects those over the protocol's size limit (as in a very large cluster). */
+/** Encodes TCP stream messages. Detects messages that exceed the size limit, as can happen in a very large cluster. */
 
 import type { StreamMessage } from '../model/message.ts';
 import { limits } from '../wire/limits.ts';
@@ -13,10 +13,13 @@ export interface SealedOptions {
   readonly isDialer: boolean;
 }
 
-/** Maximum size of a message that is normally compressed. Compressing 1 MB blocks the thread for 50 ms. */
+/**
+ * Messages above this size are compressed only if they would otherwise be too large to send. Compression is slow: 1 MB
+ * blocks the thread for 50 ms.
+ */
 export const compressedBytesMax = 2 * 1024 * 1024;
 
-/** Maximum size of an uncompressed message. Larger ones must be compressed to fit the limit for encrypted messages. */
+/** Messages above this size are compressed, because they would otherwise exceed the limit for encrypted messages. */
 const plainBytesMax = limits.streamEncryptedBytesMax - 1024;
 
 /** Encodes and encrypts a message. Returns `undefined` if it is larger than any peer accepts. */

@@ -1,6 +1,6 @@
 /**
- * Manages the snapshot file for one engine instance. It opens the file before the engine starts, records member
- * changes, and closes the file with a timeout. The members in the file are used to rejoin the cluster.
+ * Manages the snapshot file of one engine. The file lists the members through which the node can rejoin its cluster.
+ * This module opens the file before the engine starts, records member changes, and closes the file with a timeout.
  */
 
 import type { Checkpoint, Clocks } from '../core/options.ts';
@@ -17,7 +17,7 @@ import type { SnapshotFile, SnapshotStats } from '../snapshot/snapshot-file.ts';
 import { decodeText, encodeText } from '../wire/text.ts';
 import { within } from '../system/within.ts';
 
-/** Settings of the snapshot file, as plain data. After a restart, a node restores clocks and members from the file. */
+/** The settings of the snapshot file. After a restart, a node restores its Lamport clocks and members from the file. */
 export interface SnapshotSettings {
   readonly path: string;
   /** Whether to rejoin even if the file says that this node left gracefully. */
@@ -32,7 +32,7 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
   readonly nodesMax: number;
   /** The state that the engine resumes from, if it replaces one that crashed. */
   readonly resume: Checkpoint | undefined;
-  /** Returns the current time, on the same clock as the argument of {@link SnapshotKeeper.expire}. */
+  /** Returns the current time. {@link SnapshotKeeper.expire} must be called with times from the same clock. */
   now(): number;
   /** The engine's Lamport clocks. */
   clocks(): Clocks;
@@ -50,10 +50,9 @@ export class SnapshotKeeper {
   #file: SnapshotFile | undefined;
   #opening: Promise<void> | undefined;
   #openAt = Infinity;
-  /** The number of failed attempts to open the file. */
   #failures = 0;
   #hasLeft = false;
-  /** Log entries that are buffered until the engine runs; `undefined` from then on. */
+  /** The log entries that wait for the engine to start. `undefined` once the engine has started. */
   #notes: Note[] | undefined = [];
   #closed: Promise<void> | undefined;
 
@@ -62,8 +61,8 @@ export class SnapshotKeeper {
   }
 
   /**
-   * Opens the file, and returns the initial Lamport clocks. If the file cannot be opened at the node's first start,
-   * this rejects with `ERR_OPTION`. After an engine restart, the engine instead runs without the file and retries
+   * Opens the file, and returns the initial Lamport clocks. If opening fails at the node's first start, the call
+   * rejects with `ERR_OPTION`. If opening fails after an engine restart, the engine runs without the file and retries
    * later.
    */
   async open(): Promise<Clocks | undefined> {
@@ -71,7 +70,7 @@ export class SnapshotKeeper {
     else await within(snapshotPatienceMs, this.#openAtLeisure());
     if (this.#file === undefined) return undefined;
     const { memberTime, eventTime, queryTime } = this.#file.state;
-    // Start each Lamport clock one higher than its value in the file, because the file holds the last time seen.
+    // The file holds the last Lamport times that the node saw, so each clock starts at that time plus 1.
     return {
       memberTime: memberTime + 1,
       eventTime: eventTime + 1,
@@ -144,7 +143,7 @@ export class SnapshotKeeper {
       clocks: () => lastSeen(this.#options.clocks()),
     });
     if (this.#closed !== undefined) return file.close();
-    // Bring the file up to date, because it has missed the changes made before it was opened.
+    // Bring the file up to date. Members may have changed before the file was opened.
     const known = this.#options.checkpoint() ?? this.#options.resume;
     file.resume(known?.members ?? []);
     if (this.#hasLeft) file.leave();

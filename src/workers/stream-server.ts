@@ -30,7 +30,7 @@ export interface StreamServerOptions {
   now(): number;
   readonly tally: DriverTally;
   readonly tethers: TetherKeeper;
-  /** Passes a request to the engine. The request's message must not be used after this call returns. */
+  /** Passes a request to the engine. Do not keep `input.message` after the call, because its memory is reused. */
   request(input: Extract<Input, { kind: 'stream-request' }>): void;
   countDrop(reason: DropReason): void;
 }
@@ -38,9 +38,9 @@ export interface StreamServerOptions {
 export class StreamServer {
   readonly #options: StreamServerOptions;
   readonly #streams = new Map<number, Stream>();
-  /** Limits the time spent reading per event loop tick, because a small request can decompress to a large one. */
+  /** Limits the time per event loop tick for decoding requests. A small request can decompress to a large one. */
   readonly #budget: TickBudget;
-  /** Caches encoded replies, because joins that arrive together get the same reply. */
+  /** Caches encoded replies, because nodes that join at the same time get the same reply. */
   readonly #sealedReplies = new WeakMap<StreamMessage, Uint8Array>();
   #nextStream = 1;
   #requestBytes = 0;
@@ -55,7 +55,7 @@ export class StreamServer {
     return this.#nextStream - 1;
   }
 
-  /** The time at which the oldest stream times out. Call {@link StreamServer.expire} then. All timeouts are equal. */
+  /** The next time to call {@link StreamServer.expire}. The oldest stream always times out first. */
   get deadline(): number {
     for (const { deadline } of this.#streams.values()) return deadline;
     return Infinity;
@@ -78,9 +78,10 @@ export class StreamServer {
   }
 
   /**
-   * Sends the engine's reply, unless `message` is null, and closes the stream. If a `tether` id is given, the stream
-   * instead stays open to detect the peer's death (see `TetherKeeper`). If the stream is already closed, this only
-   * reports the tether as lost.
+   * Sends the engine's reply (if `message` is not null), and closes the stream.
+   *
+   * If a `tether` id is given, the stream stays open as a tether: an idle connection that detects the peer's death. If
+   * the stream has already closed, nothing is sent, and the tether is reported as lost.
    */
   reply({ stream: id, message, tether }: Omit<ReplyOutput, 'kind'>): void {
     const stream = this.#streams.get(id);
@@ -91,7 +92,7 @@ export class StreamServer {
     if (message !== null) {
       const { compressedBytesMin, tally } = this.#options;
       const security = stream.reader.replySecurity;
-      // During the rollout of a cluster label, a reply uses the label of its request. Such a reply must not be cached.
+      // While a cluster label is being rolled out, each reply uses the label of its request, so replies are not cached.
       const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??
@@ -124,7 +125,7 @@ export class StreamServer {
 
   #data(stream: Stream, chunk: Uint8Array): void {
     if (!stream.isReading) return;
-    // Enforce the size limit on arrival too, because chunks may wait in a queue before the reader sees them.
+    // Check the size here, and not only in `StreamReader`, because chunks may pile up in a queue before they are read.
     const isTooLarge = stream.bytes + chunk.length > limits.streamBytesMax;
     if (isTooLarge || this.#requestBytes + chunk.length > requestBytesMax) {
       this.#options.countDrop(isTooLarge ? 'too-large' : 'overload');
@@ -140,7 +141,7 @@ export class StreamServer {
     if (stream.isReading) this.#read(stream, () => stream.reader.end());
   }
 
-  /** Forgets the stream, but only after its queued data has been read. */
+  /** Removes a closed stream, after any of its chunks that are still queued have been read. */
   #closed(stream: Stream): void {
     if (!this.#budget.run(() => this.#forget(stream))) this.#forget(stream);
   }
@@ -207,10 +208,10 @@ class Stream {
   readonly connection: Connection;
   readonly deadline: number;
   readonly reader: StreamReader;
-  /** Bytes of the request so far. */
+  /** The number of request bytes received so far. */
   bytes = 0;
   isReading = true;
-  /** Receives all events once the connection is kept open to detect the peer's death (see `TetherKeeper`). */
+  /** Set if the connection is kept open to detect the peer's death. This listener then receives all its events. */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

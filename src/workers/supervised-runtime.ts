@@ -1,6 +1,6 @@
 /**
- * A runtime that restarts an engine that was lost (ended unexpectedly). The supervision state machine decides whether
- * and when to restart. The new engine uses the same port, and resumes from the main thread's copy of the state.
+ * A runtime that restarts the engine after a crash. A state machine decides whether and when to restart. The new engine
+ * uses the same port, and resumes from the main thread's copy of the state.
  */
 
 import { createActor, waitFor } from 'xstate';
@@ -59,10 +59,7 @@ export interface SupervisedOptions {
   readonly supervision?: Partial<SupervisionOptions>;
 }
 
-/**
- * Starts the first engine. Rejects with an error that the caller can act on: `ERR_BIND`, `ERR_OPTION` or
- * `ERR_WORKER`.
- */
+/** Starts the first engine. Rejects with `ERR_BIND`, `ERR_OPTION` or `ERR_WORKER`. */
 export async function startSupervised(options: SupervisedOptions): Promise<Runtime> {
   const runtime = new SupervisedRuntime(options);
   await runtime.started;
@@ -81,7 +78,7 @@ export class SupervisedRuntime implements Runtime {
   readonly #recordings = new PendingRequests<Uint8Array | undefined>();
   readonly #registrar = new PendingRequests<RegistrarReply>();
   readonly #dispatcher: BatchDispatcher;
-  /** All engine messages pass through this queue, so that no message overtakes a partly delivered batch. */
+  /** Queues all engine messages. A batch is delivered in several steps, and later messages must wait for it. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
   /** The recorded inputs (flight recording) of the last engine that crashed. */
@@ -94,7 +91,7 @@ export class SupervisedRuntime implements Runtime {
   #loss: Loss | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isReferenced = true;
-  /** The `started` message of the first engine. */
+  /** The first engine's `started` message, which holds the node's addresses. */
   #addresses: Started | undefined;
   #closed: Promise<void> | undefined;
 
@@ -336,9 +333,9 @@ export class SupervisedRuntime implements Runtime {
     this.#refuseQuestions();
     const local = this.#readModel.member(this.#options.runtime.engine.name)?.memberState;
     if (local === 'leaving' || local === 'left') {
-      // A node that was leaving must not be brought back by a restart.
+      // Do not restart the engine of a node that was leaving, because the node would rejoin the cluster.
       this.#notifySupervision('given-up');
-      void this.close(); // Cannot reject.
+      void this.close(); // Never rejects.
       return;
     }
     this.#actor.send({ type: 'lost', at: performance.now(), reason: loss.reason });

@@ -1,16 +1,16 @@
 /**
- * Manages tethers. A tether is an idle connection to a peer, and it breaks when the peer's process ends. The only data
- * ever sent on a tether is a single farewell byte.
+ * Manages tethers. A tether is an idle TCP connection that is kept open to detect the end of the peer's process. It
+ * carries no data, except for one "farewell" byte that announces an intentional close.
  */
 
 import type { Input } from '../core/input.ts';
 import type { Connection, ConnectionListener } from './transport.ts';
 
-/** The byte that is sent before an idle connection is closed on purpose. A close without it means the process died. */
+/** The byte that announces an intentional close. If a connection closes without this byte, the peer's process died. */
 const farewell = Uint8Array.of(0);
 
 export class TetherKeeper {
-  /** The idle connections (tethers), keyed by tether id. The engine limits their number. */
+  /** The open tethers (idle connections to peers), by tether id. The engine limits how many there are. */
   readonly #held = new Map<number, Connection>();
   readonly #report: (input: Extract<Input, { kind: 'tether-closed' }>) => void;
 
@@ -18,7 +18,7 @@ export class TetherKeeper {
     this.#report = report;
   }
 
-  /** Keeps a connection open as a tether, to detect the peer's death. Returns the listener for its further events. */
+  /** Keeps a connection open to detect the peer's death. Returns the listener for the connection's later events. */
   hold(tether: number, connection: Connection): ConnectionListener {
     this.#held.set(tether, connection);
     connection.keepAlive();
@@ -34,14 +34,14 @@ export class TetherKeeper {
     };
   }
 
-  /** Reports that the connection for this tether id was closed before it could be kept. */
+  /** Reports that a connection closed before {@link hold} could be called for it. `tether` is the connection's id. */
   lost(tether: number): void {
     this.#report({ kind: 'tether-closed', tether, hasParted: false });
   }
 
   /**
-   * Tells all connected peers that the coming close is intentional. Call this when the thread ends but its process
-   * lives on. The writes are synchronous, so this can be the thread's last action.
+   * Tells all connected peers that the connections are about to close on purpose. Call this when the thread ends but
+   * the process keeps running. The writes are synchronous, so the thread may exit right afterwards.
    */
   farewell(): void {
     for (const connection of this.#held.values()) connection.write(farewell);

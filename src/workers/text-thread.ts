@@ -1,4 +1,4 @@
-/** The worker thread's script for bundled programs. It gets its start task as `workerData`, and posts the result. */
+/** The worker thread's script in a bundled program. Starts the engine from `workerData`, and posts the result. */
 
 import { parentPort, workerData } from 'node:worker_threads';
 

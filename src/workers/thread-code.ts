@@ -28,11 +28,10 @@ function fileBesideThis(): URL | undefined {
   // `import.meta.url` is undefined in programs that were bundled as CommonJS.
   const here = import.meta.url as string | undefined;
   if (!here?.startsWith('file:')) return undefined;
-  // Detect webpack, which replaces `import.meta.url` with the module's build-time path. The program does not run from
-  // that path.
+  // Give up if the program was bundled with webpack, which replaces `import.meta.url` with the path at build time.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
-  // The file name is computed, because a bundler that recognised it would copy the file without its imports. The file
-  // ends in `.cjs` in the published package. In the source tree, it has the same extension as this module.
+  // Compute the file name, so that bundlers cannot detect the file and copy it without its imports. The extension is
+  // `.cjs` in the published package. In the source tree, it is this module's own extension.
   const files = ['.cjs', extname(here)].map(
     (end) => new URL(`../workers/folkmoot-thread${end}`, here),
   );

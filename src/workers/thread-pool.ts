@@ -1,4 +1,4 @@
-/** Starts the thread that an engine will run in. This module imports little, so that an agent can load it first. */
+/** Starts the thread for an engine. It has few imports, so the thread can start before the rest of Folkmoot loads. */
 
 import { createRequire } from 'node:module';
 import type { ResourceLimits } from 'node:worker_threads';
@@ -12,14 +12,14 @@ import type { TextPoolOptions } from './text-pool.ts';
 import type { ThreadCode } from './thread-code.ts';
 
 /**
- * Default heap limit of the thread, in MiB. 10,000 members need tens of MiB, and reading the largest push/pull needs
- * about 150 MiB. With a limit, a leak ends only the thread. Without it, a leak could end the whole process.
+ * Default heap limit of the thread, in MiB. With a limit, a memory leak ends only the thread and not the process. For
+ * scale: 10,000 members need tens of MiB, and reading the largest push/pull message needs about 150 MiB.
  */
 export const workerHeapMbMax = 512;
 
 /**
- * Default limit of the heap's young generation, in MiB. Without a limit, V8 grows it up to 48 MiB and fills it with
- * garbage. That costs about 6 MB in a cluster of a thousand members.
+ * Default limit of the heap's young generation, in MiB. Without a limit, V8 lets that generation grow up to 48 MiB,
+ * mostly with garbage. In a cluster of a thousand members, the limit saves about 6 MB.
  */
 export const workerYoungMbMax = 3;
 
@@ -54,8 +54,9 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
 }
 
 /**
- * The Node.js options for the thread. A thread inherits the options of the process, but Node.js refuses `--input-type`
- * for a thread that runs a file. If the process has that option, only the options that load modules are passed on.
+ * Returns the Node.js options for the thread. Normally a thread inherits all options of the process. But Node.js
+ * rejects `--input-type` in a thread that runs a file. If that option is set, the thread gets only the module loading
+ * options.
  * @returns `undefined` if the thread can inherit all options
  */
 function threadArguments(): string[] | undefined {

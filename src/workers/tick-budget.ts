@@ -1,7 +1,4 @@
-/**
- * Limits the work done in one tick of the event loop, so that expensive requests from the network do not keep
- * the thread from processing everything else.
- */
+/** Limits the work done in one event loop tick, so that expensive network requests cannot block the thread. */
 
 /** Maximum time spent on work in one event loop tick. The remaining work waits for the next tick. */
 export const tickBudgetMs = 20;
@@ -20,7 +17,8 @@ export class TickBudget {
   }
 
   /**
-   * Runs `work` now, or in a later tick if this tick's budget is spent. Work always runs in order.
+   * Runs `work` now, or in a later tick if this tick's time budget is used up. Work items run in the order of the
+   * calls.
    * @returns `false` if the work was rejected because too many items are waiting
    */
   run(work: () => void): boolean {
@@ -40,7 +38,7 @@ export class TickBudget {
   #arm(): void {
     if (this.#isArmed) return;
     this.#isArmed = true;
-    // `setImmediate` runs after this tick has read the sockets, so reading and queued work take turns.
+    // `setImmediate` runs after the sockets were read, so socket reads and queued work alternate.
     setImmediate(() => {
       this.#isArmed = false;
       this.#spentMs = 0;

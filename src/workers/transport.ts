@@ -1,7 +1,6 @@
 /**
  * The interface through which a node sends and receives packets and streams on one port. A transport only moves bytes
- * and reports events. It has no clock and no timeouts, because its user (the driver) handles timeouts after reading
- * what has arrived.
+ * and reports events. It has no clock and no timeouts: the driver (the engine's I/O layer) handles those.
  */
 
 import type { Address } from '../model/address.ts';
@@ -12,13 +11,13 @@ export interface ConnectionFailure {
   readonly text: string;
 }
 
-/** Receives the events of one connection. `closed` is the last one and comes exactly once. */
+/** Receives the events of one connection. `closed` is called exactly once, as the last event. */
 export interface ConnectionListener {
   /** Data was received. The listener may keep `chunk`. */
   data(chunk: Uint8Array): void;
-  /** The peer has ended its side; this side can still send. */
+  /** The peer has finished sending (a half-close). This node can still send. */
   ended(): void;
-  /** The connection is closed; `failure` is undefined if both sides had ended it. */
+  /** The connection is closed. `failure` is undefined after a clean close by both peers. */
   closed(failure: ConnectionFailure | undefined): void;
 }
 
@@ -57,8 +56,8 @@ export interface TransportCounters {
   /** The number of incoming connections that were rejected or could not be accepted. */
   acceptErrors: number;
   /**
-   * Counts every event read from the network: packets, chunks, and connections that were accepted, opened or ended.
-   * While this counter grows in each event loop tick, more data may be waiting in the kernel.
+   * Counts every network event: packets, stream chunks, and connections that were accepted, opened or ended. If the
+   * counter grew during an event loop tick, more data may be waiting in the kernel.
    */
   reads: number;
 }

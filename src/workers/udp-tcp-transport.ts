@@ -94,7 +94,7 @@ export class UdpTcpTransport implements Transport {
     try {
       this.#udp.send(packet, to.port, this.#socketAddress(to.ip), this.#onSent);
     } catch {
-      this.#counters.sendErrors += 1; // Port 0, or an address of a family that this socket does not support.
+      this.#counters.sendErrors += 1; // The port is 0, or the socket does not support the address family.
     }
   }
 
@@ -113,7 +113,7 @@ export class UdpTcpTransport implements Transport {
     this.#isReferenced = true;
     this.#udp?.ref();
     this.#server?.ref();
-    // Skip destroyed sockets. They have no handle, so each `ref` call would add another listener.
+    // Skip destroyed sockets. On such a socket, each `ref` call would leak a `connect` listener.
     for (const socket of this.#connections) if (!socket.destroyed) socket.ref();
   }
 
@@ -131,7 +131,7 @@ export class UdpTcpTransport implements Transport {
   #createUdp(): UdpSocket {
     const type = this.#isIpv6 ? 'udp6' : 'udp4';
     const family = this.#isIpv6 ? 6 : 4;
-    // Skip the DNS lookup, which would delay each packet by an event loop tick. Every destination is an IP address.
+    // Skip the DNS lookup, because every destination is an IP address. A lookup would delay each packet by one tick.
     const lookup = (
       host: string,
       _options: object,
@@ -221,7 +221,7 @@ function ignore(): void {
 
 async function bindUdp(udp: UdpSocket, bind: Address): Promise<number> {
   const listening = once(udp, 'listening');
-  // `exclusive` keeps the workers of a `node:cluster` from sharing a socket, since each is a separate node.
+  // With `exclusive`, the workers of `node:cluster` do not share the socket. Each worker is a separate node.
   udp.bind({ address: bind.ip, port: bind.port, exclusive: true });
   await listening;
   return udp.address().port;

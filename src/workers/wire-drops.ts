@@ -1,4 +1,4 @@
-/** Counts rejected network messages by reason, and logs a warning if they seem to come from another cluster. */
+/** Counts rejected network messages by reason. Logs a warning if a message seems to come from another cluster. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { Note } from '../core/output.ts';
@@ -6,9 +6,7 @@ import { LogThrottle } from '../core/log-throttle.ts';
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 
-/**
- * The warning to log for each reason for rejecting a message that suggests another cluster, or a wrong or missing key.
- */
+/** The warning for each drop reason that suggests a message from another cluster, or a wrong or missing key. */
 const foreign: Partial<Record<DropReason, string>> = {
   undecryptable:
     'dropped a message that no key of this node decrypts: do all members have the same keys?',

@@ -24,8 +24,8 @@ import { within } from '../system/within.ts';
 export const closeTimeoutMs = 2_000;
 
 /**
- * Receive buffer size of the socket that holds the port while the thread restarts. It can be small, because its packets
- * are discarded.
+ * Receive buffer size of the socket that keeps the port open while the thread restarts. A small buffer is enough,
+ * because that socket discards all packets.
  */
 const placeholderBufferBytes = 64 * 1024;
 
@@ -79,7 +79,7 @@ export class Thread {
 
   constructor(pool: ThreadPool) {
     this.#pool = pool;
-    // Only remember the error that ended the thread. The `exit` event handles the end of the thread.
+    // Only store the error here. The listener for the thread's `exit` event reports it.
     this.#pool.on('error', (error) => {
       this.#lastError = error;
     });
@@ -141,8 +141,8 @@ class ThreadInstance implements EngineInstance {
       if (listener.encodedMessage === undefined) listener.message(codec.decode(bytes));
       else listener.encodedMessage(() => codec.decode(bytes));
     });
-    // The engine counts as lost only when the message port has closed and the thread has exited. By then its last
-    // messages have arrived and its sockets are closed.
+    // Report the engine's end only after the message port has closed and the thread has exited. By then, the engine's
+    // last messages have arrived and its sockets are closed.
     this.#exited = Promise.all([
       once(port, 'close'),
       new Promise<void>((resolve) => {
@@ -153,7 +153,7 @@ class ThreadInstance implements EngineInstance {
     this.ref();
   }
 
-  /** Waits until the thread has started and later ended. Then reports that the engine is lost. */
+  /** Waits until the thread ends or fails to start. Then tells the listener that the engine is lost. */
   async follow(started: Promise<StartResult>): Promise<void> {
     try {
       const result = await started;
@@ -205,13 +205,13 @@ class ThreadInstance implements EngineInstance {
   async #close(): Promise<void> {
     this.#isOver = true;
     this.post({ kind: 'close' });
-    // Wait for the thread to close its end of the message port, which it does once its sockets are closed.
+    // Wait until the thread closes the message port. That signals that the thread's sockets are closed.
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), closeTimeoutMs);
     try {
       await Promise.race([once(this.#port, 'close', { signal: timeout.signal }), this.#exited]);
     } catch {
-      // The thread did not respond in time; terminating it closes the sockets.
+      // The thread did not respond in time. Terminate the thread, which also closes its sockets.
       await within(closeTimeoutMs, this.#worker?.terminate() ?? Promise.resolve());
     } finally {
       clearTimeout(timer);

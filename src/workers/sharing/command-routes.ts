@@ -1,11 +1,11 @@
-/** Gives each command a unique id for the shared engine, because every process numbers its own commands from 1. */
+/** Gives each command a unique id in a shared engine. The original ids can collide, as each process counts from 1. */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandResult } from '../../core/output.ts';
 import type { EngineClient } from '../engine-client.ts';
 import type { EngineMessage } from '../port-protocol.ts';
 
-/** The process that sent a command, and the id that this process gave it. */
+/** The process that sent a command, and that process's own id for the command. */
 export interface CommandRoute {
   readonly client: EngineClient;
   readonly id: number;
@@ -13,7 +13,7 @@ export interface CommandRoute {
 
 export class CommandRoutes {
   readonly #send: (id: number, command: Command) => void;
-  /** The route of each pending command, keyed by the command id that was sent to the engine. */
+  /** The sender of each pending command, keyed by the command id that the engine sees. */
   readonly #routes = new Map<number, CommandRoute>();
   #lastId = 0;
 
@@ -21,7 +21,7 @@ export class CommandRoutes {
     this.#send = send;
   }
 
-  /** Sends a command to the engine. `route` names the process that gets the result. Without a route, nobody gets it. */
+  /** Sends a command to the engine. The result goes to the process in `route`, or is dropped if there is no route. */
   send(command: Command, route?: CommandRoute): void {
     this.#lastId += 1;
     if (route !== undefined) this.#routes.set(this.#lastId, route);
@@ -47,7 +47,7 @@ export class CommandRoutes {
       if (route.client === client && route.id === command.command)
         return { ...command, command: id };
     }
-    // The query has already ended. Use the id 0, which no command has, so that the engine ends no other query.
+    // The query has already ended. Send the unused id 0, so that the engine does not end another query by mistake.
     return { ...command, command: 0 };
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Lets one engine serve all processes that share a node. The hub runs in the worker thread of the primary (the process
- * with the engine). Each process has its own output queue and health check runner, so a blocked process delays no
- * other.
+ * with the engine). Each process gets its own output queue and health check runner, so a blocked process does not delay
+ * the other processes.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -29,7 +29,10 @@ import { SharedKeys } from './shared-keys.ts';
 import { SharedTags } from './shared-tags.ts';
 import type { TagsChange } from './shared-tags.ts';
 
-/** How long a process that has taken over the engine keeps the services of processes that have not reconnected. */
+/**
+ * When the engine moves to this process, the other processes have this long to reconnect. The services of any process
+ * that has not reconnected by then are deregistered.
+ */
 const reattachMs = 3_000;
 
 type Started = Extract<ToHost, { readonly kind: 'started' }>;
@@ -42,11 +45,11 @@ interface Leave {
 interface Sharer {
   readonly process: string;
   readonly client: EngineClient;
-  /** How far the process's clock is ahead of the engine's clock. */
+  /** How far this client process's clock is ahead of the clock of the engine's process. */
   readonly aheadMs: number;
   /**
-   * Whether the process has a service registry. Only such a process is sent catalogue changes, because any other would
-   * drop them and could then not apply later changes.
+   * Whether the process has a service registry. Only such processes get catalogue changes. A process without a registry
+   * would drop them, and each later change depends on the earlier ones.
    */
   hasRegistry: boolean;
 }
@@ -65,12 +68,12 @@ export class Hub implements EngineAudience {
   /** All processes that are connected, including the primary. */
   readonly #sharers = new Map<string, Sharer>();
   readonly #links = new Map<string, SecondaryLink>();
-  /** The processes that were connected to the previous primary and have not reconnected yet. */
+  /** The processes that used the engine before it moved to this process, and that have not reconnected yet. */
   readonly #expected: Set<string>;
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
   #limits: CatalogueLimits | undefined;
-  /** The leave command of this (primary) process, delayed while processes in `#expected` may still reconnect. */
+  /** This process's own leave command. It waits until the processes in `#expected` have reconnected or timed out. */
   #waitingLeave: Leave | undefined;
   #isEnding = false;
 
@@ -193,7 +196,8 @@ export class Hub implements EngineAudience {
       return undefined;
     if (keys !== undefined) this.#keys.adopt(keys);
     this.#tags.adopt(tagsChange);
-    // The process's catalogue versions may differ from this engine's, so send it the complete catalogue.
+    // The connecting process's catalogue versions may differ from this engine's. Reset them to 0, so that the process
+    // gets the complete catalogue.
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
       process,
@@ -270,15 +274,15 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // If this primary is ending, it does not answer a secondary's leave command. The secondary then repeats the command
-    // to the next primary. This ensures that the last process always leaves the cluster gracefully.
+    // If this process (the primary) is ending, it ignores the leave commands of other processes. They resend the
+    // command to the next primary, so the last process always leaves the cluster gracefully.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);
     }
   }
 
-  /** Handles the primary's leave command. The node leaves the cluster only if no other process shares it. */
+  /** Handles this process's own leave command. The node leaves the cluster only if no other process shares it. */
   #leaveAsPrimary({ id, command }: Leave): void {
     const { client } = this.#primary;
     this.#waitingLeave = { id, command };
@@ -312,7 +316,7 @@ export class Hub implements EngineAudience {
   #followCatalogue(sharer: Sharer, start: CatalogueStart): void {
     const { driver } = this.#base;
     sharer.hasRegistry = true;
-    // Open the engine's service catalogue if necessary. It is still closed if the primary process has no registry.
+    // The engine's service catalogue is still closed if this process has no service registry. Open it in that case.
     if (driver.catalogue === undefined) {
       this.#limits = start.limits;
       this.#routes.send({ kind: 'open-catalogue', start });

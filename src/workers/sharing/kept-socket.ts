@@ -54,7 +54,7 @@ export class KeptSocket {
   }
 }
 
-/** Recreates the socket's folder, which existed when the node started. */
+/** Recreates the socket's folder, in case it was deleted after the node started. */
 export function restoreFolderOf(path: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

@@ -17,7 +17,7 @@ export class MessageSocket<In, Out> {
   readonly #socket: Socket;
   readonly #reader = new PortCodec<In>();
   readonly #writer = new PortCodec<Out>();
-  /** The length of the next message. It is set once the length prefix has been read. */
+  /** The length of the next message, or `undefined` until its length prefix has been read. */
   #length: number | undefined;
 
   /** Passes each message to `receive`. If an invalid message arrives, the socket is closed. */
@@ -40,8 +40,8 @@ export class MessageSocket<In, Out> {
     try {
       for (let next = this.#read(); next !== undefined; next = this.#read()) receive(next);
     } catch (error) {
-      // Read the remaining messages later, in case the program survives the error. This is needed because `readable`
-      // does not fire again for buffered data.
+      // Schedule another read, in case the program survives the error. The `readable` event does not fire again for
+      // messages that are already buffered.
       setImmediate(() => this.#drain(receive));
       throw error;
     }

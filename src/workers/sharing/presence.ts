@@ -1,9 +1,9 @@
 /**
- * Lets other processes see that this process is alive and holds the state of a shared node. A new process needs to know
- * this: it has neither the members nor the current keys, so it lets an existing process take over the node.
+ * Lets other processes see that this process is alive and holds the state of a shared node. A newly started process
+ * knows neither the members nor the current keys. So it must not start the engine while an older process is alive.
  *
- * Each process listens on its own Unix socket, next to the shared socket. The kernel accepts connections there even
- * while the process is blocked, and refuses them once it has died.
+ * Each process listens on its own Unix socket, in the folder of the shared socket. The kernel accepts connections to
+ * this socket even while the process is blocked, and refuses them once the process has died.
  */
 
 import { once } from 'node:events';
@@ -18,19 +18,19 @@ import { KeptSocket } from './kept-socket.ts';
 /** The maximum length in bytes of a Unix socket's path, on Linux and on other systems. */
 const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
-/** Matches the process id that is appended to the path of the shared socket. */
+/** Matches the suffix of a process's own socket path: a dot and Folkmoot's random id for that process. */
 const suffix = /^\.[\da-f]{8}$/;
 
 /**
- * Opens the Unix socket that shows other processes that this process is alive. Never rejects, because a node also works
- * without the socket.
+ * Opens a Unix socket by which other processes can tell that this process is alive. Never rejects, because the node
+ * also works without this socket.
  */
 export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;
   if (Buffer.byteLength(path) > pathBytesMax) return undefined;
   const socket = new KeptSocket(path, (connection) => connection.destroy());
   await socket.open().catch(() => undefined);
-  // Removes the sockets of killed processes, which would otherwise pile up.
+  // Called only for its side effect: it removes the sockets that killed processes have left behind.
   void presentProcesses(sharing.path);
   return socket;
 }
@@ -55,7 +55,7 @@ async function isPresent(path: string): Promise<boolean> {
     return true;
   } catch (error) {
     if (systemCode(error) === 'ECONNREFUSED') await rm(path);
-    // `EAGAIN` means that the backlog is full, so the process is blocked but alive.
+    // `EAGAIN` means that the socket's accept queue is full. So the process is alive, but blocked.
     return systemCode(error) === 'EAGAIN';
   } finally {
     socket.destroy();

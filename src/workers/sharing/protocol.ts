@@ -1,6 +1,6 @@
 /**
- * The messages between processes that share one node. The _primary_ runs the engine. The _secondaries_ reach the
- * engine's thread over a Unix socket, with the same messages that a main thread sends to its own worker.
+ * The messages between processes that share one node. One process, the _primary_, runs the engine. The other processes,
+ * the _secondaries_, reach the engine over a Unix socket. They use the same messages as a main thread and its worker.
  */
 
 import type { CatalogueStart } from '../../catalogue/settings.ts';
@@ -19,7 +19,7 @@ import type { TagsChange } from './shared-tags.ts';
  */
 const sharingVersion = 1;
 
-/** The settings on which all processes must agree. The property names appear in error messages. */
+/** The settings that must be equal in all processes that share a node. The property names appear in error messages. */
 export type NodeIdentity = Readonly<Record<string, string | number | boolean>>;
 
 /** The first message that a secondary process sends to the primary (the process that runs the engine). */
@@ -27,23 +27,23 @@ export interface Hello {
   readonly kind: 'hello';
   readonly process: string;
   readonly identity: NodeIdentity;
-  /** The sender's current time. Two processes' clocks differ if the system time changed between their starts. */
+  /** The sender's current time. Process clocks can differ, because each reads the system time only at its start. */
   readonly now: number;
-  /** The sending process's `tags` option. `undefined` if the process is reconnecting to a new primary process. */
+  /** The sender's `tags` option. `undefined` if the sender is reconnecting after the engine moved. */
   readonly tags: Tags | undefined;
-  /** The service catalogue that the sending process received from the previous primary process. */
+  /** The sender's copy of the service catalogue. It came from the process that last ran the engine. */
   readonly catalogue: CatalogueStart | undefined;
-  /** The encryption keys from the previous primary process. Absent if they never changed, and before Folkmoot 0.3.0. */
+  /** The current encryption keys of the sender. Absent if the keys never changed, or the sender is older than 0.3.0. */
   readonly keys?: VersionedKeys;
-  /** The latest `setTags` call that the secondary knows of. Versions before 0.3.0 do not send this field. */
+  /** The latest `setTags` call that the sending process knows of. Versions before 0.3.0 do not send this field. */
   readonly tagsChange?: TagsChange | undefined;
 }
 
 export type ToPrimary =
   | Hello
   | ClientRequest
-  // These two messages carry batch acknowledgements and heartbeats. `Receipts` and `MainBeat` cannot be used between
-  // processes, because they need shared memory.
+  // Batch acknowledgements and heartbeats. Threads exchange these through shared memory (`Receipts` and `MainBeat`),
+  // but processes have no shared memory.
   | { readonly kind: 'receipt'; readonly batch: number }
   | { readonly kind: 'beat'; readonly intervalMs: number };
 
@@ -51,7 +51,7 @@ export type ToSecondary =
   | ToHost
   | { readonly kind: 'refused'; readonly error: ErrorRecord }
   | { readonly kind: 'tags'; readonly change: TagsChange }
-  /** The ids of the secondary processes, in the order in which they would take over the engine. */
+  /** The ids of the processes that do not run the engine, in the order in which they would take it over. */
   | { readonly kind: 'successors'; readonly processes: readonly string[] };
 
 export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeIdentity {
@@ -64,7 +64,7 @@ export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeI
   };
 }
 
-/** The suffix that makes a process's service ids unique. Without it, copies of one program would use equal ids. */
+/** The suffix for the service ids of a process. It keeps the ids unique when several copies of a program run. */
 export function idSuffix(process: string): string {
   return `@${process}`;
 }

@@ -65,8 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // Send the heartbeat from `setImmediate`, so that a process that was blocked reads before it writes. If the primary
-    // process has ended meanwhile, a write would destroy the socket and discard all unread messages.
+    // Use `setImmediate`, so that a process that was blocked reads the socket before it writes the heartbeat. The other
+    // process may have ended meanwhile. A write would then destroy the socket, and unread messages would be lost.
     this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

@@ -1,6 +1,4 @@
-/**
- * The Unix socket server of the process that runs the engine. It accepts other processes and forwards their requests.
- */
+/** The Unix socket server through which other processes send requests to the engine in this process. */
 
 import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -16,10 +14,13 @@ import { KeptSocket } from './kept-socket.ts';
 import { connectToPrimary, MessageSocket } from './message-socket.ts';
 import type { Hello, NodeIdentity, ToPrimary, ToSecondary } from './protocol.ts';
 
-/** Maximum number of processes that may share a node, not counting the primary. */
+/** Maximum number of processes that may share a node, not counting the process that runs the engine. */
 export const secondariesMax = 256;
 
-/** Maximum time that a new connection may take to send `hello`. Until then, it counts towards `secondariesMax`. */
+/**
+ * Maximum time for a new connection to send its `hello` message. The timeout is needed because a silent connection also
+ * counts towards `secondariesMax`.
+ */
 const helloMsMax = 10_000;
 
 export interface SecondaryLink {
@@ -27,7 +28,7 @@ export interface SecondaryLink {
   readonly receipts: Receipts;
 }
 
-/** Handles the requests of one secondary process after it was admitted. */
+/** Handles the requests of another process, after that process has connected to the shared engine. */
 export interface Attachment {
   receive(request: ClientRequest): void;
   detach(): void;
@@ -36,7 +37,10 @@ export interface Attachment {
 export interface SecondaryServerOptions {
   readonly path: string;
   readonly identity: NodeIdentity;
-  /** Admits a process. Returns `undefined` if this process is ending, so the other must wait for the next primary. */
+  /**
+   * Accepts a process that has connected. Returns `undefined` if the engine cannot serve that process, for example
+   * because the engine is ending. The process then connects again later.
+   */
   attach(hello: Hello, link: SecondaryLink): Attachment | undefined;
 }
 
@@ -51,7 +55,7 @@ export class SecondaryServer {
   }
 
   /**
-   * Starts to listen, replacing any socket file that a dead primary left. The caller must hold the gossip port.
+   * Starts to listen, and replaces any socket file left by a dead process. The caller must have bound the gossip port.
    *
    * @throws FolkmootError `ERR_BIND` if another node listens on the path, or `ERR_OPTION` if the path is unusable.
    */
@@ -124,8 +128,8 @@ export class SecondaryServer {
 }
 
 /**
- * Makes a `watch-main` request use a local heartbeat buffer. The sending process's own buffer is shared memory, which
- * cannot cross a socket.
+ * Replaces the heartbeat buffer in a `watch-main` request with a buffer of this process. The sender's own buffer is
+ * shared memory, which cannot be sent over a socket.
  */
 function withBeat(message: ClientRequest, beat: BeatWriter | undefined): ClientRequest {
   if (message.kind !== 'registrar' || message.request.kind !== 'watch-main') return message;

@@ -1,6 +1,7 @@
 /**
- * Finds the engine of a shared node: this process either connects to the primary or becomes the primary. Whoever binds
- * the gossip port is the primary. Only one process can bind it, and the kernel frees it when that process dies.
+ * Finds the engine of a node that several processes share. The process that binds the gossip port runs the engine, and
+ * is called the primary. All other processes connect to the primary. When the primary dies, the kernel frees the port,
+ * so another process can bind it.
  */
 
 import { existsSync } from 'node:fs';
@@ -23,15 +24,18 @@ import { identityOf } from './protocol.ts';
 import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
 
-/** The delay between the attempts of successive processes to take over the engine, so that not all start a thread. */
+/**
+ * When the engine's process ends, the other processes try to start the engine in turn, with this delay between them.
+ * Without the delay, all of them would start a thread at once.
+ */
 const precedenceMs = 500;
 
 const connectEveryMs = 20;
 
-/** Maximum attempts to bind the gossip port. If all fail and no process runs the engine, another program has it. */
+/** Maximum attempts to bind the gossip port. After that, the port is assumed to belong to another program. */
 const bindsMax = 4;
 
-/** Maximum time that a new process waits for an existing process to become the primary. Then its start fails. */
+/** Maximum time that a new process waits for an older process to run the engine. After that, the start fails. */
 const takeoverMsMax = 20_000;
 
 const presenceEveryMs = 200;
@@ -88,14 +92,14 @@ export class SharedInstance implements EngineInstance {
     this.#inner?.unref();
   }
 
-  /** Connects to the engine or starts it. Resolves when the engine is lost, or cannot be reached or started. */
+  /** Connects to the running engine, or starts one. Resolves with the reason when the engine ends or is unavailable. */
   async #run(): Promise<Loss | undefined> {
     const { sharing, runtime } = this.#options;
     const { path } = sharing;
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
-    // If the socket's folder was just removed, give existing processes a moment to create their sockets again.
+    // If the socket's folder is missing, it may just have been deleted. Give running processes time to recreate it.
     if (isNew && !existsSync(dirname(path))) bindAt += 2 * lookEveryMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
@@ -117,7 +121,7 @@ export class SharedInstance implements EngineInstance {
         if (loss.error?.code !== 'ERR_BIND' || binds === bindsMax) return loss;
         bindAt = performance.now() + precedenceMs;
       }
-      // This timer can be unreferenced, because the supervisor's timer keeps the process alive.
+      // This timer need not keep the process alive, because the start timeout in `SupervisedRuntime` does so.
       await pause(connectEveryMs, undefined, { ref: false });
     }
   }
@@ -171,15 +175,15 @@ function noTakeover(present: readonly string[]): FolkmootError {
   return new FolkmootError('ERR_TIMEOUT', message, { timeoutMs: takeoverMsMax });
 }
 
-/** The number of processes that are ahead of this one in the takeover order. */
+/** The number of processes that may try to take over the engine before this process does. */
 function predecessorsOf({ process, successors }: Sharing): number {
   return Math.max(0, successors.indexOf(process));
 }
 
 /**
- * Raises the catalogue version of the node's services, so that no version number is reused. Each predecessor (a process
- * earlier in the takeover order) may have run the engine without this process noticing. If so, it raised the version by
- * `resumeVersionSkip` twice: once on its main thread and once in its engine.
+ * Increases the catalogue version of the node's services, so that no version number is reused. Other processes (the
+ * `predecessors`) may have run the engine without this process noticing. Each of them skipped `resumeVersionSkip`
+ * versions twice, and then used fewer than that many versions. Hence the factor 3.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

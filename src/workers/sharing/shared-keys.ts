@@ -1,6 +1,7 @@
 /**
- * The encryption keys of a node that processes share, with a version that counts key changes. A process that takes over
- * the engine may have missed changes while it was blocked or starting. So it adopts any keys with a higher version.
+ * Tracks the encryption keys of a node that several processes share. Each key change increases a version number. A
+ * process can miss changes while it is blocked or starting, and later take over the engine. That process then adopts
+ * the keys of any process that has a higher version.
  */
 
 import type { KeyringAccess } from '../../core/keyring.ts';
@@ -17,7 +18,7 @@ export class SharedKeys {
   #present: VersionedKeys;
   #isAdopting = false;
 
-  /** `keyring` must report each change to {@link changed}. Without a keyring, the keys cannot change. */
+  /** The caller must call {@link changed} whenever `keyring` changes. Without a keyring, the keys cannot change. */
   constructor(
     first: VersionedKeys,
     keyring: KeyringAccess | undefined,

@@ -1,6 +1,4 @@
-/**
- * The runtime of a node that processes share. The end of the engine's process is handled like a worker thread crash.
- */
+/** Runs a node that several processes share. If the process with the engine ends, that counts as an engine crash. */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -23,8 +21,8 @@ import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
 /**
- * The policy for engine restarts. It allows many restarts without back-off, because a rolling restart of the program
- * ends one engine process after another.
+ * Allows many engine restarts, without back-off. During a rolling restart of the program, the engine moves to another
+ * process each time its process ends, and each move counts as a restart.
  */
 const supervision: Partial<SupervisionOptions> = {
   restartsMax: 120,
@@ -49,8 +47,8 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // Recreate the socket that shows this process is alive, if it is missing. New processes look for it during a
-      // takeover.
+      // Recreate the socket that shows that this process is alive, in case its file was deleted. A new process that
+      // finds this socket waits, instead of starting the engine itself.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
@@ -80,7 +78,7 @@ class SharedRuntime extends SupervisedRuntime {
     return command.kind === 'leave' ? this.#leave(command) : super.command(command, listener);
   }
 
-  /** Runs the leave command. Repeats it if the engine's process ends first, as all processes often leave together. */
+  /** Runs the leave command, and retries if the engine's process ends first. Processes often leave at the same time. */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {
       await this.running();

@@ -1,6 +1,6 @@
 /**
- * Tracks the latest `setTags` call of a node that processes share. A process that takes over the engine may have missed
- * the call while it was blocked. If so, it repeats the call as soon as a process that knows about the call connects.
+ * Tracks the latest `setTags` call on a node that several processes share. A blocked process can miss a call and later
+ * take over the engine. That process applies the missed tags as soon as a process that knows them connects.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -10,7 +10,10 @@ import type { Tags } from '../../model/member.ts';
 
 export interface TagsChange {
   readonly tags: Tags;
-  /** The time of the `setTags` call. A counter would fail, as a process that missed calls would reuse numbers. */
+  /**
+   * The time of the `setTags` call, which decides which change is the newest. A counter would not work, because a
+   * process that missed some calls would reuse their numbers.
+   */
   readonly at: number;
 }
 
@@ -45,7 +48,7 @@ export class SharedTags {
     const [before, after] = [present(), change.tags].map(
       (tags) => new Map([...tags].filter(([key]) => key !== capabilityKey)),
     );
-    // Skip equal tags, because setting them would still cause a `member-update` on other members.
+    // Do not set unchanged tags, because that would cause a needless `member-update` event on other members.
     if (!isDeepStrictEqual(before, after)) set(change.tags);
     this.#keep(change);
   }
