@@ -17,6 +17,9 @@ const manifest = JSON.parse(read('package.json'));
 /** Matches the imports of these packages and of their subpaths. */
 const packages = (names) => names.map((name) => new RegExp(`^${name}(?:/|$)`));
 
+/** Matches the source files that have these names. */
+const modules = (names) => new RegExp(String.raw`[\\/](?:${names.join('|')})\.ts$`);
+
 /** The library's entry points: one source file for each subpath in the `exports` of package.json. */
 const libraryEntries = Object.fromEntries(
   Object.values(manifest.exports)
@@ -158,6 +161,18 @@ const command = {
     dir: 'dist/agent',
     chunkFileNames: '[name].js',
     sourcemapExcludeSources: true,
+    // By default, `folkmoot members` would load twenty small chunks. Each group also takes what its modules import.
+    codeSplitting: {
+      groups: [
+        { name: 'program', tags: ['$initial'] },
+        { name: 'common', test: modules(['rpc-client', 'go-duration', 'printable', 'variables']) },
+        {
+          name: 'command-line',
+          test: modules(['command-line', 'with-agent', 'columns', 'go-json']),
+        },
+        { name: 'rxjs', test: /node_modules[\\/]rxjs[\\/]/ },
+      ],
+    },
   },
 };
 
