@@ -10,11 +10,11 @@ export type NarrowLimits = Pick<
 
 /** The limits on the size of the catalogue and on its traffic. `registryDefaults.limits` has the defaults. */
 export interface CatalogueLimits {
-  /** Maximum number of bytes per second that the registry sends over UDP. Further changes wait. */
+  /** Maximum number of bytes per second that the registry sends over UDP; further changes wait. */
   readonly bytesPerSecondMax: number;
   /** How many bytes the registry may send over UDP in one burst after an idle period. */
   readonly burstBytesMax: number;
-  /** Maximum number of updates of its own services that the node sends per second. Further changes wait. */
+  /** Maximum number of updates of its own services that the node sends per second; further changes wait. */
   readonly changeSetsPerSecondMax: number;
   /** How many updates of its own services the node may send in one burst after an idle period. */
   readonly changeSetsBurstMax: number;
@@ -28,7 +28,7 @@ export interface CatalogueLimits {
   readonly catalogueBytesMax: number;
   /** Maximum number of deleted services that are remembered for each node. */
   readonly tombstonesMax: number;
-  /** How long a deletion is remembered. A node that misses a deletion for longer fetches the complete state. */
+  /** How long a deletion is remembered; a node that misses a deletion for longer fetches the complete state. */
   readonly tombstoneTimeoutMs: number;
 }
 

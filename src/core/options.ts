@@ -69,9 +69,9 @@ export interface ProtocolLimits {
   readonly tombstoneTimeoutMs: number;
   /** How long the node keeps a join or leave intent for a member that it does not know yet. */
   readonly recentIntentTimeoutMs: number;
-  /** How far a user event's Lamport time may be behind this node's clock. Older events are dropped. */
+  /** How far a user event's Lamport time may be behind this node's clock; older events are dropped. */
   readonly eventSlots: number;
-  /** How far a query's Lamport time may be behind this node's clock. Older queries are dropped. */
+  /** How far a query's Lamport time may be behind this node's clock; older queries are dropped. */
   readonly querySlots: number;
   /** The default timeout of a query is `gossipIntervalMs × queryTimeoutMult × ceil(log10(n + 1))`. */
   readonly queryTimeoutMult: number;
@@ -83,7 +83,7 @@ export interface ProtocolLimits {
   readonly queryResponseBytesMax: number;
   /** The maximum number of messages in each gossip queue; a full queue drops the message that was sent most often. */
   readonly broadcastQueueMax: number;
-  /** The maximum number of members, including failed and left ones. Further members are dropped as `overload`. */
+  /** The maximum number of members, including failed and left ones; further members are dropped as `overload`. */
   readonly membersMax: number;
   /** Whether nodes exchange network coordinates, which `rtt`, `nearest` and the option `near` need. */
   readonly coordinates: boolean;

@@ -84,9 +84,9 @@ export interface NodeOptions {
    */
   readonly minMembers?: number | undefined;
   /**
-   * The timing of the protocol: `'lan'` (default), `'wan'`, `'local'`, or a {@link ProtocolTiming} object such as
+   * The timing of the protocol: `'lan'`, `'wan'`, `'local'`, or a {@link ProtocolTiming} object such as
    * `{ ...profiles.lan, probeIntervalMs: 500 }`. Fields that you omit get the values of `'lan'`. Use the same timing on
-   * all members. More: docs/LIMITS.md#timing.
+   * all members. Default `'lan'`. More: docs/LIMITS.md#timing.
    */
   readonly profile?: ProfileName | Partial<ProtocolTiming> | undefined;
   /** String keys and values that all members see for this node, at most 512 bytes when encoded. Default: none. */

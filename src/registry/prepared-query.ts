@@ -28,7 +28,8 @@ export class PreparedQuery {
   /** @throws FolkmootError `ERR_OPTION`. */
   constructor(target: ReadTarget<ServiceMeta>, options: ResolveOptions, tools: ResolveTools) {
     this.#target = target;
-    this.#request = resolveRequest({ minHealthy: target.minHealthy, ...options });
+    const { minHealthy = target.minHealthy } = options;
+    this.#request = resolveRequest({ ...options, minHealthy });
     this.#tools = tools;
   }
 

@@ -61,14 +61,14 @@ export class Reader {
     target: ReadTarget<Meta>,
     options: ResolveOptions,
   ): readonly ServiceInstance<Meta>[] {
-    const { service, minHealthy } = target;
-    return resolve(service, target.read(), { minHealthy, ...options }, this.#parts.tools);
+    const { minHealthy = target.minHealthy } = options;
+    return resolve(target.service, target.read(), { ...options, minHealthy }, this.#parts.tools);
   }
 
   /** @throws FolkmootError `ERR_OPTION`. */
   pick<Meta>(target: ReadTarget<Meta>, options: ResolveOptions): ServiceInstance<Meta> | undefined {
-    const { service, minHealthy } = target;
-    return pick(service, target.read(), { minHealthy, ...options }, this.#parts.tools);
+    const { minHealthy = target.minHealthy } = options;
+    return pick(target.service, target.read(), { ...options, minHealthy }, this.#parts.tools);
   }
 
   watch<Meta>(

@@ -110,7 +110,12 @@ const optionNames = [
 /** @throws FolkmootError `ERR_OPTION`. */
 export function resolveRegistryOptions(options: RegistryOptions): ResolvedRegistryOptions {
   refuseUnknown('', options, optionNames);
-  const { zone, freezeShare, freezeWindowMs, freezeMsMax } = { ...registryDefaults, ...options };
+  const {
+    zone = registryDefaults.zone,
+    freezeShare = registryDefaults.freezeShare,
+    freezeWindowMs = registryDefaults.freezeWindowMs,
+    freezeMsMax = registryDefaults.freezeMsMax,
+  } = options;
   if (!(typeof freezeShare === 'number' && freezeShare >= 0 && freezeShare <= 1)) {
     throw optionError('freezeShare', freezeShare, 'Give a share of the members, from 0 to 1.');
   }

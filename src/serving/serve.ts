@@ -26,7 +26,7 @@ export async function serve(
   server: Server,
   options: ServeOptions = {},
 ): Promise<Served> {
-  const { log, judge, isOver } = lifetimeOf(registry);
+  const { log, judge } = lifetimeOf(registry);
   if (!(server instanceof Server)) {
     const remedy =
       'Give a server of node:http, https, http2 or net, such as what app.listen() of Express returns.';
@@ -37,7 +37,7 @@ export async function serve(
   const optionsAt = (address = addressInfo(server.address())): ServiceOptions =>
     serviceOptionsOf(options, ownCheck, address);
   judgeServeOptions(options, true, () => judge({ ...optionsAt(anyAddress), service }));
-  if (isOver) throw overError(service);
+  if (lifetimeOf(registry).isOver) throw overError(service);
 
   const traffic = trafficOf(server);
   const closer = gracefulCloseOf(server);

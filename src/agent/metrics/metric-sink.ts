@@ -79,6 +79,7 @@ export class MetricSink {
     const isNew = performance.now() - this.#openedAt > metricTimes.complainAgainMs;
     if (isNew || !this.#hasComplained) this.#options.complain(error);
     this.#hasComplained = true;
+    this.#openedAt = Infinity;
     this.#retry = setTimeout(() => {
       this.#opened = this.#open();
     }, metricTimes.retryMs).unref();

@@ -166,6 +166,7 @@ export class OpenCatalogue implements CatalogueView {
   fire({ task, put }: Extract<Timer, { kind: 'catalogue' }>): void {
     const state = this.#state;
     if (task === 'catch-up') return this.catchUp.due();
+    if (task === 'put-deadline') return put === undefined ? undefined : this.owner.deadline(put);
     // A node that has left starts no traffic, but still answers requests.
     if (state.ctx.localState === 'left') return undefined;
     switch (task) {
@@ -182,8 +183,6 @@ export class OpenCatalogue implements CatalogueView {
         return this.#pulls.due();
       case 'publish':
         return this.owner.publishDue();
-      case 'put-deadline':
-        return put === undefined ? undefined : this.owner.deadline(put);
       case 'collect':
         state.arm(collectEveryMs, 'collect');
         state.catalogue.collect(state.ctx.now);

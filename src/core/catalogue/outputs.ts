@@ -8,7 +8,7 @@ import { isLive } from '../context.ts';
 import type { ExchangeFailure } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
-/** Maximum number of pending requests for health check outputs. Further requests get no answer. */
+/** Maximum number of pending requests for health check outputs. Further requests are refused. */
 const requestsMax = 256;
 
 export class CatalogueOutputs {
@@ -26,7 +26,7 @@ export class CatalogueOutputs {
     const error = idRefusal(ctx, id);
     if (error !== undefined) return this.#fail(command, error);
     if (ctx.isSelf(owner)) {
-      if (!this.#want(-command, id)) this.#finish(command, null);
+      if (!this.#want(-command, id)) this.#fail(command, tooMany());
       return;
     }
     const member = ctx.members.get(owner);
@@ -99,6 +99,11 @@ export class CatalogueOutputs {
   #answer(id: number, result: CommandResult): void {
     this.#ctx.outputs.push({ kind: 'answered', id, result });
   }
+}
+
+function tooMany(): ErrorRecord {
+  const message = `${requestsMax} requests for the outputs of checks are pending: try again later`;
+  return { code: 'ERR_OVERLOAD', message, details: { max: requestsMax } };
 }
 
 function notAsked(owner: string): ErrorRecord {

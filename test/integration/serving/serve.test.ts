@@ -218,6 +218,14 @@ describe.concurrent('a served server', () => {
     expect(server.close().listening).toBe(false);
   });
 
+  it('is refused if the registry closes while the call is under way', async () => {
+    await using one = await member();
+    const serving = one.registry.serve('web', http.createServer(hello));
+    const closing = one.registry.close();
+    await expect(serving).rejects.toMatchObject({ code: 'ERR_STATE' });
+    await closing;
+  });
+
   it('is in both sides of a dual registry, and is drained by the stop of either', async () => {
     await using read = await member();
     await using shadow = await member();

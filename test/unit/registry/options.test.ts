@@ -247,6 +247,11 @@ describe('the options of the registry', () => {
     });
   });
 
+  it('have their defaults if they are undefined, as a variable that is not set is', () => {
+    const unset = { zone: undefined, freezeShare: undefined, freezeMsMax: undefined } as never;
+    expect(resolveRegistryOptions(unset)).toEqual(resolveRegistryOptions({}));
+  });
+
   it('take a limit that was changed for that of older releases too, which needed it on every node', () => {
     const { narrow } = resolveRegistryOptions({
       limits: { servicesPerNodeMax: 200, recordBytesMax: 4_096 },

@@ -143,6 +143,9 @@ describe('resolve', () => {
     expect(registry.resolve('log')).toHaveLength(1);
     expect(registry.resolve(defineService('log', { minHealthy: 2 }))).toHaveLength(2);
     expect(registry.resolve('log', { minHealthy: 0 })).toHaveLength(0);
+    const unset = { minHealthy: undefined } as never;
+    expect(registry.resolve('log', unset)).toHaveLength(1);
+    expect(registry.pick('log', unset)).toBeDefined();
   });
 
   it('selects by tags and by zone', async () => {

@@ -3,6 +3,16 @@ import { codec } from '../../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from '../harness.ts';
 import { capable, epoch, openRegistry, outcome, put, viewOf, withPeer } from './wires.ts';
 
+describe('requests for the outputs of its own checks', () => {
+  it('are refused as an overload while 256 are pending, not answered as an unknown service', () => {
+    const node = withPeer();
+    const ask = () => node.command({ kind: 'fetch-outputs', owner: 'a', id: 'web' });
+    const pending = Array.from({ length: 256 }, ask);
+    expect(pending.filter((id) => node.result(id) !== undefined)).toEqual([]);
+    expect(outcome(node.result(ask()))).toMatchObject({ code: 'ERR_OVERLOAD' });
+  });
+});
+
 describe('what no message can carry', () => {
   it('does not take part: a member with a name that is too long', () => {
     const node = withPeer();

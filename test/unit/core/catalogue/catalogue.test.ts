@@ -154,6 +154,16 @@ describe('own changes', () => {
     expect(outcome(held.result(id))).toMatchObject({ version: 2, complete: false });
   });
 
+  it('are answered at their deadline even if the node has left meanwhile', () => {
+    const node = withPeer({ bytesPerSecondMax: 0.001, burstBytesMax: 1 });
+    put(node, { web: '1' });
+    node.advance(100);
+    const id = put(node, { web: '2' }, true);
+    node.command({ kind: 'leave' });
+    node.advance(5_100);
+    expect(outcome(node.result(id))).toMatchObject({ version: 2, complete: false });
+  });
+
   it('wait for the budget, while digests do not', () => {
     const node = withPeer({ bytesPerSecondMax: 1, burstBytesMax: 60 });
     put(node, { web: 'x'.repeat(200) });
