@@ -78,6 +78,7 @@ export default stressScenario({
       withFleet('ours', async (ours) => {
         const fleets = [released, ours];
         const rows: string[][] = [];
+        const losses: string[] = [];
         const faults: string[] = [];
         for (const condition of conditions.filter(({ name }) => new RegExp(only).test(name))) {
           const finishes = await Promise.all(fleets.map(observe));
@@ -91,6 +92,7 @@ export default stressScenario({
             condition.name,
             ...cellsOf(after).map((cell, index) => `${theirs[index]} / ${cell}`),
           ]);
+          losses.push(...lossLines(before, after).map((text) => `${condition.name}, ${text}`));
           faults.push(
             ...faultsOf(condition, before, after).map((text) => `BAD ${condition.name}: ${text}`),
           );
@@ -104,7 +106,7 @@ export default stressScenario({
           'false failures',
           'UDP packets a second',
         ];
-        return { ok: faults.length === 0, lines: [...tableLines(head, rows), ...faults] };
+        return { ok: faults.length === 0, lines: [...tableLines(head, rows), ...losses, ...faults] };
       }),
     ),
 });
@@ -208,10 +210,19 @@ function faultsOf({ isHealthy }: Condition, before: Outcome, after: Outcome): re
   // just closed. Two such counts rarely differ by more than two standard deviations.
   const chance = 2 * Math.sqrt(before.lost.length + after.lost.length);
   if (after.lost.length > (isHealthy ? 0 : before.lost.length + chance)) {
-    const kinds = new Set(
-      after.lost.map(({ id, method, error }) => `${id.split('-')[0]} ${method} ${error}`),
-    );
-    faults.push(`more lost requests (${[...kinds].join(', ')})`);
+    faults.push('more lost requests');
   }
   return faults;
+}
+
+/** One line for each client, method and error, with the number of requests that each version lost in that way. */
+function lossLines(before: Outcome, after: Outcome): readonly string[] {
+  const count = ({ lost }: Outcome, kind: string): number =>
+    lost.filter((call) => kindOf(call) === kind).length;
+  const kinds = [...new Set([...before.lost, ...after.lost].map(kindOf))].toSorted();
+  return kinds.map((kind) => `${kind}: ${count(before, kind)} / ${count(after, kind)}`);
+}
+
+function kindOf({ id, method, error }: Call): string {
+  return `${id.split('-')[0]} ${method} ${error}`;
 }

@@ -10,24 +10,30 @@ import { answerEnd, methodOf } from './servers.mjs';
 const timeoutMs = 15_000;
 const origin = 'http://web.service.folkmoot';
 
-/** Each returns a function that sends one request, and resolves with the body of the answer. */
+/**
+ * Each returns a function that sends one request, calls `begun` when the answer's headers arrive, and resolves with the
+ * body of the answer.
+ */
 const clients = {
   async undici(registry, load) {
     const dispatcher = (await load('folkmoot/undici')).registryDispatcher(registry);
-    return async (method, path) => {
+    return async (method, path, begun) => {
       const signal = AbortSignal.timeout(timeoutMs);
-      return (await dispatcher.request({ origin, method, path, signal })).body.text();
+      const { body } = await dispatcher.request({ origin, method, path, signal });
+      begun();
+      return body.text();
     };
   },
   async 'node:http'(registry, load) {
     const agent = new (await load('folkmoot/http')).RegistryAgent(registry);
-    return async (method, path) => {
+    return async (method, path, begun) => {
       const sent = request(origin + path, {
         agent,
         method,
         signal: AbortSignal.timeout(timeoutMs),
       });
       const [response] = await once(sent.end(), 'response');
+      begun();
       // Later errors also end the body, which reports them.
       sent.on('error', () => undefined);
       return text(response);
@@ -49,12 +55,12 @@ const clients = {
       'grpc.service_config': JSON.stringify(config),
       'grpc.enable_http_proxy': 0,
     });
-    return (method, path) => {
+    return (method, path, begun) => {
       const options = { deadline: Date.now() + timeoutMs };
       const write = (target) => Buffer.from(target);
-      return text(
-        client.makeServerStreamRequest(methodOf(method).path, write, String, path, options),
-      );
+      const { path: name } = methodOf(method);
+      const call = client.makeServerStreamRequest(name, write, String, path, options);
+      return text(call.on('metadata', begun));
     };
   },
 };
@@ -71,11 +77,12 @@ export async function callerOf(client, registry, load, now) {
     const method = methods[count % methods.length];
     const id = `${client}-${count}`;
     const sentAt = now();
-    const error = await send(method, `/${work}/${id}`).then(
+    let hasBegun = false;
+    const error = await send(method, `/${work}/${id}`, () => (hasBegun = true)).then(
       (body) => (body.endsWith(answerEnd) ? undefined : 'cut off'),
       ({ code, message }) => String(code ?? message),
     );
-    return { id, method, sentAt, tookMs: now() - sentAt, error };
+    return { id, method, sentAt, tookMs: now() - sentAt, hasBegun, error };
   };
   return {
     send({ work, methods, count: wanted }) {

@@ -19,6 +19,8 @@ export interface Call {
   readonly method: 'GET' | 'POST';
   readonly sentAt: number;
   readonly tookMs: number;
+  /** Whether the headers of the answer arrived. After that, no client can send the request again. */
+  readonly hasBegun: boolean;
   readonly error: string | undefined;
 }
 

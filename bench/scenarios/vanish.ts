@@ -15,6 +15,7 @@ for (const client of clients) {
   figures[`${client}: longest GET`] = time;
   figures[`${client}: GETs lost`] = { unit: '', better: 'lower' };
 }
+figures['lost GETs whose answer had begun'] = { unit: '', better: 'lower' };
 figures['machine known as failed'] = time;
 figures['young process known as failed'] = time;
 
@@ -61,6 +62,9 @@ async function vanishMachine({ network, servers, callers }: Fleet): Promise<Samp
     samples[`${client}: longest GET`] = Math.max(...calls.map(({ tookMs }) => tookMs));
     samples[`${client}: GETs lost`] = calls.filter(({ error }) => error !== undefined).length;
   }
+  samples['lost GETs whose answer had begun'] = outcomes
+    .flat()
+    .filter(({ error, hasBegun }) => error !== undefined && hasBegun).length;
   return samples;
 }
 
