@@ -1,4 +1,4 @@
-/** The process functions that a running agent uses, such as output, signals and timers. Tests pass in fakes. */
+/** The I/O that a running agent needs from its process, such as output, signals and timers. Tests pass in fakes. */
 
 import { hostname } from 'node:os';
 import { setTimeout as pauseFor } from 'node:timers/promises';
@@ -28,7 +28,7 @@ export interface AgentHost {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly network: HostNetwork;
   readonly parts: AgentParts;
-  /** A worker thread for the gossip node. It is set only if that thread was started before the agent. */
+  /** A worker thread for the gossip node, if one was started in advance. */
   readonly pool?: ThreadPool;
 }
 
@@ -48,8 +48,8 @@ export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'po
 const signals: readonly AgentSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'];
 
 /**
- * Emits the process's signals. Its signal listeners are installed only while it has subscribers. The listener for
- * SIGUSR1 also stops Node.js from opening its debugger on that signal.
+ * Emits the signals that the process receives. The signal listeners are installed only while there are subscribers.
+ * Listening for SIGUSR1 also stops Node.js from opening its debugger on that signal.
  */
 const processSignals = new Observable<AgentSignal>((subscriber) => {
   const listeners = signals.map((signal) => {

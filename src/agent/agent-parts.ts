@@ -46,11 +46,11 @@ export interface EventHandlers {
   handle(event: AgentEvent): void;
   /** Replaces the handlers. If any of `specs` is invalid, throws `ERR_OPTION` and keeps the old handlers. */
   reload(specs: readonly string[]): void;
-  /** Maps each event filter (`*:`, `user:deploy`, `query:`) to its script. The `stats` command shows this. */
+  /** Maps each event filter, such as `user:deploy`, to its script. The `stats` command shows this map. */
   byEvent(): ReadonlyMap<string, string>;
   /**
-   * Stops accepting events, and waits briefly for running scripts. Scripts that still run after that are killed if a
-   * script timeout is configured, and otherwise left running. Never rejects.
+   * Stops accepting events, and waits briefly for running scripts. Then it kills the remaining scripts, but only if a
+   * script timeout is configured. Never rejects.
    */
   close(): Promise<void>;
 }
@@ -70,7 +70,7 @@ export interface EventHandlersOptions {
   readonly metrics: Metrics;
 }
 
-/** Records metrics for statsd or statsite. Callers use Serf's names without the prefix: `agent.ipc.accept`. */
+/** Records metrics for statsd or statsite. Pass names such as `agent.ipc.accept`, without `serf-agent.` in front. */
 export interface Metrics {
   /** Whether metrics are sent to a server. If not, they are only kept in memory for {@link Metrics.dump}. */
   readonly isSent: boolean;

@@ -10,7 +10,7 @@ export function argumentBytes(argument: string): Uint8Array {
   return argument.includes(replacement) ? (asGiven(argument) ?? asRead) : asRead;
 }
 
-/** Reads an argument's original bytes (Linux only). Searches from the end, because a payload is the last argument. */
+/** Finds an argument's original bytes in the command line (Linux only). If several match, the last one wins. */
 function asGiven(argument: string): Uint8Array | undefined {
   let all: string;
   try {

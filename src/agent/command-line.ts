@@ -34,7 +34,7 @@ export class CommandLine {
   readonly #root: Command;
   #exitCode = 0;
 
-  /** Loads only the named subcommand. If the name is unknown, loads all subcommands for the help. */
+  /** Loads only the named subcommand. If the name is unknown, loads all subcommands so that the help can list them. */
   static async load(host: ProgramHost, name: string | undefined): Promise<CommandLine> {
     const line = new CommandLine(host);
     const only = name === 'start' ? startSubcommand(host.start) : await loadSubcommand(name ?? '');
@@ -129,7 +129,7 @@ export class CommandLine {
 
   #context({ rpcAddr, rpcAuth }: RemoteFlags, { isRemote }: Subcommand): CommandContext {
     const { environment, connect, out, err, terminal, isErrTerminal } = this.#host;
-    // Catch Ctrl-C only for subcommands that connect to an agent. The rest end quickly or have their own handler.
+    // Catch Ctrl-C only if the subcommand connects to an agent. Other subcommands end quickly or catch it themselves.
     const signal = isRemote ? this.#host.interrupts() : new AbortController().signal;
     const address = rpcAddr ?? firstSet(environment, ['FOLKMOOT_RPC_ADDR', 'SERF_RPC_ADDR']);
     const authKey = rpcAuth ?? firstSet(environment, ['FOLKMOOT_RPC_AUTH', 'SERF_RPC_AUTH']);

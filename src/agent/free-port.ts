@@ -1,6 +1,6 @@
 /**
- * Finds a port that is free for both UDP and TCP. Binding to port 0 is not enough if the node's name contains the port,
- * because the name must be known before the node starts.
+ * Finds a port that is free for both UDP and TCP. The node's name can contain the port, so the port must be known
+ * before the node starts. That rules out letting the node bind to port 0.
  */
 
 import { createSocket } from 'node:dgram';

@@ -1,16 +1,16 @@
-/** Builds the command lines that a user can run to join another node to this node. */
+/** Builds the command lines that start a second node and make it join this node. */
 
 import { formatAddress, isLoopback, unmapIp } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 import { gossipPort } from '../model/default-ports.ts';
 import type { StartFlags } from './start-flags.ts';
 
-/** Returns the commands to print. They show `$KEY` instead of the encryption key, because output is often logged. */
+/** Returns the join commands to print. They show `$KEY` instead of the real key, because output is often logged. */
 export function howToJoin(node: { readonly address: Address }, flags: StartFlags): string[] {
   const address = formatAddress(node.address);
   const ours = ['npm start --', `--join ${address}`];
   const serfs = ['serf agent', `-join ${address}`];
-  // If this node is on loopback, Serf must bind to loopback too. This node could not reach Serf's default address.
+  // If this node is on loopback, tell Serf to bind to loopback too. Otherwise this node could not reach Serf.
   if (isLoopback(node.address.ip))
     serfs.push(`-bind ${formatAddress({ ip: unmapIp(node.address.ip), port: gossipPort })}`);
   else ours.push(`--bind 0.0.0.0:${gossipPort}`);

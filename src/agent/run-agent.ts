@@ -100,7 +100,6 @@ interface RunningParts extends Starting {
   readonly resolved: ResolvedAgent;
 }
 
-/** The reason why the agent stops. */
 type End =
   | { readonly kind: 'signal'; readonly signal: Stop }
   | { readonly kind: 'closed'; readonly reason: CloseReason }
@@ -181,8 +180,8 @@ class RunningAgent {
         const { reason } = end;
         if (reason.kind === 'shutdown') return 0;
         console.complain(reason.error.message);
-        // As in Serf, exit with 0 after losing a name conflict. With an error code, a supervisor would restart the
-        // agent, and the conflict would start again.
+        // Exit with 0 after losing a name conflict, as Serf does. A non-zero code would make a supervisor restart the
+        // agent, which would cause the same conflict again.
         return reason.error.code === 'ERR_NAME_CONFLICT' ? 0 : 1;
       }
       default:
@@ -206,7 +205,7 @@ class RunningAgent {
       () => 'late' as const,
       () => 'again' as const,
     );
-    // Print this only once the signal listener is ready: a script may react to the message with a second signal.
+    // Print this only after subscribing to signals, because a script may see the message and send a second signal.
     console.announce('Gracefully shutting down agent...');
     stop.abort();
     componentLogger(agent.log.logger, 'agent').info({}, 'requesting graceful leave from Serf');
@@ -228,7 +227,7 @@ class RunningAgent {
     const { agent, host } = this.#parts;
     switch (signal) {
       case 'SIGHUP':
-        // A rejection would be a bug, and is deliberately not caught.
+        // Do not catch rejections here. Only a bug can cause one.
         void this.#reloadOnSignal();
         return;
       case 'SIGUSR1':

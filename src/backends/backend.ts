@@ -9,18 +9,18 @@ import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 /** A service instance in the form that is written to a server and read from it. */
 export interface Entry {
   /**
-   * The name of the registry that offers the instance. If other software wrote the entry, this is the node name that
-   * the server reports, or the instance's address.
+   * The name of the registry that registered the instance. For an entry from other software, this is the node name that
+   * the server reports. If the server reports none, it is the instance's address.
    */
   readonly node: string;
   /** The service record. Its address is never empty. */
   readonly record: ServiceRecord;
   /**
-   * When the registry that wrote this entry was opened, in milliseconds since the Unix epoch. The value is 0 if the
+   * The start time of the registry that wrote this entry, in milliseconds since the Unix epoch. The value is 0 if the
    * entry comes from software other than Folkmoot.
    */
   readonly epoch: number;
-  /** A number that orders the changes of this entry. */
+  /** The version of this entry. A later change normally has a higher version. */
   readonly version: number;
   /**
    * Whether the process that wrote the entry is alive, according to its lease, session or TTL. Always true if the
@@ -47,8 +47,8 @@ export interface Sink {
   /** Replaces one entry; `undefined` removes it. */
   entry(key: string, entry: Entry | undefined): void;
   /**
-   * Reports that the backend has read all entries. `Backend.follow` must call this method once per run. After a lost
-   * connection, the cached entries count as stale until this call.
+   * Reports that the backend has read all entries. Each call of `Backend.follow` must call this method once. After a
+   * lost connection, the registry treats its cached entries as stale until this method is called.
    */
   current(): void;
   /**
@@ -60,9 +60,9 @@ export interface Sink {
   unreadable(key: string, reason: string): void;
 }
 
-/** The entries that a registry expects to find on its server. */
+/** The entries that a registry has registered, and therefore expects to find on its server. */
 export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
-  /** The entries that were written with `put` and have not changed since. */
+  /** The entries whose latest state has been written to the server with `put`. */
   readonly entries: readonly Entry[];
   /** Whether the registry currently has a service with this id, even if it is not written yet. */
   has(this: void, id: string): boolean;
@@ -77,9 +77,9 @@ export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
  * called again after a delay. If `put` or `remove` fails temporarily, that call is retried at the next renewal.
  */
 export interface Backend {
-  /** The server's product name, such as `Consul`. It is used in messages. */
+  /** The name of the server software, such as `Consul`, for use in messages. */
   readonly product: string;
-  /** Maximum interval between calls of `renew`, and between calls of `audit`: a third of the lease time or TTL. */
+  /** Maximum interval between two calls of `renew`, in milliseconds: a third of the TTL. It also applies to `audit`. */
   readonly renewMs: number;
   /** Returns this machine's address, which is the default address of its services. */
   ownAddress(signal: AbortSignal): Promise<string>;
@@ -98,10 +98,11 @@ export interface Backend {
    */
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /**
-   * Compares this registry's entries on the server with `wanted`, and deletes unwanted entries. Returns the entries
-   * that are missing or differ, so that the caller writes them again. It checks every format in which an entry is
-   * stored, even for services that the `services` option excludes. It ignores entries from a newer process with the
-   * same name. It may run concurrently with `put` and `remove`.
+   * Repairs this registry's entries on the server: deletes the entries that are not in `wanted`, and returns the
+   * missing or wrong entries for the caller to write again. Entries from a newer process with the same name are
+   * ignored. All stored formats of an entry are checked. The `services` option does not limit the check.
+   *
+   * This method may run concurrently with `put` and `remove`.
    */
   audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]>;
   /** Releases sockets and the lease. */

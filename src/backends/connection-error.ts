@@ -17,7 +17,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 /** Builds the error. `cause` is the last connection attempt's error, or `undefined` if no attempt has ended yet. */
 export function connectionError(server: string, timeoutMs: number, cause: unknown): FolkmootError {
   const reason = reasonOf(cause ?? 'no answer');
-  // If no pattern matches, the server itself has explained the problem, so add no advice.
+  // If no pattern matches, `reason` is the server's own explanation, which needs no advice.
   const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? '';
   const message = `No connection to ${server} within ${timeoutMs} ms: ${reason}. ${remedy}`.trim();
   return new FolkmootError('ERR_BACKEND_CONNECTION', message, { server, reason }, { cause });

@@ -31,8 +31,8 @@ export interface StoredEntry extends Omit<
   readonly epoch: number;
   readonly ttlMs?: number;
   /**
-   * The port, or `null` if the service has none. Versions of Folkmoot before 0.3.0 skip an entry with `null`, but they
-   * would try to connect to port 0.
+   * The port, or `null` if the service has none. It is not stored as 0, because Folkmoot before 0.3.0 would try to
+   * connect to port 0. Those versions skip an entry whose port is `null`.
    */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
@@ -99,7 +99,7 @@ export function ttlOf(ttlMs: unknown): Pick<Entry, 'ttlMs'> {
 /** The reason to log when {@link fromStored} returns `undefined`. */
 export const noInstanceReason = 'it is not JSON with a service, an address and a port';
 
-/** Whether the JSON in `text` comes from a newer process that has the same name as the owner of the given entry. */
+/** Whether the entry in `text` was written by a later process that uses the same `node` name. */
 export function isOfNewerProcess(text: string, { node, epoch }: Entry): boolean {
   const stored = fromStored(parseJson(text), 0);
   return stored?.node === node && stored.epoch > epoch;

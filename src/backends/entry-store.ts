@@ -10,11 +10,11 @@ import type { Entries, Entry } from './backend.ts';
 export interface Stored {
   readonly key: string;
   readonly entry: Entry;
-  /** The service as the registry shows it. The same object is reused until the record changes. */
+  /** The service as the registry presents it to users. It stays the same object until the record changes. */
   readonly known: KnownService;
-  /** Whether the server has lost this entry. The store keeps such an entry until `release` is called. */
+  /** Whether this entry is kept although the server has lost it. It is kept until `release` is called. */
   readonly isHeld: boolean;
-  /** The server's own version of the entry (dead or outdated), if it has one. Set only while `isHeld` is true. */
+  /** While `isHeld` is true: the dead or outdated entry that the server has in place of `entry`, if any. */
   readonly instead?: Entry | undefined;
 }
 
@@ -87,7 +87,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Stops keeping the entries that the server has lost, so that the store matches the server again. */
+  /** Makes the store match the server again, by giving up the entries that were kept through an outage. */
   release(): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const { key, isHeld, instead } of this.#byKey.values()) {
@@ -120,8 +120,8 @@ export class EntryStore {
   }
 
   /**
-   * Keeps an entry that the server has lost, but only while `isHolding()` is true. Returns whether the entry was kept.
-   * Entries from other software (epoch 0) are never kept, because that software may not write them again.
+   * Keeps an entry that has vanished from the server, if `isHolding()` is true. Returns whether the entry was kept.
+   * Only Folkmoot's entries are kept. Other software (its entries have `epoch` 0) might never write them again.
    */
   #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
     const { key, entry, isHeld } = stored;
@@ -144,13 +144,13 @@ export class EntryStore {
 }
 
 /**
- * Whether the new `entry` from the server would wrongly make an instance unavailable. That is the case if the server
- * has marked the entry as dead, or has restored an unhealthy version of it from a backup.
+ * Whether the server's new `entry` may be the result of an outage instead of a real change. That is so if the server
+ * marked the entry as dead, or replaced a healthy entry with an unhealthy one from a backup.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A lower version means that the server was restored from a backup. But the owner's next writes can have low versions
-  // too. So only the first lower version counts as the backup's, and any later version counts as the owner's change.
+  // A lower version means that the server was restored from a backup. Only the first such version is from the backup.
+  // Any other version that follows is a real update by the entry's owner, even if that version is also low.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

@@ -1,22 +1,22 @@
 /**
- * Decides when a registry keeps entries that have vanished from the server. A server that was down or paused expires
- * leases even though their owners are alive. So entries that vanish during or shortly after an outage are kept for a
- * grace period (the "hold window"), which gives their owners time to write them again.
+ * Decides when a registry keeps entries that have vanished from the server. After an outage or a pause, a server may
+ * expire the leases of processes that are still alive. So the registry keeps such entries for a grace period (the "hold
+ * window"). That gives the processes time to write their entries again.
  */
 
 import type { Clock } from '../registry/clock.ts';
 
 export interface HoldWindowOptions {
   readonly clock: Clock;
-  /** How long the registry keeps entries that vanished from the server. Their owners can rewrite them meanwhile. */
+  /** How long the registry keeps entries that vanished from the server, so that their owners can write them again. */
   readonly holdMs: number;
-  /** Called when the grace period (hold window) ends. Entries that the server still lacks then count as deleted. */
+  /** Called when the grace period ends. Entries that are still missing on the server then count as deleted. */
   closed(this: void): void;
 }
 
 export class HoldWindow {
   readonly #options: HoldWindowOptions;
-  /** The server counts as unresponsive after this time. Each answer from the server moves the time forward. */
+  /** The deadline for the server's next answer. After this time, the server counts as unavailable. */
   #silentAt = Infinity;
   #isLost = false;
   #cancel: (() => void) | undefined;
@@ -32,16 +32,16 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // Treat 1.5 renewal intervals without an answer as an outage, because a lease can expire after two missed renewals.
+    // Assume an outage if no answer comes for 1.5 renewal intervals. After two intervals, a lease may have expired.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
-  /** Records a lost connection. From now until `holdMs` after the reconnect, vanished entries are kept. */
+  /** Records a lost connection. Entries that vanish from the server are kept until `holdMs` after reconnecting. */
   lost(): void {
     this.#isLost = true;
   }
 
-  /** Records that the connection to the server works again, and starts the grace period. */
+  /** Records a reconnection to the server. Entries that vanished from the server are kept for `holdMs` more. */
   back(): void {
     this.#isLost = false;
     this.open();
@@ -53,7 +53,7 @@ export class HoldWindow {
     this.end();
     this.#cancel = clock.after(holdMs, () => {
       this.#cancel = undefined;
-      // If the server is unavailable, keep the vanished entries longer. The server's next answer restarts this timer.
+      // If the server is still unavailable, do not end the grace period. The server's next answer restarts this timer.
       if (!this.#isAway) closed();
     });
   }
@@ -64,8 +64,8 @@ export class HoldWindow {
   }
 
   /**
-   * Whether the server is unavailable. This getter reads the clock, because a timer could fire too late: a server that
-   * resumes after a pause may report deletions first.
+   * Whether the server is unavailable. It compares times instead of using a timer. A timer could fire too late, after a
+   * server that was paused has already reported its expired entries.
    */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;

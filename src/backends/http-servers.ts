@@ -118,7 +118,7 @@ export class HttpServers {
     try {
       return await ask(url);
     } catch (error) {
-      // If several requests fail together, only the first failure switches servers, so that no server is skipped.
+      // Switch servers only if this request used the current one. Otherwise concurrent failures would skip servers.
       const isFailure = !signal.aborted && !(error instanceof TooLargeError);
       if (isFailure && url === this.url) this.#useNext(error as Error);
       throw error;
@@ -128,7 +128,7 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close the previous server's streams. Without further requests to that server, nothing would detect a hang.
+    // Close the streams from the previous server. It gets no more requests, so nobody would notice if it hung.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 
@@ -152,7 +152,7 @@ export class HttpServers {
     } catch (error) {
       // If the request was aborted, throw the abort reason instead of the resulting socket error.
       ended.signal.throwIfAborted();
-      // The server closed an idle connection just as it was reused. A retry is safe, because all requests are
+      // The server closed an idle connection just as this request reused it. A retry is safe, because all requests are
       // idempotent.
       if (error instanceof ReusedError) return await this.#once(url, request, ended.signal, take);
       throw error;

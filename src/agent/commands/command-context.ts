@@ -21,7 +21,7 @@ export interface CommandContext {
   readonly out: (text: string | Uint8Array) => void;
   /** Writes errors, warnings and progress. */
   readonly err: (text: string) => void;
-  /** Set if standard output is a terminal. If it is a file or a pipe, subcommands print exactly what Serf prints. */
+  /** Set only if standard output is a terminal. Without a terminal, subcommands print exactly what Serf prints. */
   readonly terminal: Terminal | undefined;
   /** Whether standard error is a terminal. */
   readonly isErrTerminal: boolean;

@@ -65,7 +65,7 @@ export function tagsOf(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(entries);
 }
 
-/** Throws `ERR_OPTION` for an invalid regular expression. The agent would only disconnect, without an error text. */
+/** Throws `ERR_OPTION` for an invalid regular expression. If it were sent, the agent would disconnect silently. */
 export function checkExpressions(expressions: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, expression = ''] of Object.entries(expressions)) {
     if (expression === '') continue;
@@ -102,12 +102,12 @@ function compile(expression: string): Re2.RE2JS {
   return RE2JS.compile(expression);
 }
 
-/** An error for an invalid flag value. The user sees only its message. */
+/** Creates an error for an invalid flag value. The user sees only `text`. */
 export function badFlag(text: string, value: string): FolkmootError {
   return new FolkmootError('ERR_OPTION', text, { value });
 }
 
-/** Creates an error for an invalid flag value. The message has Go's wording, followed by the `wanted` text. */
+/** Creates an error for an invalid flag value, in Go's wording. `wanted` describes a valid value. */
 export function badValue(flag: string, value: string, wanted: string): FolkmootError {
   return badFlag(`invalid value "${value}" for flag -${flag}: give ${wanted}`, value);
 }

@@ -11,8 +11,8 @@ export type GoValue =
   | ReadonlyMap<string, GoValue>;
 
 /**
- * Formats a value like Go's `%#v`. `isInner` marks a value inside an array or map, where Go prints `[]uint8` instead of
- * `[]byte`.
+ * Formats a value like Go's `%#v`. Set `isInner` for a value inside an array or map. Go names the type of such inner
+ * bytes `[]uint8` instead of `[]byte`.
  */
 export function goValue(value: GoValue, isInner = false): string {
   if (typeof value === 'string') return goQuoted(value);
@@ -31,8 +31,8 @@ export function goValue(value: GoValue, isInner = false): string {
 }
 
 /**
- * Formats a number as Serf's Go client prints it: in decimal below 128, and otherwise in hexadecimal. The reason is
- * that Go decodes MessagePack numbers from 128 on as unsigned, and `%#v` prints those in hexadecimal.
+ * Formats a number as Serf's Go client prints it: decimal below 128, hexadecimal from 128 up. (Go decodes the larger
+ * numbers as unsigned integers, and `%#v` prints unsigned integers in hexadecimal.)
  */
 function goNumber(value: number | bigint): string {
   return value < 128 ? String(value) : `0x${value.toString(16)}`;

@@ -22,7 +22,6 @@ export function inFlags(reason: string): string {
 const sameNames =
   'advertise bind label name id port address meta zone weight service http tcp grpc strategy near key status check';
 
-/** Maps API options to their flags. */
 const flagNames: Readonly<Record<string, string | undefined>> = {
   ...Object.fromEntries(sameNames.split(' ').map((name) => [name, name])),
   addresses: 'join',

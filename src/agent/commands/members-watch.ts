@@ -21,7 +21,6 @@ export interface MembersShown {
   readonly show: (members: readonly AgentMember[]) => string;
 }
 
-/** The events that change the member list. */
 const memberEvents = 'member-join,member-leave,member-failed,member-update,member-reap';
 /** How often the member list is polled. Events are not enough, because no event reports the status `leaving`. */
 const pollMs = 2_000;

@@ -15,8 +15,8 @@ import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
 
 /**
- * Minimum value of `-ttl`. Mirror processes detect each other's failure through a lease that lasts a third of `-ttl`,
- * and a lease must last at least 1 s.
+ * Minimum value of `-ttl`. Mirror processes use a lease to detect each other's failure. That lease lasts a third of
+ * `-ttl`, and cannot be shorter than 1 s.
  */
 const ttlMsMin = 3_000;
 

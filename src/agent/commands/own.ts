@@ -30,7 +30,7 @@ export async function askOwn(
   });
 }
 
-/** Reports an error, and resolves to the exit code. If the agent does not know the command, explains why. */
+/** Reports an error, and resolves to the exit code. For an unknown command, says what kind of agent answered. */
 export async function ownFailure(context: CommandContext, error: unknown): Promise<number> {
   const isUnknown =
     FolkmootError.is(error) && error.details['error'] === rpcErrors.unsupportedCommand;

@@ -21,7 +21,7 @@ export function printableLines(text: string): string {
 /** The unsafe characters that `JSON.stringify` does not escape. */
 const leftInJson = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
-/** Escapes the characters in `leftInJson` as `\uXXXX`. Line breaks and Folkmoot's colour codes stay unchanged. */
+/** Escapes the unsafe characters that `JSON.stringify` leaves, as `\uXXXX`. Keeps line breaks and colour codes. */
 export function escapedAsJson(text: string): string {
   return text.replaceAll(leftInJson, unicodeEscape);
 }

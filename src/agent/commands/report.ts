@@ -1,4 +1,4 @@
-/** `folkmoot report`: reports a service's status to its TTL check, which fails if no report arrives in time. */
+/** `folkmoot report`: sets the status of a service's TTL check. Such a check fails unless it gets regular reports. */
 
 import { Option } from 'commander';
 

@@ -19,7 +19,7 @@ export interface SubcommandSpec<Flags> {
   readonly usage: string;
   /** The text that completes the help's sentence `Exit code 1 if …`. Omit usage errors and an unreachable agent. */
   readonly failure?: string;
-  /** Additional lines for the subcommand's help. */
+  /** Completes the help's sentence `Exit code 1 if …`. Name only the failures that are specific to this subcommand. */
   readonly details?: string;
   /** Example command lines, each with a description of its effect. */
   readonly examples: readonly (readonly [line: string, effect: string])[];
@@ -30,10 +30,10 @@ export interface SubcommandSpec<Flags> {
   readonly run: (context: CommandContext, given: Given<Flags>) => Promise<number>;
 }
 
-/** Any subcommand, whatever the type of its flags. That type is checked where the subcommand is defined. */
+/** A subcommand with flags of any type. Each subcommand's flags are type-checked where it is defined. */
 export type Subcommand = SubcommandSpec<never>;
 
-/** A subcommand with flags of any type. Each subcommand's flags are type-checked where it is defined. */
+/** Reports a usage error with a pointer to `--help`, and returns the exit code. */
 export function misuse(context: CommandContext, subcommand: string, text: string): number {
   context.err(`${text}\n`);
   context.err(`For flags and examples, run: folkmoot ${subcommand} --help\n`);

@@ -39,7 +39,7 @@ export function wrappedVariables(environment: Variables): readonly string[] {
 
 function wrappingOf(name: ConfigName, text: string): 'quotes' | 'blanks' | undefined {
   const { kind } = configKeys[name];
-  // Do not warn about quotes around an event handler, because the shell that runs it removes them.
+  // Do not warn about quotes around an event handler, because the shell removes the quotes.
   if (name === 'eventHandlers' || !['text', 'texts', 'tags'].includes(kind)) return undefined;
   if (/^(?<quote>["']).*\k<quote>$/s.test(text)) return 'quotes';
   // Do not warn about spaces around array items, because parsing removes them.
@@ -63,7 +63,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   switch (kind) {
     case 'texts': {
-      // Text that starts with `["` or `[]` is a JSON array. It cannot be an IPv6 address in brackets.
+      // Text that starts with `["` or `[]` is a JSON array. A bare `[` is not enough, because `[::1]` is an address.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
       if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
       // Split event handlers at line breaks only, because one handler can contain commas between its filters.
@@ -88,8 +88,8 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
 }
 
 /**
- * Splits a line of seeds (addresses to join) at commas. A seed provider such as `exec=…` takes the rest of the line,
- * including commas.
+ * Splits a line of addresses to join at commas. An address provider such as `exec=…` is not split: it extends to the
+ * end of the line, and may contain commas.
  */
 function seedsOf(line: string): readonly string[] {
   const equals = line.indexOf('=');

@@ -36,7 +36,7 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
       if (bytes > configBytesMax) {
         throw configError(path, `the configuration files have more than ${configBytesMax} bytes.`);
       }
-      // HCL syntax is not supported, but an HCL file that is written in JSON syntax is accepted.
+      // Reject HCL syntax. A file with an HCL extension is accepted if its content is JSON.
       if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));
       sources.push({ where: file, config: decodeConfig(text, file) });
     }
@@ -44,12 +44,11 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
   return sources;
 }
 
-/** Warns about each file in a folder that looks like configuration but is not read. */
+/** Warns about files in a configuration folder that look like configuration files but are not read. */
 export async function overlookedFiles(paths: readonly string[]): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of paths) {
-    // Look for misnamed files: `.json.txt` (Windows hides the last extension), `.JSON`, and `.jsonc` or `.json5` (JSON
-    // with comments).
+    // Look for misnamed files that end in `.JSON`, `.jsonc`, `.json5` or `.json.txt`.
     const names = (await isFolder(path)) ? await reading(path, () => readdir(path)) : [];
     const present = new Set(names);
     for (const name of names.sort()) {

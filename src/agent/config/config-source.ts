@@ -14,7 +14,7 @@ export interface ConfigSource {
 
 export interface MergedConfig {
   readonly config: AgentConfig;
-  /** Names the file, variable or flag that last set the key. If the key is not set, lists the ways to set it. */
+  /** Returns the file, variable or flag that last set the key. For an unset key, returns the ways to set it. */
   readonly origin: (name: ConfigName) => string;
   /** Names the file, variable or flag that declared this service or check. */
   readonly originOf: (definition: object) => string;

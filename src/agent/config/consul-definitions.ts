@@ -22,7 +22,7 @@ export function declaredService(fields: Fields, where: string): ServiceInput {
 }
 
 export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
-  // Use the id as the default name. Consul's configuration files allow that, but the HTTP API's parser needs a name.
+  // If the check has no name, use its id. The name is optional in Consul's files, but `checkOfDefinition` needs one.
   const hasName = Object.keys(fields).some((key) => key.toLowerCase() === 'name');
   const named = hasName ? fields : { ...fields, name: fields['id'] ?? '' };
   return converted(named, where, (value) => checkOfDefinition(value, rules));

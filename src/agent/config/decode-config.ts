@@ -80,7 +80,7 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      // If the value contains `=`, leave it out of the error. It may be a seed provider or handler with a secret.
+      // Do not quote a value that contains `=` in the error. It may be a join provider or script that holds a secret.
       if (isTexts(value) || !JSON.stringify(value).includes('=')) {
         return demand(where, 'an array of strings', value, isTexts);
       }

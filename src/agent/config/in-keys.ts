@@ -30,7 +30,7 @@ const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>
   ).map((name) => [name, name] as const),
 ]);
 
-/** Matches an API option's name as a whole word. Skips names next to a quote or a slash, which are user input. */
+/** Matches an API option's name in a message. A word next to a quote or slash is user input, and is not matched. */
 const optionWord = new RegExp(
   String.raw`(?<=^|[ (])(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$))`,
   'g',

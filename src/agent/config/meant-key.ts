@@ -12,7 +12,7 @@ export function meantKey(text: string): ConfigName | undefined {
   return nearest === undefined ? undefined : names.get(nearest);
 }
 
-/** Finds a configuration key by its name in files or by the name of its flag. */
+/** Maps the name of each configuration key, and the name of its flag, to that key. */
 const names: ReadonlyMap<string, ConfigName> = new Map(
   Object.entries<ConfigKey>(configKeys).flatMap(([key, { name, flag = name }]) => {
     const meant = key as ConfigName; // `Object.entries` loses the type of the keys.

@@ -17,7 +17,7 @@ export function overlayConfig(base: AgentConfig, over: AgentConfig): AgentConfig
 
 type MergeBoolean = (before: unknown, value: unknown) => unknown;
 
-/** Merges two booleans with OR. An explicit `false` stays `false`, and does not become "not set". */
+/** Merges two booleans with OR: once a file sets `true`, a later file cannot change it to `false`. */
 const mergeBoolean: MergeBoolean = (before, value) => before === true || value === true;
 
 function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): AgentConfig {

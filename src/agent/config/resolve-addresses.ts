@@ -52,7 +52,7 @@ export async function resolveAddresses(
   const onInterface = bindToInterface(bound, merged, network);
   return {
     bind: onInterface ?? bound,
-    // As in Serf, `advertise` without a port gets the default port, not the port of `bind`.
+    // If `advertise` has no port, use the default gossip port, as Serf does. The port of `bind` is not used.
     advertise: await resolve('advertise', '', port),
     rpc: (await resolve('rpcAddr', anyIp, rpcPort)) ?? { ip: '127.0.0.1', port: rpcPort },
     dns: await resolve('dnsAddr', '127.0.0.1', dnsPort),
@@ -101,7 +101,7 @@ async function addressOf({
   }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
-  // Prefer an address of this machine. `advertise` is the exception, because it may be an external address (NAT).
+  // Prefer an address that belongs to this machine, except for `advertise`, which may be an external (NAT) address.
   const own = name === 'advertise' ? undefined : ownAddress(ips, interfacesOf(network, where));
   return { ip: own ?? (ips[0] as string), port };
 }
@@ -135,7 +135,7 @@ function ownAddress(ips: readonly string[], interfaces: Interfaces): string | un
   });
 }
 
-/** Applies `-iface` as Serf does: picks one of the interface's addresses, or checks that `-bind` is among them. */
+/** Applies `-iface` as Serf does. Checks that the interface has the `-bind` IP, or else picks one of its IPs. */
 function bindToInterface(
   bound: Address,
   { config, origin }: MergedConfig,
@@ -176,7 +176,7 @@ export function interfaceOf(
   return named?.[0];
 }
 
-/** Lists the network interfaces. Turns a failure (no free file descriptor) into an error that a reload can report. */
+/** Lists the network interfaces. A failure, such as running out of file descriptors, becomes a configuration error. */
 function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
   try {
     return interfaces();

@@ -55,7 +55,7 @@ export async function resolveConfig(
   const addresses = await resolveAddresses(merged, network);
   const name = named(merged, 'nodeName', () => parseName(config.nodeName ?? hostName));
   return {
-    /** The node's options, without the logger and without the tags from a tags file. */
+    /** The options for the gossip node. The logger and the tags from a tags file are added later. */
     node: {
       name,
       ...nodeAddresses(addresses),
@@ -146,8 +146,8 @@ const oldestProtocol = 2;
 const newestProtocol = configKeys.protocol.initial;
 
 /**
- * Rejects a node name with unusual characters. It runs only if `validate_node_names` is set. The rule comes from Serf's
- * library. Serf's agent ignores that configuration key.
+ * Rejects a node name with characters other than letters, digits, dots and dashes, as Serf's library does. It is called
+ * only if `validate_node_names` is set. (Serf's own agent ignores that key.)
  */
 function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   if (/^[A-Za-z0-9.-]+$/.test(name)) return;

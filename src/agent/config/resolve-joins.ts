@@ -72,7 +72,11 @@ function providerFault(seed: string): string | undefined {
   }
 }
 
-/** Validates the `…_verify_…` keys, which enable encryption or a cluster label step by step. Throws `ERR_OPTION`. */
+/**
+ * Validates the keys for a gradual rollout of encryption or a label, such as `encrypt_verify_incoming`.
+ *
+ * @throws FolkmootError `ERR_OPTION`
+ */
 export function resolveVerify(
   { config, origin }: MergedConfig,
   what: 'encrypt' | 'label',

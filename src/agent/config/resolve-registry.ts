@@ -15,7 +15,7 @@ import { wholes } from './resolve-numbers.ts';
 /** The location of the file in which an agent stores the services that clients have registered. */
 export interface StatePlace {
   readonly path: string;
-  /** The file, variable or flag that set `data_dir`. `undefined` if the file is stored next to the snapshot instead. */
+  /** The file, variable or flag that set `data_dir`. Without `data_dir`, it is `undefined`. */
   readonly dataDirOrigin: string | undefined;
 }
 
@@ -50,9 +50,8 @@ export function resolveRegistry(
 }
 
 /**
- * Chooses the file that stores the clients' registrations. Its name must not end in `.json`, or `-config-dir` could
- * load it as configuration. Without `data_dir`, the file lies next to the snapshot and is named after the snapshot, so
- * that several agents can share one folder.
+ * Chooses the file that stores the clients' registrations. The name must not end in `.json`, or `-config-dir` could
+ * load the file as configuration. Without `data_dir`, the path is the snapshot's path plus `.registrations`.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
   const { dataDir, snapshotPath } = config;

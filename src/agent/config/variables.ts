@@ -1,4 +1,4 @@
-/** Reads environment variables, and tolerates the quirks of env files, secrets and Kubernetes. */
+/** Reads environment variables. Handles trailing newlines in secrets, and the variables that Kubernetes generates. */
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -30,8 +30,8 @@ export function withoutEffect(
 }
 
 /**
- * Whether Kubernetes generated this variable. If a Kubernetes service is named `folkmoot`, every container in the same
- * namespace gets `FOLKMOOT_…` variables.
+ * Whether Kubernetes generated this variable. If a Kubernetes service is named `folkmoot`, Kubernetes sets `FOLKMOOT_…`
+ * variables in every container of that namespace.
  */
 function isOfKubernetes(name: string, value: string): boolean {
   if (/_SERVICE_(?:HOST|PORT(?:_\w+)?)$/.test(name)) return true;

@@ -23,7 +23,7 @@ import { Saver } from './saver.ts';
 
 export { RegistrationsFile };
 
-/** How long other members keep this agent's services if the agent stops without leaving, as during a restart. */
+/** How long other members keep this agent's services after it stops without leaving the cluster, as in a restart. */
 const restartGraceMs = 5_000;
 
 export interface ServicesSetting {
@@ -50,7 +50,7 @@ export class AgentServices {
   static async open(setting: ServicesSetting): Promise<AgentServices> {
     const { node, plan, file } = setting;
     const registry = await createRegistry(node, { zone: plan.zone, limits: plan.limits });
-    const services = new AgentServices(registry as ServiceRegistry, setting); // `createRegistry` returns this class.
+    const services = new AgentServices(registry as ServiceRegistry, setting); // `createRegistry` returns this type.
     if (file === undefined) {
       await services.declared.follow(plan);
       services.#warnOfForgetting();
@@ -68,8 +68,8 @@ export class AgentServices {
   }
 
   /**
-   * Registers a service for an RPC client. If a service with this id was restored from disk, replaces it instead of
-   * failing. Many client scripts register their services again after each restart of the agent.
+   * Registers a service for an RPC client. A service with the same id that was restored from disk is replaced, without
+   * an error. This allows client scripts to register their services again after each restart of the agent.
    */
   async register(input: ServiceInput): Promise<Registration> {
     const { registry } = this;
@@ -124,8 +124,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // While the node is leaving, its checks lose their status, and that must not be saved. So during a leave, save
-      // the previous state again, minus any deregistered services.
+      // A leaving node resets the statuses of its checks, and those statuses must not be saved. So while the node
+      // leaves, write the last saved state again, without the services that were deregistered since.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
@@ -136,7 +136,7 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // `now()` never rejects.
-    // Rewrite the file at start-up. Otherwise a service that was not restored could come back at the next start.
+    // Rewrite the file at start-up, so that services that were not restored cannot come back at a later start.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();

@@ -167,7 +167,7 @@ function startTags(
   return restored;
 }
 
-/** Reads the stored registrations, and returns a function that registers all services once the node exists. */
+/** Reads the saved registrations. Returns a function that takes the node and registers all services on it. */
 async function prepareServices(
   { resolved: { registry: plan } }: AgentSetting,
   log: NodeLogger,
@@ -219,7 +219,7 @@ async function openRpc(
     signal,
     ...(tagsFile !== undefined && {
       beforeTags: (tags) => {
-        // Validate the tags before saving them, because a file with oversized tags would stop the next start.
+        // Validate the tags before saving them. If the saved tags were too large, the agent could not start again.
         saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),
@@ -228,7 +228,7 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // `event$` emits its buffered events before it completes, so scripts also run for this node's own leave.
+  // Scripts also run for this node's own leave event, because `event$` emits all buffered events before it completes.
   backend.event$.subscribe((event) => {
     own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);

@@ -49,7 +49,7 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include services whose registration is in progress, because `register` saves the file before it returns.
+    // Include the services that are being registered right now, because the file is saved during their registration.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],
@@ -130,7 +130,7 @@ export class DeclaredServices {
 
   async #followCheck(check: NamedCheck): Promise<Change> {
     const { own } = this.#registry;
-    // Confirm that the registry still has the check, because a client may have deregistered it.
+    // Treat the check as new if a client has deregistered it.
     const known = own.check(check.name) && this.#nodeChecks.get(check.name);
     if (isDeepStrictEqual(known, check)) return undefined;
     await own.putCheck('', check);
@@ -142,7 +142,7 @@ export class DeclaredServices {
     const registry = this.#registry;
     const registration = registry.registrations.get(id);
     const known = this.#services.get(id);
-    // Register the service if it is new, or if a client or a failing check has removed or replaced it.
+    // Register the service if it is new, or if its registration was removed or replaced, for example by a client.
     if (known === undefined || known.registration !== registration) {
       this.#services.set(id, { registration: await replace(registry, input, this.#zone), input });
       return 'added';
@@ -162,7 +162,7 @@ export class DeclaredServices {
 
 type Change = 'added' | 'changed' | undefined;
 
-/** Registers a service. An existing service with the same id is updated, or replaced if its name differs. */
+/** Registers a service. If the id is in use, updates that service, or replaces it if the service name differs. */
 export async function replace(
   registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,
   input: ServiceInput,

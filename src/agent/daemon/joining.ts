@@ -55,8 +55,8 @@ export interface SeedingSetting {
 }
 
 /**
- * Starts looking for members through `retry_join`, mDNS and the snapshot file. Then runs the `startJoin` callback. The
- * node does not report itself as ready before that callback has finished.
+ * Starts looking for members through `retry_join`, mDNS and the snapshot file, and then calls `startJoin`. The node can
+ * report itself as ready only after `startJoin` has finished.
  */
 export async function startSeeding(
   { node, log, plan, mdns }: SeedingSetting,
@@ -86,9 +86,11 @@ export interface RetrySetting {
 }
 
 /**
- * Waits until the agent knows another member, and logs a failed attempt after each `retry_interval`. Resolves to
- * `false` (the agent must exit) when no attempts are left. Exception: if the agent's own address is a seed, the agent
- * may be the cluster's first member, so the result is `true`. Rejects only when aborted.
+ * Waits until the agent knows another member, and then resolves to `true`. Logs each failed attempt. Rejects only when
+ * aborted.
+ *
+ * If the attempts run out, resolves to `false`, and the agent must exit. But if the agent's own address is in the join
+ * list, resolves to `true`, because the agent may be the cluster's first member.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
   const { seeder, log, plan, pause, signal } = setting;
@@ -109,7 +111,7 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // Log at least 1. `joins` is 0 if the join has not been counted yet, or if the other member started the join.
+    // Report at least 1 join. The count is 0 if it has not been updated yet, or if the other member joined this agent.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

@@ -10,8 +10,8 @@ import type { Declarations } from '../config/judge-services.ts';
 
 export interface KeptService extends SavedService {
   /**
-   * The mode (such as `serving`) that the configuration sets. Absent if a client registered the service. If this field
-   * is present, `input` holds only the checks that clients added.
+   * The service's mode in the configuration, such as `serving`. Only services from the configuration have this field.
+   * For those services, `input` holds only the checks that clients added.
    */
   readonly declaredMode?: ServiceMode;
 }
@@ -50,7 +50,7 @@ export interface RestoreRules {
 }
 
 export interface Restoration {
-  /** The configured services with their stored state. One extra pseudo-service holds the node's own checks. */
+  /** The configured services with their saved state. The node's own checks are listed as one more service. */
   readonly declared: readonly SavedService[];
   /** The services that clients had registered. */
   readonly registered: readonly SavedService[];
@@ -72,7 +72,7 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
       ? []
       : checks.filter((check) => 'script' in check);
     scripts.push(...refused.map(({ name = 'script' }) => name));
-    // Restore maintenance mode only if the configured mode is unchanged. A reload follows the same rule.
+    // Restore maintenance mode only if the service's `mode` in the configuration has not changed since the save.
     const hasOtherMode = (input?.mode ?? 'serving') !== (declaredMode ?? 'serving');
     const saved = {
       ...one,

@@ -68,7 +68,7 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // `data_dir` is not set, so only warn. An agent must still start if the snapshot's folder is read-only.
+      // Only warn, because the file is next to the snapshot. A read-only snapshot folder must not stop the agent.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }
@@ -103,7 +103,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Makes a backup of the file, because the next save drops the services that could not be restored. */
+  /** Backs up the file. Call this if some services could not be restored, because the next save drops them. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {
@@ -121,7 +121,7 @@ function read(path: string, log: NodeLogger): Kept {
   if (!stats.isFile()) throw new Error('it is not a regular file');
   try {
     const kept = parseKept(readTextFile(path, registrationsFileBytesMax));
-    // Make the file private, because checks may hold credentials. Kubernetes or a backup tool can widen permissions.
+    // The file may hold credentials. Make it private again if a tool such as Kubernetes has widened its permissions.
     if ((stats.mode & 0o077) !== 0) closeToOthers(path, log);
     return kept;
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * Applies a new configuration after SIGHUP. It covers the log level, event handlers, tags, whether signals cause a
- * leave, the HTTP API's certificates, and configured services. As in Serf, other settings need a restart.
+ * Applies a new configuration after SIGHUP. A reload can change the log level, event handlers, tags, services, HTTP
+ * certificates, and the settings for leaving on a signal. As in Serf, all other settings need a restart.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -12,10 +12,10 @@ import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';
 import { withoutRegistry } from './tags-file.ts';
 
-/** The settings that a reload hands back to its caller. They decide whether a signal makes the agent leave. */
+/** The settings that a reload returns. They decide whether SIGTERM and SIGINT make the agent leave the cluster. */
 export type Reloaded = Pick<ResolvedAgent, 'leaveOnTerminate' | 'skipLeaveOnInterrupt'>;
 
-/** Applies the reloaded settings one by one. If one is refused, keeps its old value and calls `complain`. */
+/** Applies the reloaded settings one by one. A setting that fails keeps its old value, and `complain` is called. */
 export async function reload(
   agent: Agent,
   resolved: ResolvedAgent,
@@ -41,7 +41,7 @@ export async function reload(
   return resolved;
 }
 
-/** Applies the reloaded tags, unless a tags file is used. (Serf differs: a reload empties its tags file.) */
+/** Applies the tags from the reloaded configuration. Does nothing if the agent uses a tags file, unlike Serf. */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,

@@ -15,7 +15,7 @@ export class Saver {
   readonly #write: () => void;
   readonly #log: NodeLogger;
   #next: Promise<void> | undefined;
-  /** A timer that runs for one second after each write. {@link soon} delays its write until this timer fires. */
+  /** A one-second timer that starts after each write. While it runs, {@link soon} postpones the next write. */
   #rest: NodeJS.Timeout | undefined;
   #isDirty = false;
   #isClosed = false;
@@ -29,7 +29,7 @@ export class Saver {
   }
 
   /**
-   * Resolves when the current state is written. All changes in one turn of the event loop share one write. Never
+   * Writes the current state, and resolves when done. Calls in the same turn of the event loop share one write. Never
    * rejects, because a full disk should not make a registration fail.
    */
   now(): Promise<void> {

@@ -183,7 +183,7 @@ class ScriptHandlers implements EventHandlers {
   }
 }
 
-/** Explains why a script could not be run. The shell's own message, "not found", does not give the reason. */
+/** Explains why a script that exists could not be run. The shell says only "not found". */
 function hint(script: string, failure: string): string {
   const [path = ''] = /^[\w./-]+/.exec(script) ?? [];
   const fault = failure === 'exit status 127' ? scriptFault(path) : undefined;

@@ -11,9 +11,9 @@ export interface HandlerScript {
 }
 
 /**
- * Parses the definitions of event handlers. As in Serf, each filter becomes a separate handler. So a script runs twice
- * if two of its filters match one event. Everything before the first `=` counts as filters, so a script that contains
- * `=` must be written as `filter=script`.
+ * Parses the definitions of event handlers. As in Serf, each filter becomes a separate handler, so a script runs twice
+ * if two of its filters match one event. The text before the first `=` is always read as the filters. So a script that
+ * contains `=` needs a filter in front of it.
  *
  * @throws FolkmootError `ERR_OPTION` for an unknown filter.
  */

@@ -67,7 +67,7 @@ export class RunningScript {
     this.#signalGroup('SIGTERM');
     this.#after(handlerKillMs, () => {
       this.#signalGroup('SIGKILL');
-      // Stop waiting after a while, because a process that left the process group may keep the pipe open for ever.
+      // Limit the wait for the last output. A child that left the process group could keep the pipe open for ever.
       this.#after(handlerDrainMs, () => this.#end('signal: killed'));
     });
   }
@@ -87,7 +87,7 @@ export class RunningScript {
       ? spawn(script, { ...options, shell: true })
       : spawn('/bin/sh', ['-c', outerScript, script], options);
     child.once('error', (error) => this.#end(error.message));
-    // The spawn failed, and an `error` event follows. The pipes may not exist.
+    // Without a pid, the spawn has failed and the pipes may not exist. The `error` event will report the failure.
     if (child.pid === undefined) return;
     this.#process = child;
     for (const stream of [child.stdout, child.stderr]) {

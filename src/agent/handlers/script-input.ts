@@ -40,7 +40,7 @@ export function scriptEnvironment(
 function variableName(tag: string): string {
   return Array.from(tag, (character) => {
     const upper = character.toUpperCase();
-    // Any result of several characters becomes `_` too. For example, `ß` must not become `SS`, to match Go.
+    // Upper-casing can yield several characters (`ß` gives `SS`). Such a result also becomes `_`, to match Serf.
     return /^[A-Z0-9_]$/.test(upper) ? upper : '_';
   }).join('');
 }

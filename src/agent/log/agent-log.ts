@@ -35,7 +35,7 @@ const levels = {
   error: 'ERR',
 } as const satisfies Record<NodeLevel, LogLevel>;
 
-/** The indent of log lines on the console. As in Serf, only the agent's status messages start at the left edge. */
+/** The indent of log lines on the console. As in Serf, it sets them apart from the `==>` status messages. */
 const indent = '    ';
 
 class RunningLog implements AgentLog {
@@ -58,7 +58,7 @@ class RunningLog implements AgentLog {
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
         this.#write(level, fields, text);
-    // Warnings and errors from Folkmoot's API name API options. Show the agent's configuration keys instead.
+    // Messages from the library mention API option names. Replace those names with the agent's configuration keys.
     const withKeys =
       (level: NodeLevel) =>
       (fields: object, text: string): void =>

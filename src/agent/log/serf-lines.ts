@@ -24,7 +24,7 @@ export function logMembers(
   });
   shown.add(
     node.suspicion$.subscribe(({ kind, members, cause }) => {
-      // Log a suspicion only if it comes from this node's own failed probe, as HashiCorp's memberlist does.
+      // Log a suspected member only if this node's own probe of that member failed, as HashiCorp's memberlist does.
       if (kind !== 'member-suspect' || cause.kind !== 'probe') return;
       for (const { name } of members) {
         const text = `Suspect ${name} has failed, no acks received`;
@@ -41,7 +41,7 @@ function memberLine({ kind, cause }: MemberEvent, member: Member): string {
     case 'member-join':
       return `EventMemberJoin: ${who}`;
     case 'member-leave':
-      // Add "(forced)" if the cause is this node's `force-leave` command, or a leave message received by gossip.
+      // Add "(forced)" if this node ran `force-leave`, or if a gossiped leave message caused the event.
       return `EventMemberLeave${isForced(cause) ? ' (forced)' : ''}: ${who}`;
     case 'member-failed':
       return `EventMemberFailed: ${who}`;

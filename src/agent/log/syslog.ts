@@ -132,7 +132,7 @@ export class Syslog {
       detached: true, // Keeps Ctrl-C from killing `logger` before it has sent the agent's last lines.
     });
     const started = once(child, 'spawn');
-    // Ignore write errors: the `exit` event already reports when `logger` dies. A failed spawn may have no stdin.
+    // Ignore write errors, because the `exit` event reports a dead `logger`. If the spawn failed, stdin may be missing.
     if (child.pid !== undefined) child.stdin.on('error', () => undefined);
     await started;
     child.unref();
@@ -183,7 +183,7 @@ export class Syslog {
     if (this.#failures === 1) {
       this.#complain(`'${this.#command[0]}' has ended: syslog gets lines when it runs again`);
     }
-    // Treat a failed start like an exit, which schedules another restart.
+    // If the restart fails, call `#ended` again to schedule another attempt.
     const restart = (): void => void this.start().catch(() => this.#ended());
     this.#restart = setTimeout(restart, backOffMs(this.#failures, { firstMs, maxMs })).unref();
   }

@@ -74,7 +74,7 @@ function countMember(
     case 'member-leave':
       if (kind === 'member-failed') failedAt.set(name, at);
       else failedAt.delete(name);
-      // As in Serf, do not count the event if a failed member was forced to leave.
+      // As in Serf, do not count a failed member a second time when it is forced to leave.
       if (cause.kind === 'intent' || cause.kind === 'command') return;
       metrics.count(`serf.member.${kind === 'member-failed' ? 'failed' : 'left'}`);
       return;

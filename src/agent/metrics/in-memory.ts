@@ -24,10 +24,9 @@ export type FullName = (kind: MetricKind, name: string) => string;
 export class InMemory {
   readonly #now: () => number;
   readonly #fullName: FullName;
-  /** The aggregated metrics of each stored time interval, oldest first. */
   readonly #intervals: Interval[] = [];
 
-  /** `fullName` builds a metric's display name. For speed, only {@link dump} calls it. */
+  /** `fullName` builds a metric's display name. It is called only by {@link dump}, to keep recording fast. */
   constructor(now: () => number, fullName: FullName = (_, name) => name) {
     this.#now = now;
     this.#fullName = fullName;

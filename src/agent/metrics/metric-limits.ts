@@ -7,9 +7,7 @@ export const metricLimits = {
   packetBytesMax: 1400,
   /** Maximum number of unsent bytes on the connection to statsite. Beyond this limit, new lines are dropped. */
   statsiteUnsentBytesMax: 1024 * 1024,
-  /**
-   * Maximum number of metric names per time interval. Each user event's name creates a metric, so a limit is needed.
-   */
+  /** Maximum number of metric names per time interval. Without it, user events could create unlimited names. */
   metricNamesMax: 4096,
   /** Maximum number of time intervals whose metrics are kept in memory for printing. */
   intervalsMax: 6,
@@ -21,7 +19,7 @@ export const metricTimes = {
   flushMs: 100,
   /** Delay before reconnecting to a metrics server. */
   retryMs: 5_000,
-  /** After the first logged failure, another is logged only if the connection has worked for at least this long. */
+  /** How long a connection must have worked for its failure to be logged. The very first failure is always logged. */
   complainAgainMs: 60_000,
   /** `connectMs` is the timeout for connecting. `closeMs` is the timeout for sending the last lines at shutdown. */
   connectMs: 5_000,

@@ -10,8 +10,8 @@ export function metricLine(kind: MetricKind, name: string, value: number): strin
 }
 
 /**
- * Replaces spaces and colons in a metric name with `_`, as Serf does. Also replaces `|` and control characters, which
- * would corrupt the line. A name can contain any of these, because `agent.invoke.…` names include a script's text.
+ * Replaces spaces, colons, `|` and control characters in a metric name with `_`, because they would corrupt the line.
+ * They can occur in the `agent.invoke.…` metrics, whose names include the text of a script.
  */
 function cleanName(name: string): string {
   // oxlint-disable-next-line no-control-regex -- Control characters are what is looked for.

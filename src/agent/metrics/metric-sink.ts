@@ -75,7 +75,7 @@ export class MetricSink {
     // `close` never rejects.
     if (connection !== undefined && !this.#isClosed) void connection.close();
     if (this.#isClosed) return;
-    // Do not log repeated failures. With UDP, every reconnect succeeds and then fails at the first packet.
+    // Do not log a failure soon after a reconnect. With UDP, reconnecting succeeds even if the server is still down.
     const isNew = performance.now() - this.#openedAt > metricTimes.complainAgainMs;
     if (isNew || !this.#hasComplained) this.#options.complain(error);
     this.#hasComplained = true;

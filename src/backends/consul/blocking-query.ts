@@ -1,6 +1,6 @@
 /**
- * Watches a Consul endpoint with blocking queries (long polling). As Consul's documentation prescribes, the watch
- * starts over if Consul's index decreases, sends an index of at least 1 when it waits, and limits its request rate.
+ * Watches a Consul endpoint with blocking queries (long polling). The watch follows three rules from Consul's
+ * documentation: start over if the index decreases, never block on an index below 1, and limit the request rate.
  */
 
 import type { ConsulAnswer } from './consul-client.ts';
@@ -22,7 +22,7 @@ export interface BlockingQuery {
 export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
   let last = 0;
-  /** Limits the request rate. Each response adds `pacedMs`, and the loop pauses if this time is too far ahead. */
+  /** The rate limiter's clock. Each response adds `pacedMs`. The loop pauses if the clock is far ahead of `now()`. */
   let dueAt = now();
   for (;;) {
     const answer = await ask(index);

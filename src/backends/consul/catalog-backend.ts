@@ -21,13 +21,13 @@ export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
   /**
-   * The start time of this process. Services that were registered earlier belong to a dead process, and are removed.
-   * The value is 0 (remove nothing) if several processes share this member.
+   * The start time of this process. Older services of this member were left by a dead process, and are removed. If
+   * several processes share this member, the value is 0, so no services are removed for their age.
    */
   readonly ownedSince: number;
   /**
-   * Whether the member is still in the gossip pool. Do not write once this is false, because a write would add the
-   * member to the catalog again.
+   * Whether the member is still in the gossip pool. Once it has left, callers must stop writing to Consul's catalog,
+   * because a write would add the member to the catalog again.
    */
   isAlive(this: void): boolean;
 }
@@ -90,7 +90,7 @@ export class CatalogBackend implements Backend {
 
   /**
    * Compares Consul's catalog with `wanted`. The catalog can lose services, for example if Consul briefly believes that
-   * the node has left. A Consul agent would repair that (anti-entropy), but these services have no agent.
+   * the node has left. A Consul agent would register its own services again. These services have no agent to do that.
    */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     const { name, isAlive } = this.#owner;
@@ -101,7 +101,7 @@ export class CatalogBackend implements Backend {
       services: Object.values(objectOf(objectOf(node)['Services'])),
       checks,
     } as Found;
-    // Also remove services of earlier processes. A Consul snapshot can bring them back, and they have no TTL to expire.
+    // Also remove services left by earlier processes. They never expire, and restoring a Consul snapshot revives them.
     const sweep = straysOf(found, wanted, this.#owner.ownedSince).map((ServiceID) =>
       this.#write('deregister', { ServiceID }, signal),
     );
@@ -121,8 +121,8 @@ export class CatalogBackend implements Backend {
   }
 
   /**
-   * Returns the checks of this node and its services. First waits briefly until the node appears in Consul's catalog.
-   * If a service were registered earlier, Consul would create a catalog node that is never removed.
+   * Waits briefly for this node to appear in Consul's catalog, then returns the checks of the node and its services.
+   * Registering a service before the node appears would make Consul create a node entry that is never removed.
    */
   async #checksOfNode(signal: AbortSignal): Promise<readonly ServiceCheck[]> {
     const { name, isAlive } = this.#owner;

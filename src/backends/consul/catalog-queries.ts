@@ -1,4 +1,4 @@
-/** The queries that read the services of a Consul datacenter. They run until the connection to Consul is lost. */
+/** Reads the services of a Consul datacenter. The queries repeat until the connection to Consul is lost. */
 
 import type { Entry, Sink } from '../backend.ts';
 import { isPort } from '../entry-json.ts';
@@ -13,7 +13,7 @@ import type { ConsulInstance } from './consul-layout.ts';
 /** Maximum wait time of a blocking query. It is below one minute, because many proxies time out after a minute. */
 export const waitMs = 50_000;
 
-/** The HTTP statuses that mean that Consul rejects the service name in the request path. */
+/** The HTTP status codes with which Consul rejects the service name in a request path. */
 const aboutName: ReadonlySet<number> = new Set([301, 307, 308, 400, 404, 414, 431]);
 
 export interface CatalogQueryOptions {
@@ -51,7 +51,7 @@ export class CatalogQueries {
     });
   }
 
-  /** Watches a service, and reports its instances to the sink until a request fails. Calls `read` after each report. */
+  /** Watches a service until a request fails. On each change, passes the instances to `sink`, then calls `read`. */
   async followService(name: string, signal: AbortSignal, read: () => void): Promise<never> {
     for (;;) {
       await this.follow(serviceQuery(name), signal, (instances) => {
@@ -64,8 +64,8 @@ export class CatalogQueries {
   }
 
   /**
-   * Reads a service once. Reports its instances to the sink, unless `isWanted()` has become false during the request.
-   * Returns the names of the nodes that run the instances.
+   * Reads a service once, and returns the names of the nodes that run it. Passes the instances to `sink`, but only if
+   * `isWanted()` is still true when the response arrives.
    */
   async readService(
     name: string,
@@ -84,8 +84,8 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // `longestMs` extends the timeout, and allows for Consul's jitter of up to 1/16. A non-blocking read passes 1 ms
-    // only to select the connection pool for blocking queries, so that the read cannot delay TTL renewals.
+    // A blocking query may take `waitMs` plus Consul's jitter of up to 1/16. A plain read does not wait, but any value
+    // above 0 moves it to the connection pool for blocking queries. There it cannot delay TTL renewals.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

@@ -84,12 +84,12 @@ export class ConsulBackend implements Backend {
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
-      // Drop the cached registration first. If the request fails, it is unknown what the Consul agent has stored.
+      // Forget the cached registration first. If the request fails, the Consul agent may have the old or the new one.
       this.#registered.delete(id);
       const query = { 'replace-existing-checks': 'true' };
       const path = ['agent', 'service', 'register'];
       await this.#client.ask({ method: 'PUT', path, query, body }, signal);
-      // Send all check results again. When a known check is registered again, the Consul agent keeps its old status.
+      // Send all check results too, because registering an existing check again does not update its status in Consul.
       await this.#report(registration, undefined, signal);
     }
     this.#registered.set(id, registration);
@@ -120,11 +120,11 @@ export class ConsulBackend implements Backend {
     return gone.flat();
   }
 
-  /** Compares `wanted` with the local Consul agent's services. That agent keeps the catalog in sync by itself. */
+  /** Compares `wanted` with the services in the local Consul agent. That agent itself keeps the catalog up to date. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // Ask Consul only for ids that contain the last word of the registry's name. That word needs no escaping. Extra
-    // matches are harmless, because the filter only makes the response smaller.
+    // To shrink the response, filter the ids by the last word of the registry's name. That word needs no escaping. The
+    // filter may also match the ids of other registries, but those are ignored later.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };

@@ -61,8 +61,8 @@ export class ConsulClient {
   }
 
   /**
-   * Sends a request and returns the response, even if Consul refuses the request. Throws if the agent is temporarily
-   * unavailable, which means status 429 (too many requests or connections) or 5xx (no reachable leader).
+   * Sends a request and returns the response, even if Consul refuses the request. Throws if Consul is temporarily
+   * unavailable: status 429 (too many requests or connections) or 5xx (no reachable leader).
    */
   async send(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
     const { method = 'GET', path, query, body, waitMs } = request;

@@ -16,7 +16,7 @@ export function isRoutable(text: string): boolean {
   return !/^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|\p{C}|(?! )\p{Z}/u.test(text);
 }
 
-/** A service's id in the catalog. The registry's name comes first, as registries may share one Consul node. */
+/** A service's id in Consul's catalog. It starts with the registry's name, since registries can share a Consul node. */
 export function plainServiceId({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `${node}/${record.id}`;
 }
@@ -29,8 +29,8 @@ export function serviceId(entry: Pick<Entry, 'node' | 'record'>): string {
 }
 
 /**
- * Extracts Folkmoot's service id from a Consul id. Returns `undefined` if the Consul id does not start with `owner`,
- * which is the name of a registry.
+ * Extracts Folkmoot's service id from a Consul id of the form `<owner>/<id>`, where `owner` is a registry's name.
+ * Returns `undefined` if the Consul id has another owner.
  */
 export function idIn(consulId: string, owner: string): string | undefined {
   const start = `${escaped(owner)}/`;
@@ -59,7 +59,7 @@ export function maintenanceCheckId(service: string): string {
   return `_service_maintenance:${service}`;
 }
 
-/** Replaces each UTF-16 code unit with `~` and four hex digits. Letters, digits, `_` and `-` stay unchanged. */
+/** Escapes everything except letters, digits, `_` and `-`. Each UTF-16 code unit becomes `~` and four hex digits. */
 function escaped(text: string): string {
   // oxlint-disable-next-line unicorn/prefer-code-point -- Surrogates are escaped one by one.
   return text.replaceAll(

@@ -9,13 +9,13 @@ type Pair = readonly [string, string];
 
 const prefix = 'folkmoot-';
 
-/** Matches the metadata keys that can be stored unchanged. The prefixes `consul-` and `folkmoot-` are reserved. */
+/** Matches metadata keys that Consul can store unchanged. Excludes the reserved prefixes `consul-`, `folkmoot-`. */
 const plainKey = /^(?!consul-|folkmoot-)[A-Za-z0-9_-]{1,128}$/;
 const valueBytesMax = 512;
 const pairsMax = 64;
 
 /**
- * Combines the user's `meta` and Folkmoot's `own` pairs into Consul metadata. Prefixes the keys of `own` with
+ * Builds Consul metadata from the user's pairs (`meta`) and Folkmoot's pairs (`own`). Folkmoot's keys get the prefix
  * `folkmoot-`.
  */
 export function writeMeta(

@@ -1,6 +1,6 @@
 /**
  * Reads and writes the `Notes` field of a Consul check. The field holds the user's text, followed by one line of JSON.
- * The JSON holds the check's properties for which Consul has no field.
+ * The JSON holds the properties that Folkmoot's checks have and Consul's checks lack.
  */
 
 import { objectOf, parseJson } from '../entry-json.ts';

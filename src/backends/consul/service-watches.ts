@@ -24,7 +24,7 @@ export class ServiceWatches {
   /** The abort controller of each service's blocking query. The map is empty while a `SharedWatch` is in use. */
   readonly #stops = new Map<string, AbortController>();
   #shared: SharedWatch | undefined;
-  /** The services that must still be read before the initial read is complete. */
+  /** The services that have not had their first read since start-up. The initial load is complete once none remain. */
   #unread: Set<string> | undefined;
   #isCurrent = false;
   #skipped: ReadonlySet<string> = new Set();
@@ -38,8 +38,8 @@ export class ServiceWatches {
     const { services, connectionsMax, signal, failed } = this.#options;
     signal.addEventListener('abort', () => this.#stopBut(new Set()));
     if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // Watch Consul's service list even if the user has named the services. This query returns after every registration,
-    // which tells `SharedWatch` to read the services again.
+    // Watch Consul's list of services even if the user has chosen a fixed list. The query returns whenever any instance
+    // is registered, and `SharedWatch` needs that signal to read the services again.
     const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
     this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }
@@ -60,7 +60,7 @@ export class ServiceWatches {
     this.#read([...this.#unread].filter((name) => !names.has(name)));
   }
 
-  /** Returns the service names that Consul can look up. Reports each other name once as unreadable. */
+  /** Returns the service names that Consul can look up. Reports the remaining names as unreadable, once per name. */
   #readable(all: readonly string[]): ReadonlySet<string> {
     const skipped = new Set(all.filter((name) => !isRoutable(name)));
     for (const name of skipped) {

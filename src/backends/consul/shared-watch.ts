@@ -1,7 +1,7 @@
 /**
- * Watches services when there are more services than connections. One blocking query watches all health checks, and a
- * service is read again as soon as one of its checks changes. For other changes, such as a new port, Consul does not
- * say which service changed. So each registration makes this class read all services, at a limited rate.
+ * Watches services when there are more services than connections. One blocking query watches all health checks. When a
+ * check changes, its service is read again at once. For other changes, such as a new port, Consul does not say which
+ * service changed. So after any registration in Consul, all services are read again, at a limited rate.
  */
 
 import { TooLargeError } from '../http-servers.ts';
@@ -10,7 +10,7 @@ import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
-/** The delay between two reads when all services are read one by one. */
+/** The pause between two services while all services are being read again, one by one. */
 const turnMs = 20;
 
 /** Maximum length of the list of names in a filter, because the filter is part of a URL. */
@@ -21,7 +21,7 @@ export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'pause'> {
   readonly signal: AbortSignal;
   /** The services that the user chose to follow. If set, the query for health checks is limited to these services. */
   readonly services: readonly string[] | undefined;
-  /** Maximum number of concurrent reads. */
+  /** Maximum number of services that are read at the same time. */
   readonly readsMax: number;
   read(this: void, name: string): void;
   failed(this: void, error: unknown): void;
@@ -35,12 +35,12 @@ interface Check {
   readonly ModifyIndex: number;
 }
 
-/** A fingerprint for each service and each node. A fingerprint is a string that changes when a check changes. */
+/** For each service and each node, a string that changes whenever one of its health checks changes. */
 type Fingerprints = Readonly<Record<'services' | 'nodes', ReadonlyMap<string, string>>>;
 
 export class SharedWatch {
   readonly #options: SharedWatchOptions;
-  /** Maps each followed service to the nodes that have its instances. The value is `undefined` until the first read. */
+  /** Maps each watched service to the nodes that run it, or to `undefined` if the service has not been read yet. */
   #nodes = new Map<string, ReadonlySet<string> | undefined>();
   #fingerprints: Fingerprints | undefined;
   /** Service names by state: to be read now (`#due`), to be read later (`#waiting`), or being read (`#reading`). */
@@ -131,7 +131,7 @@ export class SharedWatch {
       this.#waiting.delete(name);
       this.#due.add(name);
       this.#run();
-      // Wait before queueing the next service. A long queue would delay the services whose checks have changed.
+      // Queue one service at a time. In a long queue, a service whose check has just changed would have to wait.
       do await pause(turnMs, signal);
       while (this.#due.has(name));
     }
@@ -140,8 +140,8 @@ export class SharedWatch {
 }
 
 /**
- * Builds a Consul filter for the checks of these services, plus all node checks (their service name is empty). Returns
- * `undefined` (no filter) if the list is missing or too long, or if a name would need escaping.
+ * Builds a Consul filter that selects the checks of these services and all node checks. Node checks have an empty
+ * service name. Returns `undefined` (no filter) if the list is missing or too long, or if a name would need escaping.
  */
 function filterOf(services: readonly string[] | undefined): string | undefined {
   const names = services?.join('|') ?? '';

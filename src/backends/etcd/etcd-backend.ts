@@ -23,7 +23,7 @@ export interface EtcdBackendOptions extends EtcdReaderOptions {
 
 /** What this registry has written, or tried to write, to etcd for one service. */
 interface Written {
-  /** The service's current key. If the service was renamed, also its old keys until they are deleted. */
+  /** The service's etcd key. After a rename, the set also holds the old keys until they are deleted. */
   readonly keys: ReadonlySet<string>;
   readonly lease: string;
 }
@@ -99,7 +99,7 @@ export class EtcdBackend implements Backend {
     this.#written.set(id, { keys: keys.add(key), lease });
     const answer = await this.#client.send('kv/txn', { success }, signal);
     if (isUnknownLease(answer)) {
-      // The lease has expired, and with it all entries of this registry. The next `renew` reports them as lost.
+      // The lease has expired, so etcd has deleted all entries of this registry. The next `renew` reports them as lost.
       if (this.#lease === pending) this.#lease = undefined;
       return false;
     }

@@ -43,8 +43,8 @@ const codes = { notFound: 5, unauthenticated: 16 };
 const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
 
 /**
- * Extra time that is added to the timeout of a login. Logins can be slow, because etcd hashes passwords slowly and all
- * clients log in at once after an outage. A timeout and a retry would only make etcd's queue longer.
+ * Extra time for the timeout of a login. Logins can be slow: etcd hashes passwords slowly, and all clients log in at
+ * once after an outage. Timing out and retrying would only add to etcd's load.
  */
 const loginMs = 3_000;
 
@@ -55,9 +55,9 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, shared by concurrent requests. It is dropped when the connection is lost, because etcd may have
-   * lost its data. The token would then refer to a revision that etcd has not reached yet, and etcd would block every
-   * request that uses the token.
+   * The login token, shared by concurrent requests. It is dropped when the connection is lost. etcd may have lost its
+   * data in the meantime, and would then treat the old token as coming from a future revision. Requests with such a
+   * token hang.
    */
   #token: Promise<string> | undefined;
 
@@ -92,14 +92,14 @@ export class EtcdClient {
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
-    // Even the new token is outdated, because etcd's users have changed again. Throw a temporary error, not a refusal.
+    // etcd rejected the new token too, so its users have changed again. A plain `Error` counts as a temporary failure.
     if (isOldToken(again)) throw new Error(`${method}: ${reasonIn(again)}`);
     return again;
   }
 
   /**
-   * Yields the messages of a watch until the signal is aborted or the server loses its leader. Watches cannot share a
-   * request, because etcd's HTTP gateway stops reading a request body once it starts to respond.
+   * Yields the messages of a watch until the signal is aborted or the server loses its leader. Each watch needs its own
+   * HTTP request, because etcd's gateway stops reading a request's body once it starts to respond.
    *
    * @throws the same errors as `ask`.
    */
@@ -149,8 +149,8 @@ export class EtcdClient {
     const method = 'auth/authenticate';
     const request = requestOf(method, JSON.stringify({ name, password }), {}, undefined);
     const answer = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);
-    // etcd has authentication turned off, so continue without a token, as etcd's own clients do. Operators can then
-    // turn authentication on or off without restarting programs.
+    // If etcd has authentication turned off, continue without a token, as etcd's own clients do. This lets operators
+    // turn authentication on or off without restarting their programs.
     if (answer.text.includes('authentication is not enabled')) return '';
     if (answer.status >= 300) throw refusal(method, answer);
     return String(objectOf(parseJson(answer.text))['token']);
@@ -181,8 +181,8 @@ function firstMessage(text: string): string {
 }
 
 /**
- * Returns the error in a response, if there is one. Streaming methods (watches and renewals) wrap the error in an
- * `error` object, and may send it with status 200. Before etcd 3.6, the code in that object is named `grpc_code`.
+ * Returns the error in a response, if there is one. Streaming methods (watches and lease renewals) put the error in a
+ * field named `error`, even with HTTP status 200. Before etcd 3.6, that error has `grpc_code` instead of `code`.
  */
 function faultOf({ status, text }: Answer): Fault | undefined {
   if (status < 300 && !text.startsWith('{"error"')) return undefined;
@@ -200,12 +200,12 @@ function isServed(answer: Answer): boolean {
 }
 
 /**
- * The errors that etcd returns after users or roles have changed, or after access control was turned on. The wording
- * depends on the version.
+ * Matches the errors that mean the client must log in again: users or roles have changed, or access control was turned
+ * on. The wording depends on etcd's version.
  */
 const outdatedLogin = /revision in header is old|revision of auth store is old|user name is empty/;
 
-/** Whether etcd rejected the token. Tokens become invalid on expiry, a server restart, or a user or role change. */
+/** Whether etcd rejected the token. That happens if the token expires, etcd restarts, or a user or role changes. */
 function isOldToken(answer: Answer): boolean {
   const { code, message = '' } = faultOf(answer) ?? {};
   return code === codes.unauthenticated || outdatedLogin.test(message);

@@ -22,7 +22,7 @@ export interface EtcdPrefixes {
   readonly grpc: string;
 }
 
-/** Marks the gRPC endpoints that Folkmoot wrote. Folkmoot's reader skips them and uses the full records instead. */
+/** The marker in the gRPC endpoints that Folkmoot writes. Folkmoot skips marked endpoints when it reads services. */
 const mark = 'folkmoot';
 
 export function serviceKey(
@@ -45,8 +45,8 @@ export function serviceValue(entry: Entry): string {
 }
 
 /**
- * Returns the etcd value that lists an instance for gRPC clients. Returns `undefined` if the instance should get no
- * requests. gRPC clients cannot see health, so they would use any listed instance.
+ * Returns the etcd value that lists an instance for gRPC clients. Returns `undefined` if the instance must not get
+ * requests. Such an instance has to be unlisted, because gRPC clients use every listed instance, healthy or not.
  */
 export function endpointValue({ record }: Entry): string | undefined {
   if (!isOffered(record)) return undefined;
@@ -56,8 +56,8 @@ export function endpointValue({ record }: Entry): string | undefined {
 }
 
 /**
- * Reads a full service record or a gRPC endpoint. Returns `undefined` if the value is not a service. Returns `null`
- * (skip) for an endpoint that Folkmoot wrote, because that endpoint duplicates a full record.
+ * Parses an etcd value, which is a full service record or a gRPC endpoint. Returns `undefined` if it is neither.
+ * Returns `null` for a gRPC endpoint that Folkmoot wrote. The caller skips it, because it duplicates a full record.
  */
 export function readEntry(
   prefixes: EtcdPrefixes,

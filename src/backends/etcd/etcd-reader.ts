@@ -15,8 +15,8 @@ import type { EtcdPrefixes } from './etcd-layout.ts';
 const pageKeysMax = 500;
 
 /**
- * Maximum number of etcd watches. Each watch needs its own connection. If more would be needed, two broad watches
- * replace them: one for service records, and one for gRPC endpoints.
+ * Maximum number of etcd watches, each of which needs its own connection. Above this limit, the reader uses just two
+ * wide-range watches: one for service records, and one for gRPC endpoints.
  */
 const watchesMax = 8;
 
@@ -45,8 +45,8 @@ export class EtcdReader {
     below.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
     const layouts = [prefixes.services, prefixes.grpc];
     this.#followed = layouts.flatMap((prefix) => below.map((name) => prefix + name));
-    // Find the prefix whose key range ends last. That is not always the last prefix in sort order: `a/` sorts before
-    // `a/b/`, but its range ends later.
+    // Find the prefix whose key range ends last. It is not always the last in sort order. For example, `a/` sorts
+    // before `a/b/`, but the range of `a/` contains the range of `a/b/` and ends later.
     const last = below.find((name) => below.at(-1)?.startsWith(name));
     this.#watched =
       this.#followed.length <= watchesMax
@@ -54,7 +54,7 @@ export class EtcdReader {
         : layouts.map((prefix) => rangeOf(`${prefix}${below[0]}`, `${prefix}${last}`));
   }
 
-  /** Resolves if etcd has a leader. It sends a small read, which etcd answers only if there is a leader. */
+  /** Checks that etcd has a leader, by sending a small read. Without a leader, the read fails. */
   async probe(signal: AbortSignal): Promise<void> {
     const range = { key: this.#watched[0]?.key, keys_only: true };
     await this.#client.ask('kv/range', range, signal);
