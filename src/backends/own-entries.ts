@@ -70,7 +70,7 @@ export class OwnEntries {
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
-      // The server refused the write. Forget the service if it is new. Otherwise the caller restores the old record.
+      // The server refused the write. Forget a new service. For an existing service, the caller restores the record.
       if (before === null) this.#forget(own);
       return { ok: false, error: error.toRecord() };
     }
@@ -109,14 +109,14 @@ export class OwnEntries {
     }
   }
 
-  /** Deletes the entries left by earlier processes with this registry's name. If that fails, they expire anyway. */
+  /** Deletes the entries of earlier processes that had this registry's name. On an error, they just expire. */
   async removeFormerLife(): Promise<void> {
     const { session, node } = this.#options;
     const signal = session();
     if (signal !== undefined) await this.#removeLeft((entry) => entry.node === node, signal);
   }
 
-  /** Called when the server reports a change to entries that carry this registry's name. */
+  /** Called when the server reports a change to entries whose `node` is this registry's name. */
   seen(): void {
     const entries = this.#options.view.ownEntries();
     for (const own of this.#byId.values()) {
@@ -224,7 +224,7 @@ export class OwnEntries {
         await this.#writeOne(own, signal);
         own.written = version;
       } catch (error) {
-        // A temporary error: leave the retry to the next lease renewal, which also detects a lost connection.
+        // The error is temporary. The write is retried after the next lease renewal.
         if (!FolkmootError.is(error)) return this.#noteFailure(own, signal, error);
         if (own.version === version) throw error;
       }
@@ -246,21 +246,21 @@ export class OwnEntries {
       if (own.entry !== undefined && !own.isTaken) await backend.remove(own.entry, signal);
       return;
     }
-    // Do not write the record that holds the node's own checks. Each service record already includes their result.
+    // Skip the record with the node's own health checks, because each service record includes the node's health.
     if (record.service === nodeRecordService) return;
     const lease = { isAlive: true, ttlMs: 3 * backend.renewMs };
     const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
     own.isSeen = false;
     own.entry = entry;
     await backend.put(entry, signal);
-    // Remove the duplicate from an earlier process only after the write, so that the service is always listed.
+    // Write the new entry before deleting an earlier process's entry, so that the service is always listed.
     await this.#removeFormer(record, signal);
   }
 
   /** Deletes an earlier process's entry for the same service, address and port, to avoid a duplicate instance. */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
-    // Without a port, a matching entry may belong to another live process on the same machine, so delete nothing.
+    // Delete nothing if the service has no port. A matching entry could belong to another live local process.
     if (port === 0) return;
     await this.#removeLeft(({ record: other, node }) => {
       const isReplaced = node === this.#options.node && other.id === id;
@@ -270,8 +270,8 @@ export class OwnEntries {
   }
 
   /**
-   * Deletes the entries that earlier processes left behind and that match `isLeft`. An error, such as missing
-   * permission, is only logged, because the entry expires with its lease anyway.
+   * Deletes the entries of earlier processes that match the filter `isLeft`. Errors are only logged, because the
+   * entries expire with their leases anyway.
    */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;

@@ -39,7 +39,6 @@ export class ServerConnection {
   #address: string;
   #isClosed = false;
 
-  /** `checks` holds the callbacks through which health checks report back to the registry. */
   constructor(
     backend: Backend,
     options: ResolvedServerOptions,
@@ -99,7 +98,7 @@ export class ServerConnection {
     throw FolkmootError.from(reply.error);
   };
 
-  /** Passes on the result of a health check that runs a user's function. */
+  /** Passes the result of a user's check function to the registrar, which manages the health checks. */
   async ran(result: CheckRunResult): Promise<void> {
     (await this.#registrar)?.ran(result);
   }
@@ -145,7 +144,7 @@ export class ServerConnection {
   }
 }
 
-/** Creates the runner of health checks. The module is loaded on demand, because it would double the code to load. */
+/** Creates the registrar, which runs health checks. It is imported lazily, as it doubles the code to load. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

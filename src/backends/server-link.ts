@@ -21,10 +21,10 @@ import type { ServerView } from './server-view.ts';
 const reconnectMsMin = 100;
 const reconnectMsMax = 10_000;
 
-/** Minimum interval between lease renewals. Short TTLs on the server shorten the interval, but not below this. */
+/** Minimum interval between lease renewals, even if entries on the server have very short TTLs. */
 const paceMsMin = 333;
 
-/** If a connection lasts this long, the back-off for reconnecting is reset. */
+/** The time that a connection must last before the reconnect back-off is reset. */
 export const steadyMs = 10_000;
 
 export interface ServerLinkOptions {
@@ -109,8 +109,8 @@ export class ServerLink {
       // Log every failed attempt, because the reason can change, for example from a timeout to a wrong password.
       if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
-      // Keep the delay short. If a restarted server has lost this registry's entries, they must be written again within
-      // one TTL. After that, other registries drop them.
+      // Keep the delay short. A restarted server may have lost this registry's entries. Other registries drop those
+      // entries unless this registry writes them again within one TTL.
       const maxMs = Math.min(reconnectMsMax, backend.renewMs);
       const delayMs = backOffMs(failures + 1, { firstMs: reconnectMsMin, maxMs }, random);
       await pause(delayMs, signal).catch(ignore);
@@ -145,8 +145,8 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. Renewals also detect a paused server, which must be noticed before any lease
-   * expires. So the interval depends on the shortest TTL of any entry on the server.
+   * The interval between lease renewals. It shrinks with the shortest TTL on the server, because renewals also serve as
+   * heartbeats: this registry must notice a paused server before any lease expires.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;

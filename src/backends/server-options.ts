@@ -129,9 +129,8 @@ function parseServices(services: unknown): readonly string[] {
 }
 
 /**
- * Returns the timeout for a request to the server: a third of the TTL, but at least 2 s so that a busy server does not
- * count as dead. A lease is renewed after a third of its TTL. If that request times out, the last third remains for
- * trying the next server.
+ * Returns the timeout for a request to the server: a third of the TTL. This leaves time to try another server before
+ * the lease expires, if a renewal times out. The minimum is 2 s, so that a busy server does not count as dead.
  */
 export function requestTimeoutMsOf(ttlMs: number): number {
   return Math.max(2_000, Math.floor(ttlMs / 3));

@@ -24,7 +24,7 @@ const systemTools: ServerTools = {
   pause: (ms, signal) => pauseFor(ms, undefined, signal === undefined ? {} : { signal }),
 };
 
-/** Only gossip measures network coordinates, so this map is empty. The option `near` then gives a random order. */
+/** An empty map, because only gossip measures network coordinates. The option `near` thus gives a random order. */
 const nowhere: CoordinateView = new Map();
 
 /**

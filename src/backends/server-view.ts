@@ -24,7 +24,7 @@ export interface ServerViewOptions extends Omit<HoldWindowOptions, 'closed'> {
   /** When this registry was opened, in milliseconds since the Unix epoch. */
   readonly epoch: number;
   readonly log: NodeLogger;
-  /** Called when the server reports a change to entries that carry this registry's name. */
+  /** Called when the server reports a change to entries whose `node` is this registry's name. */
   ownChanged(this: void): void;
 }
 
@@ -40,7 +40,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #byKey = new WeakMap<KnownService, KnownService>();
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
-  /** Whether the entries are stale after a lost connection. Set before the instances are updated; `#freeze` follows. */
+  /** Whether the entries are stale after a lost connection. `#freeze` emits this after the instances change. */
   #state: Freeze = steady;
   #freezes = 0;
   #unreadable = 0;
@@ -65,7 +65,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     };
   }
 
-  /** Counts of nodes with services (`owners`), of entries (`services`), and of skipped unreadable entries. */
+  /** Counts the nodes that have services (`owners`), the entries (`services`) and the unreadable entries. */
   get sizes(): Readonly<Record<'owners' | 'services' | 'recordsUnreadable', number>> {
     const { nodes, size } = this.#store;
     return { owners: nodes.size, services: size, recordsUnreadable: this.#unreadable };
@@ -116,7 +116,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#refresh([this.#options.self]);
   }
 
-  /** Marks all entries as stale, because the connection to the server is lost. `text` is the reason for the user. */
+  /** Marks all entries as stale after the connection to the server is lost. `text` tells the user why. */
   lost(text: string): void {
     if (this.#state.isFrozen) return;
     const members = [...this.#store.nodes].filter((node) => node !== this.#options.self);
@@ -133,7 +133,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#enter(steady);
   }
 
-  /** Returns the server's entries that carry this registry's name, keyed by service id. */
+  /** Returns the server's entries whose `node` is this registry's name, keyed by service id. */
   ownEntries(): ReadonlyMap<string, Entry> {
     const entries = new Map<string, Entry>();
     for (const { entry, isHeld } of this.#store.of(this.#options.self)) {
@@ -207,9 +207,9 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   /**
-   * Returns a node's entries, keyed by service id. If the server has a service twice, as Consul can after a failover
-   * between agents, the newer entry wins. If other software wrote an entry whose id is taken, the entry is listed under
-   * its server key instead.
+   * Returns a node's entries, keyed by service id. If a service is listed twice, the newer entry wins. This can happen
+   * after a failover between Consul agents. An entry from other software never replaces another entry: if its id is
+   * already in use, its key on the server becomes its id.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
@@ -232,7 +232,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return listed;
   }
 
-  /** Returns a copy of the service whose id is its key on the server. The copy is cached. */
+  /** Returns the service with its id replaced by its key on the server. The result is cached. */
   #renamed({ key, known }: Stored): KnownService {
     const renamed = this.#byKey.get(known) ?? {
       ...known,

@@ -16,10 +16,10 @@ export function capabilityOf(epoch: number): string {
   return `${catalogueVersion}:${epoch.toString(36)}`;
 }
 
-/** Caches each parsed epoch, because it is read whenever a member changes. `Tags` objects are immutable. */
+/** Caches the epoch (run id) that was parsed from each `Tags` object. These objects are immutable. */
 const epochs = new WeakMap<Tags, number>();
 
-/** Reads the epoch (run id) from a member's tags. Returns `undefined` if the member lacks this protocol version. */
+/** Reads the epoch (run id) from a member's tags. Returns `undefined` if the member is not compatible. */
 export function capableEpoch(tags: Tags): number | undefined {
   const known = epochs.get(tags);
   if (known !== undefined) return known;

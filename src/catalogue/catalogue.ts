@@ -9,16 +9,16 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** After refusing a version of a member's services, this node waits this long before requesting it again. */
+/** The delay before this node requests a member's services again, after refusing that version as too large. */
 const refusedRetryMs = 60_000;
 
 /**
- * A peer may report an epoch (a run's start time) at most 100 years later than the member itself announced. Without
- * this limit, one hostile packet could raise a member's epoch to the maximum.
+ * Maximum difference (100 years) between a member's epoch as a peer reports it and as the member announced it. An epoch
+ * is a process start time. Without this limit, one hostile packet could raise an epoch to the maximum.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
-/** Maximum number of one member's records that this node may skip: every service, plus the node's own record. */
+/** Maximum number of records per member that this node may skip: one for each service, and one for node health. */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
@@ -49,7 +49,7 @@ export class Catalogue {
   readonly #narrow: NarrowLimits | undefined;
   /** The change log of each member that takes part in the catalogue. */
   readonly #logs = new Map<string, OwnerLog>();
-  /** The last version of each member that has left. If the member rejoins, older versions are ignored. */
+  /** The last version of the services of each member that has left. If it rejoins, older versions are ignored. */
   readonly #gone = new Map<string, CatalogueVersion>();
   readonly #refusals = new Map<string, Refusal>();
   readonly #digest = new BucketDigest();
@@ -93,8 +93,8 @@ export class Catalogue {
   }
 
   /**
-   * Like {@link since}, but for sending to peers. Returns `undefined` if the result would lack services that this node
-   * skipped because of a limit. A peer could not tell that they are missing.
+   * Like {@link since}, but for sending to peers. Returns `undefined` if the result would be incomplete, because this
+   * node did not store some services. A peer would mistake such a result for a complete one.
    */
   sendableSince(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     if (this.#logs.get(owner)?.lacksSince(known) === true) return undefined;
@@ -132,8 +132,8 @@ export class Catalogue {
   }
 
   /**
-   * Removes the services of a member that has left the cluster or the catalogue. Each node sees this in its own member
-   * list, so no catalogue message is needed.
+   * Removes the services of a member that has left the cluster or the catalogue. Peers need not be told, because each
+   * peer sees the departure in its own member list.
    * @returns whether any version of the member's services was known
    */
   drop(owner: string): boolean {
@@ -154,7 +154,7 @@ export class Catalogue {
     return wasKnown;
   }
 
-  /** Whether to fetch a member's services from a peer that has version `head`. The local copy must be older. */
+  /** Whether to fetch version `head` of a member's services. Only a version newer than the local one is fetched. */
   isWanted(head: OwnerHead, now: number): boolean {
     const log = this.#logs.get(head.owner);
     if (log === undefined || log === this.own || !isPlausible(head, log)) return false;
@@ -162,8 +162,8 @@ export class Catalogue {
   }
 
   /**
-   * Detects a member that has rejoined with an older version than it had before it left. Returns the version from
-   * before it left, or else `undefined`. The member's services are ignored until it raises its epoch (run id).
+   * Detects a member that has rejoined with an outdated version. Returns the higher version that the member had when it
+   * left, or else `undefined`. The member's services are ignored until it raises its epoch (run id).
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -235,7 +235,7 @@ export class Catalogue {
     this.#edit(this.own, () => this.own.renew(epoch, now));
   }
 
-  /** Restores a member's services after a crash of the gossip thread. `delta` holds their complete state. */
+  /** Restores a member's services after a crash of the gossip thread. `delta` lists all of these services. */
   restore(delta: OwnerDelta, now: number): void {
     const log = this.#logs.get(delta.owner);
     if (log === undefined) return;
@@ -243,7 +243,7 @@ export class Catalogue {
     if (log !== this.own) log.markIncomplete();
   }
 
-  /** Returns the members for which this node skipped some services because of a size limit, but has room again. */
+  /** Returns the members to fetch again: some of their services exceeded a limit, but there is room again. */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     const isFull = this.#bytes >= catalogueBytesMax;
@@ -255,7 +255,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Skips `versions` version numbers after a crash of the gossip thread, which may already have used them. */
+  /** Raises this node's version by `versions`. A crashed gossip thread may have used the skipped numbers. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }
@@ -284,8 +284,8 @@ export class Catalogue {
   }
 
   /**
-   * Whether `delta` adds services that were skipped earlier because of a limit and that fit now. Such a delta is
-   * applied even though its version is already known.
+   * Whether `delta` has services that this node skipped because of a limit, but can store now. Such a delta is applied
+   * even though its version is already known.
    */
   #isRefill(log: OwnerLog, delta: OwnerDelta): boolean {
     const { epoch, version } = log.head;

@@ -15,12 +15,12 @@ export const narrowDefaults: NarrowLimits = {
   nodeBytesMax: 64 * 1024,
 };
 
-/** Counts the services, and their bytes, that a member sends in a form that Folkmoot before 0.3.0 can read. */
+/** Tracks the number and size of a member's narrow services: those that releases before 0.3.0 can read. */
 export class NarrowPart {
   #services = 0;
   #bytes = 0;
 
-  /** Adds (`by` = 1) or subtracts (`by` = -1) an entry. Only services that releases before 0.3.0 receive count. */
+  /** Adds an entry to the totals (`by` = 1) or subtracts it (-1). Ignores entries that fail {@link isNarrow}. */
   count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
     if (!isNarrow(entry)) return;
     this.#services += by;
@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether one more record of `addedBytes` fits the `limits` of releases before 0.3.0. From `wideVersion` on, these
-   * releases also receive a marker entry, which counts as one service and one byte.
+   * Whether one more record of `addedBytes` fits the `limits` of releases before 0.3.0. If `version` is at least
+   * `wideVersion`, leaves room for the one-byte dummy entry that these releases get (see `catalogue-wide.ts`).
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

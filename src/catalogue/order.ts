@@ -14,12 +14,12 @@ export const noVersion: CatalogueVersion = { epoch: 0, version: 0 };
  */
 export const epochMax = 2 ** 52;
 
-/** Maximum accepted version. At one change per microsecond, it takes over a century to reach. */
+/** Maximum accepted version. Even one change per microsecond would take over a century to reach this limit. */
 export const versionMax = 2 ** 52;
 
 /**
- * After a crash of the gossip thread, the node's version jumps ahead by this much. The jump avoids reusing versions
- * that the crashed thread sent to peers but never reported to the main thread.
+ * How far the node raises its version after a crash of the gossip thread. This prevents reuse of version numbers: the
+ * crashed thread may have sent versions to peers that the main thread never saw.
  */
 export const resumeVersionSkip = 2 ** 20;
 

@@ -1,7 +1,7 @@
 /**
- * Stores the services of one member (their owner) and their recent changes, which are used to update peers. A service
- * that exceeds a local limit is not stored (it is _left out_). This node never sends peers an update that would lack
- * such a service.
+ * Stores one member's services and their recent changes, for sending updates to peers. The member is called the
+ * _owner_. A service that exceeds a local limit is not stored (it is _left out_). This node does not forward an update
+ * from which a service was left out.
  */
 
 import { sameBytes } from '../model/bytes.ts';
@@ -18,7 +18,7 @@ import type { NarrowLimits } from './settings.ts';
 interface KeptEntry extends CatalogueEntry {
   /** When this node received the entry. Tombstones (markers of deleted services) expire based on this time. */
   readonly receivedAt: number;
-  /** Whether the service record was not stored, because it exceeds a local limit. Lookups do not see the service. */
+  /** True if the record exceeds a local limit, and so was not stored. Lookups do not see such a service. */
   readonly isLeftOut?: boolean;
 }
 
@@ -37,14 +37,14 @@ export interface OwnChange {
   readonly body: Uint8Array | null;
 }
 
-/** What is needed to apply changes to this node's services: the time, and the limits of releases before 0.3.0. */
+/** The context of a change to this node's services: the time, and the size limits of releases before 0.3.0. */
 export interface ChangeContext {
   readonly time: number;
   readonly now: number;
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** Maximum number of entries in a delta. One entry is reserved for the marker that releases before 0.3.0 receive. */
+/** Maximum number of entries in a delta. The `- 1` leaves room for the dummy entry in `catalogue-wide.ts`. */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** All empty logs share this map, because most members offer no services. It is never modified. */
@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** The log may lack deletions up to this version. A peer with an older version must get the complete state. */
+  /** Deletions up to this version may be forgotten. So a peer that has an older version gets the complete state. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -106,7 +106,7 @@ export class OwnerLog {
     return this.#entries.values();
   }
 
-  /** Whether the result of {@link since} would lack services that this node has not stored. */
+  /** Whether {@link since} would return an incomplete result, because this node did not store some services. */
   lacksSince(known: CatalogueVersion | undefined): boolean {
     const { epoch, version } = this.#head;
     const from = known?.epoch === epoch && known.version <= version ? known.version : 0;
@@ -119,8 +119,8 @@ export class OwnerLog {
   }
 
   /**
-   * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state if no delta
-   * can be built. That includes a `known` that is ahead of this log, as happens when a forgotten member rejoins.
+   * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state if `known`
+   * is too old, from another run (epoch), or ahead of this log. The log can be behind after a member rejoins.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -161,7 +161,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Counts the services that were not stored because of a limit, and that `delta` does not replace. */
+  /** Counts the services that this node skipped because of a limit. Excludes those that the given delta changes. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -170,7 +170,7 @@ export class OwnerLog {
     return this.#leftOut - replaced.length;
   }
 
-  /** Whether this node has already skipped this version of the entry, because it exceeds a local limit. */
+  /** Whether this node has already skipped this version of the entry because of a size limit. */
   isLeftOut({ id, version }: CatalogueEntry): boolean {
     const entry = this.#entries.get(id);
     return entry?.isLeftOut === true && entry.version === version;
@@ -187,7 +187,7 @@ export class OwnerLog {
     const { epoch, from, to, entries } = delta;
     if (from === 0) {
       this.#clear();
-      // A complete state has no tombstones, so this log cannot update peers from any older version with a delta.
+      // A complete state does not list deletions. So peers with an older version need the complete state too.
       this.#floor = to;
       this.#incompleteUpTo = 0;
     }
@@ -228,8 +228,8 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a new epoch (run id) and keeps the current services. Peers are then sent the complete state. The version is
-   * not reset, so that it stays ahead of an earlier process that used the same epoch.
+   * Starts a new epoch (run id) and keeps the current services. Peers are then sent the complete state. The version
+   * keeps counting up, in case an earlier process already used low versions in the same epoch.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);
@@ -250,7 +250,7 @@ export class OwnerLog {
     this.#floor = version;
   }
 
-  /** Removes tombstones (deletion markers) from before `oldest`. Keeps at most the newest `tombstonesMax`. */
+  /** Removes tombstones (deletion markers) received before the time `oldest`. Keeps at most `tombstonesMax`. */
   collect(bounds: { readonly tombstonesMax: number; readonly oldest: number }): void {
     let surplus = this.tombstones - bounds.tombstonesMax;
     for (const { id, version, body, receivedAt, isLeftOut } of this.#entries.values()) {
@@ -272,8 +272,8 @@ export class OwnerLog {
   }
 
   /**
-   * Decides again which services are sent to releases before 0.3.0, which have lower limits. First moves services out
-   * of that set until the marker entry fits (see `narrow-part.ts`). Then moves in every other service that fits.
+   * Chooses again which services are sent to releases before 0.3.0, within their lower `limits`. First removes services
+   * to make room for the dummy entry (see `catalogue-wide.ts`). Then adds every service that still fits.
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);
@@ -312,7 +312,7 @@ export class OwnerLog {
   }
 }
 
-/** Returns 1 if the entry counts towards the limit on services. Deletions and the node's own record count as 0. */
+/** Returns 1 if the entry counts as a service. Returns 0 for a deletion, and for the node's own health record. */
 export function countOf(id: string, body: Uint8Array | null): number {
   return Number(body !== null && id !== nodeRecordId);
 }

@@ -3,7 +3,7 @@
  * version numbers are stored here. The records are read from the member's change log at the time of sending.
  */
 
-/** Maximum number of queued changes per member whose sends are counted separately. Later changes share a counter. */
+/** Maximum number of send counters per member, one for each queued change. Extra changes share the last counter. */
 const boundariesMax = 32;
 
 interface Boundary {
@@ -64,7 +64,7 @@ export class PendingPushes {
     return this.#pushes.get(owner);
   }
 
-  /** Queues a member's changes after version `from`. A `from` of 0 clears its queue and sends its complete state. */
+  /** Queues a member's changes after version `from`. If `from` is 0, queues the complete state instead. */
   add(owner: string, from: number): void {
     const before = this.#pushes.get(owner);
     this.#added += 1;

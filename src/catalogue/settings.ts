@@ -14,9 +14,9 @@ export interface CatalogueLimits {
   readonly bytesPerSecondMax: number;
   /** How many bytes the registry may send over UDP in one burst after an idle period. */
   readonly burstBytesMax: number;
-  /** Maximum number of updates of its own services that the node sends per second; further changes wait. */
+  /** Maximum number of updates per second that the node sends about its own services; further changes wait. */
   readonly changeSetsPerSecondMax: number;
-  /** How many updates of its own services the node may send in one burst after an idle period. */
+  /** Maximum number of updates that the node sends about its own services in one burst after an idle period. */
   readonly changeSetsBurstMax: number;
   /** The maximum size of one encoded service record. */
   readonly recordBytesMax: number;
@@ -28,7 +28,7 @@ export interface CatalogueLimits {
   readonly catalogueBytesMax: number;
   /** Maximum number of deleted services that are remembered for each node. */
   readonly tombstonesMax: number;
-  /** How long a deletion is remembered; a node that misses a deletion for longer fetches the complete state. */
+  /** How long a deletion is remembered; a node that lags by more than this fetches the complete state. */
   readonly tombstoneTimeoutMs: number;
 }
 
@@ -37,7 +37,7 @@ export interface CatalogueStart {
   readonly limits: CatalogueLimits;
   /** The size limits of peers older than 0.3.0. Set this only if those peers do not use their default limits. */
   readonly narrow?: NarrowLimits;
-  /** The epoch: a number that identifies this run of the node. It is raised if peers remember a higher epoch. */
+  /** The epoch: a number that identifies this run of the node. The node raises it if peers know a higher one. */
   readonly epoch: number;
   /** The main thread's copy of the catalogue, to restore after a worker restart. It includes this node's services. */
   readonly resume?: readonly OwnerDelta[];

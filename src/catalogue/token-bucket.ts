@@ -6,7 +6,6 @@ export class TokenBucket {
   #tokens: number;
   #filledAt: number;
 
-  /** A new bucket is full. */
   constructor(budget: { readonly perSecond: number; readonly burst: number }, now: number) {
     this.#perMs = budget.perSecond / 1000;
     this.#burst = budget.burst;

@@ -15,7 +15,7 @@ export interface CatalogueStats {
   readonly packetBytesSent: number;
   readonly pulls: number;
   readonly digests: number;
-  /** How often this node had to raise its epoch (the id of its current run), because peers knew a later epoch. */
+  /** Number of times that this node raised its epoch (run id), because peers knew a higher epoch. */
   readonly epochRaises: number;
   /** Number of updates that could not be applied because an earlier update was missing. Each causes a fetch. */
   readonly gaps: number;
@@ -30,9 +30,9 @@ export interface CatalogueView {
   heads(): Iterable<OwnerHead>;
   head(owner: string): OwnerHead | undefined;
   /**
-   * Returns the changes to a member's services after version `known`, or `undefined` if there are none. Returns the
-   * complete state instead if `known` is from another run (epoch) of the member, or is too old. If the member is
-   * unknown, returns an empty state with epoch 0.
+   * Returns the changes to a member's services after version `known`, or `undefined` if there are none. If `known` is
+   * too old or from another run (epoch) of the member, returns the complete state. If the member is unknown, returns an
+   * empty state with epoch 0.
    */
   since(
     owner: string,

@@ -20,14 +20,14 @@ import type { TimerFunctions } from './running-check.ts';
 import { checksRunningMax, Semaphore } from './semaphore.ts';
 
 /**
- * A check that has never passed is retried sooner than its interval, at most this many times. These retries take about
- * two minutes in total.
+ * Maximum number of quick retries for a check that has never passed. Quick retries do not wait for the check's
+ * interval, and take about two minutes in total.
  */
 export const checkStartRunsMax = 480;
 
 /**
- * Maximum number of early retries per second, summed over all checks that have never passed. This limits the load on
- * the gossip thread.
+ * Maximum number of quick retries per second, for all checks together. A check gets quick retries until it first
+ * passes. This limit protects the gossip thread.
  */
 export const checkRetriesPerSecondMax = 100;
 
@@ -65,7 +65,7 @@ export class CheckHost {
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
-  /** The earliest time for the next early retry of any check. All checks share this rate limit. */
+  /** Checks that have never passed share a rate limit for retries. This is the earliest time for the next retry. */
   #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: CheckHostOptions) {
@@ -106,7 +106,7 @@ export class CheckHost {
     });
   }
 
-  /** Returns the delay before a new check's next quick retry. Retries of all checks are spaced out to limit load. */
+  /** Returns the delay before retrying a check that has never passed. All such retries share one rate limit. */
   #retryMs({ intervalMs }: CheckSpec): number {
     const now = this.#options.now();
     const delayMs = Math.max(checkRetryMs, this.#retryAt - now);

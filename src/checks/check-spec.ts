@@ -75,8 +75,8 @@ export type CheckProbe =
   /** Becomes critical if the service does not report within `ttlMs`. */
   | { readonly kind: 'ttl'; readonly ttlMs: number }
   /**
-   * Copies the status of the service `service` on the node `node`. An empty `service` means the node's own status. An
-   * empty `node` means the local node.
+   * Copies the status of another service. An empty `node` means the local node. An empty `service` means that the
+   * node's own status is copied.
    */
   | { readonly kind: 'alias'; readonly service: string; readonly node: string }
   /** Calls a user's function on the main thread. The call is requested through `runCheck`. */
@@ -96,7 +96,7 @@ export interface CheckSpec extends CheckTiming {
   readonly probe: CheckProbe;
 }
 
-/** The status and output that a check has until its first result. They override its `initialStatus`. */
+/** The initial status and output of a check, used until its first result. Overrides `initialStatus`. */
 export interface CheckStart {
   readonly name: string;
   /** If absent, the new check takes over the status and output of the existing check with the same name. */
@@ -106,7 +106,7 @@ export interface CheckStart {
   readonly ttlLeftMs?: number;
 }
 
-/** The mode of a service instance (such as `serving`), with the maintenance reasons of the instance and its node. */
+/** An instance's mode (such as `serving`), and the reasons why the instance or its node is in maintenance. */
 export type ModeState = Pick<ServiceRecord, 'mode' | 'maintenanceReason' | 'nodeMaintenanceReason'>;
 
 /** A service instance to register. */

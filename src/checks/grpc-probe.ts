@@ -22,7 +22,7 @@ export const grpcResponseBytesMax = 1024;
 type Headers = IncomingHttpHeaders & IncomingHttpStatusHeader;
 type GrpcProbe = Extract<CheckProbe, { kind: 'grpc' }>;
 
-/** A gRPC response: its headers and trailers merged into one object, and its message including the frame header. */
+/** A gRPC response. `headers` includes the trailers. `body` is the message with its frame header. */
 interface Answer {
   readonly headers: Headers;
   readonly body: Buffer;

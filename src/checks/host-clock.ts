@@ -1,4 +1,4 @@
-/** Implements `Clock` for checks with Node.js timers. These timers do not keep the process alive. */
+/** Timers for checks, built on Node.js timers. They do not keep the process alive. */
 
 import { timerMsMax } from '../model/timer.ts';
 import type { TimerFunctions } from './running-check.ts';

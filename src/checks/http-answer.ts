@@ -23,7 +23,7 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** Converts an HTTP status code to a check status. If the list of `passing` codes is empty, uses Consul's rule. */
+/** Converts an HTTP status code to a check status. `passing` lists the good codes. If empty, 2xx codes pass. */
 export function statusOf(code: number, passing: readonly number[]): CheckStatus {
   if (passing.length > 0) return passing.includes(code) ? 'passing' : 'critical';
   if (code >= 200 && code < 300) return 'passing';
@@ -50,7 +50,6 @@ export class AnswerReader {
   #line: Buffer[] = [];
   #lineBytes = 0;
 
-  /** The request's `method` is needed because the response to HEAD has no body. */
   constructor(method: string) {
     this.#hasBody = method !== 'HEAD';
   }

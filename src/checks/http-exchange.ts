@@ -59,7 +59,6 @@ function secured(socket: TLSSocket): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.once('secureConnect', resolve);
     socket.once('error', reject);
-    // If the promise is already settled, this rejection has no effect.
     socket.once('close', () => reject(new Error('closed before it was open')));
   });
 }
@@ -92,7 +91,6 @@ function overHttp1(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-/** Sends the request over HTTP/2, for servers that prefer or require it. */
 function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnswer> {
   return new Promise((resolve, reject) => {
     const session = connectByHttp2(url, { createConnection: () => socket });
@@ -135,7 +133,7 @@ function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-/** Stops waiting for the body, which may be endless, as soon as more data cannot change the check's result. */
+/** Stops reading the body as soon as more data cannot change the check's result. A body may be endless. */
 function cutShort(
   socket: Socket,
   { match, statuses }: HttpProbe,

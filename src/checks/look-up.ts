@@ -1,4 +1,4 @@
-/** Resolves a check's host name. The check's timeout aborts the look-up, and slow DNS delays no other check. */
+/** Resolves a check's host name. A slow look-up ends at the check's timeout, and does not delay other checks. */
 
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';

@@ -27,8 +27,8 @@ export class BeatWriter {
   beat(): void {
     const now = process.hrtime.bigint();
     const late = now - Atomics.load(this.#cells, beatAt) - BigInt(this.intervalMs) * nsPerMs;
-    // The load and the store are two steps, but the race is harmless. Only this thread raises the value, and a reset by
-    // a reader in between can at worst report a delay twice.
+    // The load and the store are not atomic together. That is harmless, because only this thread raises the value. If a
+    // reader resets the value in between, a delay is at worst reported twice.
     if (late > Atomics.load(this.#cells, worstLate)) Atomics.store(this.#cells, worstLate, late);
     Atomics.store(this.#cells, beatAt, now);
   }
@@ -77,7 +77,7 @@ export class BeatWatch {
   }
 
   reader(): BeatReader {
-    // Give the delays measured so far to the existing readers only. The new reader must start at 0.
+    // Collect the earlier delays before adding the new reader, so that the new reader starts at 0.
     this.#collect();
     const reader: BeatReader = {
       delayMs: () => this.#read(reader),
@@ -90,7 +90,7 @@ export class BeatWatch {
   #read(reader: BeatReader): number | undefined {
     const cells = this.#cells;
     if (cells === undefined) return undefined;
-    // Read the current delay first and the recorded maximum second. A delay that ends in between is then still seen.
+    // Read the current delay before the recorded maximum. Otherwise a delay that ends in between could be missed.
     const present = toMs(this.#now() - Atomics.load(cells, beatAt)) - this.#intervalMs;
     this.#collect();
     const worst = this.#worst.get(reader) ?? 0;

@@ -52,7 +52,7 @@ export class Registered {
     for (const check of this.#checks.values()) check.start();
   }
 
-  /** Stops the checks, except those that the registration `other` also uses. Resolves when their runs have ended. */
+  /** Stops the checks, but not those shared with the registration `other`. Resolves when their runs have ended. */
   async stop(other?: Registered): Promise<void> {
     const own = [...this.#checks.values()].filter(
       (check) => other?.check(check.spec.name) !== check,

@@ -66,7 +66,7 @@ export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #host: CheckHost;
   readonly #registered = new Map<string, Registered>();
-  /** Old registrations, kept here while the catalogue has not yet answered the write of their replacements. */
+  /** Registrations that are being replaced. Each stays here until the write of its replacement has finished. */
   readonly #replaced = new Set<Registered>();
   readonly #order = new InOrder();
   /** The worst status among the node's own checks. It is published in the record of each service on this node. */
@@ -134,7 +134,7 @@ export class Registrar {
     const { id } = registration.record;
     const before = this.#registered.get(id);
     const now = this.#prepare(registration, before);
-    // Checks that are reused from the old registration report to the new registration from here on.
+    // From here on, the checks that were reused send their results to the new registration.
     this.#registered.set(id, now);
     if (before !== undefined) this.#replaced.add(before);
     const result = await this.#announce(now, false);
@@ -215,7 +215,7 @@ export class Registrar {
     this.#registered.delete(id);
     if (registered !== undefined) this.#end(registered);
     if (registered?.isOfNode === true) this.#followNodeHealth();
-    // Deregister even an unknown id. After a worker thread restart, the catalogue may still have the old record.
+    // Delete the record even if the id is unknown. The catalogue may have it from before a worker thread restart.
     const result = await this.#options.put([{ id, body: null }], awaitSpread);
     return result.ok ? done : result;
   }
@@ -263,7 +263,7 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // If the node's own checks changed, republish the services first. They then show the change before the reply.
+    // After a change in the node's own health, republish all services first, so the caller sees them updated.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

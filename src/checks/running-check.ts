@@ -23,11 +23,11 @@ export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
-  /** Until the check first passes, it is retried sooner than `intervalMs`. This is the maximum number of retries. */
+  /** Maximum number of quick retries (sooner than `intervalMs`) while the check has never passed. */
   readonly startRuns: number;
   /** Returns the delay before the next retry of a check that has never passed. */
   readonly retryMs: () => number;
-  /** Runs the check once; not used by a TTL check. A rejection counts as critical. */
+  /** Runs the check once. A rejection counts as critical. TTL checks do not use this function. */
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
   /** The concurrency limit that this check shares with other checks; `undefined` if it needs no limit. */
   readonly slots: Semaphore | undefined;
@@ -46,7 +46,7 @@ export interface RunningCheckOptions {
 }
 
 export class RunningCheck {
-  /** All checks share one XState machine, because a machine per check would cost more than the check's actor. */
+  /** The XState machine. All checks share it, because a machine is expensive to create. */
   static readonly #machine = checkMachine.provide({
     actors: {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
@@ -137,8 +137,8 @@ export class RunningCheck {
   }
 
   /**
-   * Waits for the check's previous run to end. Rejects after `timeoutMs`, which makes the check fail. This happens, for
-   * example, if a script's process cannot be killed.
+   * Waits for the check's previous run to end. Rejects if the run is still going after `timeoutMs`, for example because
+   * a script cannot be killed. The check then fails.
    */
   #endInTime(signal: AbortSignal): Promise<void> {
     const { clock, spec } = this.#options;

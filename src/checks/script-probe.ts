@@ -58,8 +58,8 @@ export async function runScriptProbe(
 }
 
 /**
- * Waits for the `error` event of a child process that could not start, and explains the error. Such a child may have no
- * pipes, for example if no file descriptors were left.
+ * Explains why a child process could not start, using its `error` event. Such a child may have no pipes, for example if
+ * no file descriptors were left.
  */
 async function whyNotStarted(
   child: ChildProcess,

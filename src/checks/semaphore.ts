@@ -1,9 +1,9 @@
 /** Limits how many checks start at the same time. Further checks wait in order of arrival. */
 
-/** Maximum number of check runs that start at once. It applies separately to network, script and function checks. */
+/** Maximum number of check runs that start at once. Network, script and function checks are counted separately. */
 export const checksRunningMax = 32;
 
-/** A check run frees its concurrency slot after this time at the latest, so a hanging check cannot block others. */
+/** Maximum time that a check run counts towards `checksRunningMax`. So a hanging check cannot block others. */
 export const checkSlotMsMax = 20;
 
 /** Maximum number of checks that wait for their turn to run. Any further check becomes critical immediately. */

@@ -41,7 +41,6 @@ function opened({ host, port, tls }: TcpProbe, signal: AbortSignal): Promise<voi
     socket.once('error', reject);
     socket.once('close', () => {
       signal.removeEventListener('abort', abort);
-      // If the promise is already settled, this rejection has no effect.
       reject(new Error('closed before it was open'));
     });
   });

@@ -6,8 +6,8 @@ import type { ConnectionOptions } from 'node:tls';
 import type { CheckTls } from './check-spec.ts';
 
 /**
- * Returns the TLS options for a connection to `host`. The server's certificate must be valid for `tls.servername`, or
- * for `host` if that is not set.
+ * Returns the TLS options for a connection to `host`. The server's certificate must be valid for `tls.servername`,
+ * which defaults to `host`.
  */
 export function tlsOptions(tls: CheckTls | undefined, host: string): ConnectionOptions {
   const { ca, cert, key, servername, skipVerify = false } = tls ?? {};

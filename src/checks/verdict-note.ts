@@ -3,7 +3,7 @@
 import type { Note } from '../core/output.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 
-/** Maximum length of a check's output in the log. Only its first line is logged, but `outputs` returns all of it. */
+/** Maximum length of a check's output in the log. Only the first line is logged. `outputs` has the full text. */
 export const loggedOutputLengthMax = 256;
 
 /** Identifies a check in a log entry. */

@@ -1,4 +1,4 @@
-/** A map with a maximum size, for state whose keys come from URLs or from other members. */
+/** A map with a maximum size. Use it when the keys come from outside, such as from URLs or other members. */
 
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #sizeMax: number;

@@ -41,7 +41,7 @@ export interface SharedState extends StandingContext {
 export class Chooser {
   readonly target: ServiceHost;
   readonly standing: Standing;
-  /** Limits the retries to this host name. `undefined` if the option `retryBudget` is off. */
+  /** Limits the retries of requests for this host name. `undefined` if the option `retryBudget` is off. */
   readonly budget: RetryBudget | undefined;
   readonly #shared: SharedState;
   /**
@@ -78,9 +78,9 @@ export class Chooser {
   }
 
   /**
-   * Chooses the instance for a retry, and charges the retry budget. Prefers an instance that was not tried yet.
-   * Otherwise picks one whose connection broke, because that also happens to idle connections of healthy servers. Never
-   * picks an instance that refused the connection.
+   * Chooses the instance for a retry, and charges the retry budget. The first choice is an untried instance. The second
+   * choice is an instance whose connection broke, since even healthy servers close idle connections. An instance that
+   * refused the connection is never chosen.
    */
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
@@ -103,7 +103,7 @@ export class Chooser {
     return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate)));
   }
 
-  /** Chooses a replacement for `silent`, whose node does not answer pings. `undefined` means: keep waiting. */
+  /** Chooses another instance when the node of `silent` answers no pings. Returns `undefined` to keep waiting. */
   instead(
     silent: ServiceInstance,
     failures: readonly FailedAttempt[],
@@ -177,7 +177,7 @@ export class Chooser {
     }
   }
 
-  /** Returns the query for the longest registered service name that the host name can mean. See {@link meaningOf}. */
+  /** Returns the query for this host name. If several registered service names match, the longest one wins. */
   #query(): PreparedQuery | undefined {
     const queries = this.#queries;
     if (queries.length < 2) return queries[0];
@@ -204,7 +204,7 @@ export class Chooser {
     return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
   }
 
-  /** Returns the best instance (lowest rank; the first wins a tie). `best` and `bestRank` give a candidate to beat. */
+  /** Returns the first instance with the lowest rank. Returns `best` if no instance ranks below `bestRank`. */
   #best(
     instances: readonly ServiceInstance[],
     best?: ServiceInstance,

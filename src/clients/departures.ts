@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection. The instance's health is first examined at the service's next change. An immediate
-   * test would be wrong, because the option `minHealthy` may have chosen an unhealthy instance on purpose.
+   * Starts to track a connection. The instance's health is not tested until the service next changes, because the
+   * option `minHealthy` may have selected an unhealthy instance on purpose.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

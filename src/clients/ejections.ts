@@ -8,7 +8,7 @@ import { BoundedMap } from './bounded-map.ts';
 const ejectionsMax = 4_096;
 
 export class Ejections {
-  /** For each address, the time when its ejection ends. Until then, clients try the address last. */
+  /** For each address, the time until which clients try that address last. */
   readonly #until = new BoundedMap<string, number>(ejectionsMax);
   readonly #ejectMs: number;
   readonly #now: () => number;

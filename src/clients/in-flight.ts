@@ -7,15 +7,15 @@ import type { Listed } from './roster.ts';
 export abstract class InFlight implements Listed {
   readonly instance: ServiceInstance;
   position = -1;
-  /** The value of {@link received} when `PingWatch` last checked this request. */
+  /** The value that {@link received} had when `PingWatch` last checked this request. */
   lastReceived = 0;
-  /** For how many whole ticks of the `PingWatch` timer this request has received no data. */
+  /** How long this request has received no data, in whole ticks of the `PingWatch` timer. */
   quietTicks = -1;
   /** This request causes another ping to the instance's node only when {@link quietTicks} reaches this value. */
   pingAfterTicks = 0;
   /**
-   * Set only while the instance's node counts as failed, to detect a stalled request. `progress` is the last seen sum
-   * of `received` and `sent`. `since` is the time when that sum last changed.
+   * Detects a stalled request. Set only while the instance's node counts as failed. `progress` is `received + sent` at
+   * the last scan. `since` is the time when `progress` last changed.
    */
   silence: { readonly progress: number; readonly since: number } | undefined;
 

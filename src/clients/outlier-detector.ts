@@ -28,7 +28,6 @@ export interface Trial {
 interface Running extends Listed {
   readonly host: Host;
   readonly startedAt: number;
-  /** Whether the request's latency was recorded already. */
   isTimed: boolean;
 }
 
@@ -150,8 +149,8 @@ export class OutlierDetector {
   }
 
   /**
-   * Records the elapsed time of long-running requests (half an interval or more) as their latency. Otherwise an
-   * instance that never answers would have no latency samples.
+   * Records a latency for each request that has been in flight for half an interval or more. Otherwise an instance that
+   * never answers would have no latency samples.
    */
   #countRunning(): void {
     const before = this.#now() - this.#options.intervalMs / 2;
@@ -175,7 +174,7 @@ export class OutlierDetector {
     const measured = [...this.#hosts.values()]
       .filter(({ latencies }) => latencies.count >= options.requestVolume)
       .map((host) => ({ host, median: host.latencies.median }))
-      // Put the slowest instances first, so that they are ejected before the limit on ejections is reached.
+      // Sort the slowest instances first, because only a limited number of instances can be ejected.
       .toSorted((a, b) => b.median - a.median);
     if (measured.length < options.minimumHosts) return;
     const typical = measured[Math.floor(measured.length / 2)]?.median ?? 0;

@@ -18,7 +18,7 @@ export interface FailurePercentageEjection {
 export interface LatencyEjection {
   /** An instance is ejected only if its latency is at least `factor` times the median of all instances. Default 3. */
   readonly factor?: number;
-  /** An instance is ejected only if its latency exceeds the median instance's by at least this many ms. Default 100. */
+  /** An instance is ejected only if its latency is at least this many ms above the overall median. Default 100. */
   readonly minimumMs?: number;
   /** The rule applies only if at least this many instances have reached `requestVolume`. Default 5. */
   readonly minimumHosts?: number;

@@ -10,10 +10,10 @@ import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 
-/** The timer ticks this many times per `quietMs`, the minimum time without data before a request causes a ping. */
+/** Timer ticks per `quietMs`. A request must get no data for at least `quietMs` before it triggers a ping. */
 const ticksPerQuiet = 2;
 
-/** Even for a node that is usually slow, a request waits at most this many timer ticks before it causes a ping. */
+/** Maximum number of ticks without data before a request triggers a ping, even if the node is usually slow. */
 const usualTicksMax = 32;
 
 /** Maximum number of nodes whose usual latency is stored. When the map is full, the oldest node is forgotten. */
@@ -22,7 +22,7 @@ const peersMax = 4_096;
 interface Peer {
   /** The timer tick at which response data or a ping ack last arrived from the node. */
   heardAt: number;
-  /** How many ticks without data are normal for this node: twice as many as its latest response data took. */
+  /** How many ticks without data are normal for this node. It is twice the latest wait for response data. */
   usualTicks: number;
   /** The tick at which the current series of pings began, or `undefined` if the node is not being pinged. */
   pingedAt: number | undefined;

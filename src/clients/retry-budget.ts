@@ -1,7 +1,7 @@
 /**
  * Limits retries to a percentage of the requests, so that clients do not add load to an overloaded service. The budget
- * counts the requests of the last ten seconds. Envoy counts only requests in flight, which would not limit retries that
- * fail quickly.
+ * counts the requests of the last ten seconds. Counting only requests in flight, as Envoy does, would allow unlimited
+ * retries when requests fail quickly.
  */
 
 import { parseInteger } from '../model/parse-option.ts';
@@ -72,7 +72,6 @@ export class RetryBudget {
     this.#now = now;
   }
 
-  /** Called when a request begins. */
   begin(): void {
     this.#running += 1;
   }

@@ -13,7 +13,7 @@ export interface ServiceName {
   readonly tag: string | undefined;
 }
 
-/** A parsed host name. `service` is only the last label before the suffix. {@link meaningOf} handles dotted names. */
+/** A parsed host name. `service` is the last label before the suffix. For dotted names, see {@link meaningOf}. */
 export interface ServiceHost extends ServiceName {
   /** The host name in lower case, without a port. */
   readonly host: string;

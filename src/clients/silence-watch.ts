@@ -8,22 +8,22 @@ import type { InFlight } from './in-flight.ts';
 import { PingWatch } from './ping-watch.ts';
 import { Roster } from './roster.ts';
 
-/** Maximum interval between two scans for requests whose instance is on a failed node. */
+/** Maximum interval between scans of the requests in flight. A scan looks for requests to failed nodes. */
 const checkMsMax = 1_000;
 
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
 /**
- * Ends a request if the instance's node has failed and the request also exchanges no data. A failed node alone is not
- * enough, because the node may still work while only its gossip is blocked. {@link PingWatch} reacts sooner, but only
- * moves requests to other instances.
+ * Ends a request when two things are true: the instance's node has failed, and the request exchanges no data. The
+ * second test is needed because a node may still serve requests while its gossip is blocked. {@link PingWatch} reacts
+ * sooner, but only moves requests to other instances.
  */
 export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #silenceMs: number;
   readonly #now: () => number;
   readonly #requests = new Roster<InFlight>();
-  /** Pings the nodes of unanswered requests. `undefined` if the registry has no gossip, and so cannot ping. */
+  /** Pings a node when a request to it gets no response. `undefined` if the registry does not use gossip. */
   readonly #pings: PingWatch | undefined;
   #timers: NodeJS.Timeout[] = [];
 
@@ -39,7 +39,7 @@ export class SilenceWatch {
     return this.#pings?.avoided.has(node) === true;
   }
 
-  /** Starts to watch a request. For `node:http`, the watched object is the connection, so it can be added again. */
+  /** Starts to watch a request. `node:http` passes the connection instead, again for each request on it. */
   add(request: InFlight): void {
     request.quietTicks = -1;
     this.#requests.add(request);
@@ -47,8 +47,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Stops watching a request. The timers are not stopped here, because every short request would then restart them. The
-   * periodic scan stops the timers when it finds no requests.
+   * Stops watching a request. The timers keep running, so that they need not be restarted for every request. The
+   * periodic scan stops them when it finds no requests.
    */
   delete(request: InFlight): void {
     if (this.#requests.delete(request)) this.#pings?.listen(request);
@@ -73,7 +73,7 @@ export class SilenceWatch {
       const { instance } = request;
       const present = known.get(instance.service) ?? this.#present(instance.service);
       known.set(instance.service, present);
-      // `hasFailed` returns `undefined` for an instance that is not listed. Then keep the result of the last scan.
+      // If the instance is no longer listed, `hasFailed` returns `undefined`, and the last scan's result is kept.
       const isGone =
         hasFailed(instance, present.get(instance.node) ?? []) ?? request.silence !== undefined;
       if (isGone) this.#endIfSilent(request);
@@ -96,7 +96,7 @@ export class SilenceWatch {
     }
   }
 
-  /** Returns all instances of a service, healthy or not. `resolve` is avoided, as it would advance `round-robin`. */
+  /** Returns all instances of a service, healthy or not. Uses `watch`, as `resolve` would advance round-robin. */
   #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
     const watching = this.#registry.watch(service, { healthy: false });
@@ -112,8 +112,8 @@ export class SilenceWatch {
 }
 
 /**
- * Whether the instance's node has failed. Returns `undefined` if the registry no longer lists the instance, because a
- * deregistered instance may still finish its requests.
+ * Whether the instance's node has failed. Returns `undefined` (unknown) if the registry no longer lists the instance.
+ * That is not a failure, because a deregistered instance may still finish its requests.
  */
 function hasFailed(
   instance: ServiceInstance,
@@ -121,7 +121,7 @@ function hasFailed(
 ): boolean | undefined {
   const same = sameNode.find((one) => addressOf(one) === addressOf(instance));
   if (same !== undefined) return same.nodeStatus === 'failed' && !same.isStale;
-  // If the node has a higher epoch (run id) than the instance, it has restarted and the instance's process is gone.
+  // A higher epoch (run id) on the same node means that the node has restarted, so the instance's process is gone.
   return sameNode.some(({ epoch }) => epoch > instance.epoch) || undefined;
 }
 

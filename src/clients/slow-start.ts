@@ -13,8 +13,8 @@ export interface SlowStartOptions {
   /** How long an instance counts as new, in milliseconds. Default 30,000. */
   readonly slowStartWindowMs?: number;
   /**
-   * The shape of the curve along which a new instance's share of requests grows. Above 1, the share rises early in
-   * `slowStartWindowMs`. Below 1, it rises late. Default 1, which is linear.
+   * Controls how fast a new instance's share of requests grows. Above 1, most of the growth comes early in
+   * `slowStartWindowMs`. Below 1, most of it comes late. Default 1, which is linear.
    */
   readonly aggression?: number;
   /** The minimum percentage of its normal load that a new instance gets. Default 10. */
@@ -63,11 +63,11 @@ export class SlowStart {
 
   /** Updates the list of known service instances. Called before an instance is chosen for a request. */
   observe(instances: readonly ServiceInstance[]): void {
-    // The count stays the same if one instance replaces another. `isHeldBack` detects that case.
+    // If one instance replaces another, the count stays the same. `isHeldBack` then updates the list.
     if (instances.length !== this.#since.size) this.#note(instances);
   }
 
-  /** Decides at random whether a request skips this instance. The newer the instance, the likelier the skip. */
+  /** Decides at random whether a request skips this instance. Newer instances are skipped more often. */
   isHeldBack(instance: ServiceInstance, instances: readonly ServiceInstance[]): boolean {
     if (!this.#since.has(keyOf(instance))) this.#note(instances);
     const since = this.#since.get(keyOf(instance)) ?? this.#now();

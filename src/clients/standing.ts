@@ -26,9 +26,9 @@ export const ranks = {
   warmingUp: 1,
   otherZone: 2,
   outlier: 3,
-  /** The node may have failed. Only gRPC clients use this rank. For HTTP, `resolve` sorts such instances last. */
+  /** The node may have failed. Used only for gRPC, because for HTTP `resolve` already sorts such instances last. */
   suspected: 4,
-  /** A connection failed recently. Only HTTP clients use this rank, as gRPC picks only connected instances. */
+  /** A connection failed recently. Used only for HTTP, because gRPC picks only connected instances. */
   refusing: 5,
   silent: 6,
 } as const;

@@ -30,7 +30,7 @@ export class AgentOffers implements CopyTarget {
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
   #renewing: Promise<void> | undefined;
-  /** The queue of replacements. Each one replaces a service copy that a dead mirror process left behind. */
+  /** Queues the writes that replace service copies left by a dead mirror process. */
   #replaced: Promise<unknown> = Promise.resolve();
   /** Whether the agent is older than 0.3.0, and therefore rejects the newer service fields ({@link wideFields}). */
   #isNarrow = false;
@@ -51,7 +51,7 @@ export class AgentOffers implements CopyTarget {
     const id = input.id ?? input.service;
     if (orphan === undefined) await this.#put(id, input);
     else {
-      // Run replacements one at a time. Old and new copy briefly coexist, so the agent needs just one spare slot.
+      // Replace one copy at a time. Each replacement briefly needs room on the agent for one extra service.
       const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
       this.#replaced = replaced.catch(() => undefined);
       await replaced;
@@ -84,7 +84,7 @@ export class AgentOffers implements CopyTarget {
       await this.#deregister(orphan);
       return this.#put(id, input);
     }
-    // Ignore an error, because the old copy expires by its TTL anyway.
+    // A failed deregistration is harmless, because the old copy expires by its TTL anyway.
     return this.#deregister(orphan).catch(() => undefined);
   }
 
@@ -113,7 +113,7 @@ export class AgentOffers implements CopyTarget {
     }
   }
 
-  /** Sends a service definition. For an agent older than 0.3.0, omits the fields that it would reject. */
+  /** Sends a service definition. Omits the newer fields if the agent is older than 0.3.0. */
   async #send(command: ExtensionName, service: object): Promise<void> {
     if (!this.#isNarrow) {
       try {
@@ -160,7 +160,7 @@ export class AgentOffers implements CopyTarget {
     }
   }
 
-  /** Registers a service that the agent has lost, either in a restart or because its TTL expired. */
+  /** Registers a service again after the agent has lost it, through an agent restart or an expired TTL. */
   async #registerAgain(id: string): Promise<void> {
     const input = this.#inputs.get(id);
     if (input === undefined) return;

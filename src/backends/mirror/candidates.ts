@@ -15,12 +15,12 @@ export interface MirrorCandidate {
   readonly since: number;
 }
 
-/** A dummy port. A mirror listens on no port, but agents before 0.3.0 require one. Port 1 is reserved and unused. */
+/** A dummy port, because agents before 0.3.0 require a port for each service. A mirror does not listen on it. */
 const noPort = 1;
 
 export function candidateInput({ name, group, since }: MirrorCandidate): ServiceInput {
   const meta = { group, since: `${since}` };
-  // Each mirror needs its own dummy address, because a registration removes older instances at its address and port.
+  // Each mirror needs a unique dummy address. Otherwise its registration would replace that of another mirror.
   const address = `${name}.invalid`;
   return { service: mirrorService, id: `${mirrorService}/${name}`, address, port: noPort, meta };
 }

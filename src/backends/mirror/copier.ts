@@ -11,7 +11,7 @@ import type { OfferedCopy, CopyTarget } from './offers.ts';
 /** Maximum number of services that are written to the target registry concurrently. */
 const writesMax = 16;
 
-/** Unchanged check results are reported again at this interval, so that the copied TTL checks never expire. */
+/** The interval for reporting unchanged check results again, so that the copied TTL checks never expire. */
 const reportAgainMs = 24 * 60 * 60 * 1_000;
 
 interface Kept {
@@ -21,8 +21,8 @@ interface Kept {
   /** When the results of all the service's health checks were last reported to the target registry. */
   readonly reportedAt: number;
   /**
-   * The unconfirmed write: a new service definition, or `null` for a deregistration. While this field is set, the
-   * target registry may differ from `input`, because even a failed write may have been applied.
+   * A write that is not confirmed yet: a new service definition, or `null` for a deregistration. Even a failed write
+   * may have been applied, so the target registry may differ from `input` while this field is set.
    */
   readonly pending?: ServiceInput | null;
 }
@@ -47,15 +47,14 @@ export class Copier {
     this.#options = options;
   }
 
-  /** The number of services that have been copied to the target registry. */
   get size(): number {
     return this.#kept.size;
   }
 
   /**
-   * Makes the target registry hold the `wanted` copies of services. Resolves when each write has been tried; call again
-   * to retry failed writes. `orphans` holds the ids of copies that dead mirror processes left behind, keyed by
-   * endpoint. A new copy replaces the orphan at its endpoint.
+   * Updates the target registry to hold the `wanted` service copies. Resolves when each write has been tried. Call
+   * again to retry failed writes. `orphans` maps endpoints to the ids of copies left by dead mirror processes. A new
+   * copy replaces the orphan that has the same endpoint.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
@@ -70,7 +69,6 @@ export class Copier {
     return this.#writing;
   }
 
-  /** Deregisters the copied services that have these ids. */
   async drop(ids: ReadonlySet<string>): Promise<void> {
     const kept = [...this.#kept].filter(([id, { pending }]) => !ids.has(id) && pending !== null);
     return this.keep(new Map(kept.map(([id, { input }]) => [id, input])));

@@ -33,7 +33,7 @@ export function wantedCopies(
   );
 }
 
-/** Returns the ids of this mirror's copies that are redundant, because the `active` mirror has the same copies. */
+/** Returns the ids of the copies that `mirror` can drop, because the `active` mirror has the same services. */
 export function replacedCopies(
   target: readonly ServiceInstance[],
   mirror: string,
@@ -47,8 +47,8 @@ export function replacedCopies(
 }
 
 /**
- * Returns the ids of the copied services that dead mirrors have left in the target registry, keyed by {@link
- * endpointKey}. Until these services expire, they count towards the registry's limits and may block new copies.
+ * Finds the service copies that dead mirror processes left in the target registry. Returns their ids, keyed by
+ * {@link endpointKey}. Until these copies expire, they count towards the registry's limits and may block new copies.
  */
 export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<string, string> {
   const prefixes = candidateNames(target).map((name) => `${idPrefix}${name}/`);
@@ -87,7 +87,7 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
     ...(taggedAddresses !== undefined && { taggedAddresses }),
     ...(warningWeight !== undefined && { warningWeight }),
     ...(enableTagOverride !== undefined && { enableTagOverride }),
-    // Use the longest possible TTL, because the mirror reports each status change, so the check need not expire.
+    // The copied checks need not expire, because the mirror reports each status change. So use the longest TTL.
     checks: checksOf(instance).map(({ name, status }) => ({
       name,
       ttlMs: timerMsMax,
@@ -96,8 +96,8 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
   };
 }
 
-/** Returns the checks for a copied service. It is on another node, so an extra check represents the original node. */
+/** Returns the checks for a copied service: the original's checks, plus one for the original node's health. */
 function checksOf(instance: ServiceInstance): readonly CheckSummary[] {
-  // Instances that were read from an agent's RPC port already include the extra check for the node.
+  // An instance that comes from an agent's RPC port already has the check for its node's health.
   return instance.checks.some(isOfNode) ? instance.checks : writtenChecks(instance);
 }

@@ -20,7 +20,7 @@ export interface Report {
   readonly differences: readonly LastingDifference[];
   /** For each of the two registries, the reason why its data may be outdated, or an empty string. */
   readonly outdated: Both<string>;
-  /** Whether the report lists all differences. It is false while some are too recent to be reported. */
+  /** Whether the report lists all differences. False while some differences are too recent to be reported. */
   readonly isSettled: boolean;
 }
 

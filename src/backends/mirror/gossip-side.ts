@@ -10,7 +10,7 @@ import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
 
-/** After an agent restarts, how long its earlier services stay listed while the agent learns them again. */
+/** Maximum time that services stay listed after an agent restart, while the agent learns them again. */
 const holdMs = 15_000;
 
 /** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */

@@ -1,6 +1,6 @@
 /**
- * Hides the gap after an agent restarts. The new agent process needs time to learn the cluster's services, so the
- * instances from before the restart stay listed for a while.
+ * Keeps instances listed for a while after an agent restarts. Otherwise they would be missing until the new agent
+ * process has learned the cluster's services.
  */
 
 import { Observable } from 'rxjs';

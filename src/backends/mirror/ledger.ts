@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** When the next recent difference will have lasted `settleMs`, or `undefined` if no difference is recent. */
+  /** The next time at which a difference reaches the age `settleMs`. `undefined` if all have reached that age. */
   readonly nextAt: number | undefined;
 }
 
@@ -24,7 +24,7 @@ export class Ledger {
     this.#settleMs = settleMs;
   }
 
-  /** Records the current differences. A difference keeps its age until both registries agree on that endpoint. */
+  /** Records the current differences. A difference's age resets only when the registries agree on its endpoint. */
   judge(differences: readonly Difference[], now: number): Judgement {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {

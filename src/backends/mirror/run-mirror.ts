@@ -38,8 +38,8 @@ export interface MirrorOptions extends MirrorCandidate {
 }
 
 /**
- * The TTL of a mirror's own registration, as a fraction of the TTL of the services that it copies. The shorter TTL lets
- * a standby mirror notice a dead mirror in time to replace those services before they expire.
+ * The TTL of a mirror's own registration, as a fraction of the TTL of its service copies. A dead mirror's registration
+ * thus expires first, and a standby mirror has time to replace the copies.
  */
 const candidateShare = 1 / 3;
 /** The number of times that failed writes are retried within one TTL. */

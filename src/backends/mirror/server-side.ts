@@ -11,7 +11,7 @@ import { registryOffers } from './offers.ts';
 import { gatherMs } from './side.ts';
 import type { Side, Snapshot } from './side.ts';
 
-/** The highest allowed size limits. Copies need them, because the source registry may have raised its own limits. */
+/** The highest allowed size limits. The target uses them, because the source registry may have raised limits. */
 const widest = Object.fromEntries(
   (
     [
@@ -45,7 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // This connection only writes. So watch just one service instead of all, as each watch can cost a connection.
+      // This connection only writes. Watch one service instead of all, because each watch may need a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

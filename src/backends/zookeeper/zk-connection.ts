@@ -182,11 +182,11 @@ export class ZkConnection {
     for (const { reject } of this.#pending.splice(0)) reject(reason);
   }
 
-  /** Opens a new session or resumes `former`. Returns false if the session has expired. */
+  /** Opens a new session, or resumes the session `former`. Returns false if that session has expired. */
   async #begin(former: ZkSession | undefined, timeoutMs: number): Promise<boolean> {
     const { id = 0n, password = Buffer.alloc(16) } = former ?? {};
-    // Send 0 as the last seen transaction id. A server that was restored from a backup would refuse a higher id. A
-    // server that merely lags behind its leader catches up at the later `sync` request.
+    // Always send 0 as the last seen transaction id, because a server restored from a backup would refuse a higher id.
+    // Stale reads are not a risk: the later `sync` request makes the server catch up with its leader.
     const request = new JuteWriter().int(0).long(0n).int(timeoutMs).long(id).bytes(password);
     const answered = new Promise<JuteReader>((resolve) => {
       this.#welcome = resolve;

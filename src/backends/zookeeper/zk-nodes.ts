@@ -92,7 +92,7 @@ export function isError(error: unknown, code: number): boolean {
   return error instanceof ZkError && error.code === code;
 }
 
-/** Runs `ask`. A ZooKeeper error that a retry cannot fix is rethrown as `ERR_BACKEND`. */
+/** Runs `ask`. Converts permanent ZooKeeper errors to `ERR_BACKEND`, and rethrows other errors unchanged. */
 export async function request<T>(name: string, ask: () => Promise<T>): Promise<T> {
   try {
     return await ask();

@@ -19,7 +19,7 @@ export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
 
 /** The znodes that this registry has written, or tried to write, for one service. */
 interface Written {
-  /** The current path, plus any old paths from before the service was renamed. All are relative to the base paths. */
+  /** The service's current path, and old paths if the service was renamed. All are relative to the base paths. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
 }
@@ -82,7 +82,7 @@ export class ZooKeeperBackend implements Backend {
     this.#written.set(id, { paths: new Set([path]), session });
   }
 
-  /** Deletes the entry, but only if no other process has replaced it since this registry wrote or read it. */
+  /** Deletes the entry, unless another process has replaced it in the meantime. */
   async remove(entry: Entry, signal: AbortSignal): Promise<void> {
     const connection = await this.#client.connect(signal);
     const path = pathOf(entry);
@@ -100,7 +100,7 @@ export class ZooKeeperBackend implements Backend {
     if (own !== undefined) this.#written.delete(entry.record.id);
   }
 
-  /** Renews the session. Any request would do that, but `sync` also makes the server catch up with its leader. */
+  /** Renews the session. Uses a `sync` request, because `sync` also makes the server catch up with its leader. */
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const connection = await request('connect', () => this.#client.connect(signal));
     await request('sync', () => connection.ask('sync', (body) => body.text('/')));
@@ -131,7 +131,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes the znodes that this session created for services that it no longer has, unless they just changed. */
+  /** Deletes this session's znodes for services that are no longer registered. Skips a znode that just changed. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
@@ -177,7 +177,7 @@ export class ZooKeeperBackend implements Backend {
         await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
-        // The parent may exist despite the error, because ZooKeeper reports a missing permission before `nodeExists`.
+        // The parent may exist anyway, because a permission error takes precedence over `nodeExists`.
         if (!(await isThere(connection, parent))) throw error;
       }
     }

@@ -142,7 +142,7 @@ function outermost(server: FastifyInstance): FastifyInstance {
   return owner;
 }
 
-// Metadata for Fastify: the plugin applies to the server on which it is registered, and supports versions 4 and 5.
+// Metadata for Fastify. `skip-override` turns off encapsulation, so the plugin applies to the parent server.
 Object.assign(folkmoot, {
   [Symbol.for('skip-override')]: true,
   [Symbol.for('fastify.display-name')]: 'folkmoot',

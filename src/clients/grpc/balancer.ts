@@ -131,7 +131,7 @@ class LossBalancer implements experimental.LoadBalancer {
     return picked.subchannel !== null && rankOf(picked, this.#channel) < ranks.suspected;
   }
 
-  /** Returns a wrapper that monitors a subchannel's calls. The original is not modified, as channels may share it. */
+  /** Wraps a subchannel to monitor its calls. The subchannel is not modified, since other channels may share it. */
   #watch(subchannel: Subchannel, channel: ChannelInstances): Subchannel {
     const real = subchannel.getRealSubchannel();
     const createCall: RealSubchannel['createCall'] = (metadata, host, method, listener, id) => {
@@ -150,7 +150,7 @@ class LossBalancer implements experimental.LoadBalancer {
   }
 }
 
-/** Asks the inner balancer for picks until one has the best rank (`fine`). Otherwise returns the best pick seen. */
+/** Calls the inner balancer's picker until it picks an instance of rank `fine`. Falls back to the best pick. */
 function bestPick(
   picker: experimental.Picker,
   args: experimental.PickArgs,

@@ -29,7 +29,7 @@ type ServiceConfigResult = Parameters<Listener>[2];
 /** Maximum number of endpoints for one channel. Each endpoint needs its own connection. */
 const endpointsMax = 1_024;
 
-/** Maximum time that gRPC calls wait for a starting registry that does not know any instance yet. */
+/** Maximum time that gRPC calls wait for the registry to become ready, if no instance is known yet. */
 const readyMsMax = 3_000;
 
 export interface ResolverOptions extends Pick<
@@ -127,12 +127,12 @@ interface ResolverParts {
   readonly config: ServiceConfigResult;
 }
 
-/** Keeps one gRPC channel informed of a service's instances, from its first request until it is destroyed. */
+/** Sends a service's instances to one gRPC channel, from the channel's first request until its shutdown. */
 class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
-  /** Numbers the scheduled updates for the channel, so that only the newest update is delivered. */
+  /** The sequence number of the latest scheduled update for the channel. Older updates are dropped. */
   #reports = 0;
 
   constructor(parts: ResolverParts) {

@@ -44,8 +44,8 @@ export function serviceConfigOf(
 }
 
 /**
- * Returns a function that tells whether grpc-js is certain to retry a call after `UNAVAILABLE`. That holds for a call's
- * first attempt, if its `retryPolicy` lists this status and `retryThrottling` is not set.
+ * Returns a function that tells whether grpc-js is certain to retry a call after `UNAVAILABLE`. That requires three
+ * things: it is the first attempt, `retryPolicy` lists this status, and `retryThrottling` is not set.
  */
 export function retryRuleOf(channelOptions: ChannelOptions): RetryRule {
   const { methodConfig = [], retryThrottling } = writtenConfigOf(channelOptions);

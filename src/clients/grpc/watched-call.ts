@@ -27,7 +27,7 @@ const faults: ReadonlySet<status> = new Set([
   status.DATA_LOSS,
 ]);
 
-/** A call is moved to another instance only up to this many sent bytes. grpc-js may not buffer more for a retry. */
+/** Maximum bytes that a call may send and still be retried elsewhere. grpc-js might not buffer a larger call. */
 const movedBytesMax = 65_536;
 
 /** Intercepts the events of a grpc-js call, and forwards them to the call's listener. */
@@ -39,7 +39,7 @@ export class WatchedCall extends InFlight implements CallListener {
   readonly #trial: Trial | undefined;
   #operation: ObservedOperation | undefined;
   #call: Call | undefined;
-  /** How many more bytes the call may send and still be retried on another instance. Negative means no retry. */
+  /** Bytes that the call may still send before it is too large to retry. Negative if it cannot be retried. */
   #movableBytes = -1;
 
   constructor(instance: ServiceInstance, channel: ChannelInstances, listener: CallListener) {
@@ -67,7 +67,7 @@ export class WatchedCall extends InFlight implements CallListener {
     return call;
   }
 
-  /** Cancels the call with `UNAVAILABLE`, but only if grpc-js will then retry the call on another instance. */
+  /** Cancels the call with `UNAVAILABLE`, but only if grpc-js is certain to retry it on another instance. */
   unreachable(): void {
     if (this.received > 0 || this.#movableBytes < 0 || !this.#channel.hasAlternative()) return;
     this.lost(unreachableError(this.instance));

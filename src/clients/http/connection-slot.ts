@@ -1,4 +1,4 @@
-/** Makes Node's agents count pending connections towards their limits, by adding a dummy socket for each. */
+/** Makes Node's agents count pending connections towards their limits. A dummy socket stands in for each one. */
 
 import type { Agent, ClientRequestArgs } from 'node:http';
 import { Socket } from 'node:net';
@@ -17,8 +17,8 @@ export function isFull(agent: Agent & Partial<Counted>): boolean {
 }
 
 /**
- * Waits for `connecting`, and then gives the socket to Node's agent. Meanwhile a dummy socket takes its place in the
- * agent, so that the pending connection counts towards `maxSockets`.
+ * Waits for the promise `connecting`, and then gives the socket to Node's agent. Meanwhile the agent holds a dummy
+ * socket, so that the pending connection counts towards `maxSockets`.
  */
 export function answer(
   agent: Agent & Partial<Counted>,
@@ -35,8 +35,7 @@ export function answer(
     (error: Error) => {
       release();
       // Node's agent starts its next queued request only when a socket closes. So give the agent a dummy socket, and
-      // then destroy the dummy with the error. `connecting: true` makes the dummy buffer the request's writes until
-      // then.
+      // destroy that socket with the error. `connecting: true` makes the socket buffer writes in the meantime.
       const failed = Object.assign(new Socket(), { connecting: true });
       failed.on('error', () => undefined);
       onSocket(null, failed);

@@ -10,13 +10,13 @@ import type { Trial } from '../outlier-detector.ts';
 /** The diagnostics channel on which Node reports that response headers have arrived (despite the name `finish`). */
 const answerChannel = 'http.client.response.finish';
 
-/** The outlier measurement of each socket's latest request. Keying by socket, not request, creates less garbage. */
+/** The outlier detection sample of each socket's latest request. Sockets are the keys, to create less garbage. */
 const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
 /**
- * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener is not used,
- * because adding one stops Node from discarding responses that nobody reads.
+ * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener would have a
+ * side effect: Node would stop discarding unread responses.
  */
 function followAnswers(): void {
   if (isSubscribed) return;
@@ -40,7 +40,7 @@ export function judgeRequest(
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(socket, trial);
-    // Record the failure at the timeout. Most programs then destroy the request with an error that hides the timeout.
+    // Record the failure now. Most programs react to a timeout by destroying the request, which hides the cause.
     request.on('timeout', () => {
       trial.end('failure');
     });

@@ -28,8 +28,8 @@ export function observeRequest(
     error = reason;
   });
   request.once('close', () => {
-    // Read the response from Node's undeclared property `res`. A `response` listener is not used, because adding one
-    // stops Node from discarding responses that nobody reads.
+    // Read the response from Node's undeclared property `res`. A `response` listener would have a side effect: Node
+    // would stop discarding unread responses.
     const { res } = request as ClientRequest & { readonly res?: IncomingMessage | null };
     operation.end(requestOutcome({ error, status: res?.statusCode, peer }));
   });

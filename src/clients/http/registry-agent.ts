@@ -12,7 +12,7 @@ import type { OnSocket } from './connection-slot.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { ServiceSocketOptions } from './service-sockets.ts';
 
-/** The default options, copied from Node's global agent. Without `timeout`, a server's keep-alive hint is ignored. */
+/** The defaults of Node's global agent. `timeout` is needed for Node to obey a server's `Keep-Alive` header. */
 export const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
 
 export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}

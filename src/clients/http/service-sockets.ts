@@ -32,7 +32,6 @@ export interface ServiceSocketOptions extends ClientOptions {
   readonly rendezvousKey?: string;
 }
 
-/** Starts a connection to an instance. */
 type Open = (instance: ServiceInstance) => Duplex | null | undefined;
 
 /** Node's agent prototype, cast to include `addRequest`. Node's type declarations omit that method. */
@@ -89,8 +88,8 @@ export class ServiceSockets {
       return;
     }
     const given = options.folkmootInstance;
-    // Change the caller's options and restore them below, which is cheaper than a copy. Node's agent copies the options
-    // synchronously, so it does not see the restore.
+    // Set the field in the caller's options and restore it below, which is cheaper than copying the options. This is
+    // safe, because Node's agent makes its own copy synchronously.
     options.folkmootInstance = given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#key);
     this.#follow(request, chooser);
     observeRequest(request, chooser.target, () =>
@@ -198,8 +197,8 @@ export class ServiceSockets {
       let other: ServiceInstance | undefined;
       try {
         const connection = this.#open(chooser, tried, open);
-        // The agent's pool files this connection under the instance that was chosen first. After a failover the
-        // connection leads to a different instance, so it must not be reused.
+        // Node's agent pools this connection under the instance that was chosen first. After a failover, the connection
+        // leads to a different instance, so it must not be reused.
         connection.isReusable = chosen !== undefined && addressOf(chosen) === addressOf(tried);
         connection.move = () => {
           other ??= chooser.instead(tried, failures, this.#key);
@@ -232,7 +231,7 @@ export class ServiceSockets {
     const head = resendableHead(socket);
     const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
     if (head === undefined || other === undefined) return;
-    // Prevent a second resend: -1 never equals `received`. `release` resets the field when the request ends.
+    // Prevent a second resend, because `received` never equals -1. `release` resets the field after the request.
     connection.receivedBefore = -1;
     try {
       const spare = this.#open(chooser, other, open);

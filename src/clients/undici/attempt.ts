@@ -78,7 +78,7 @@ export abstract class Attempt extends InFlight {
     else this.controller.abort(error);
   }
 
-  /** Aborts the attempt. If there is no connection yet, the abort happens on connecting, before anything is sent. */
+  /** Aborts the attempt. An attempt that is still connecting is aborted once it connects, before it sends data. */
   abandon(result: TrialResult, reason: Error): void {
     this.abandonedWith ??= reason;
     this.trial?.end(result);
@@ -107,8 +107,8 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // While undici is connecting, fake progress so that the attempt does not count as stalled. Aborting before the
-    // connect timeout would not help, because a stream body cannot be sent again.
+    // While undici is connecting, pretend to make progress so that the attempt is not aborted as stalled. An early
+    // abort would gain nothing, because a request with a stream body cannot be retried.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
       // Undici is already reading the stream, so adding a `data` listener cannot make undici miss any chunks.

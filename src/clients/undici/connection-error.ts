@@ -29,7 +29,7 @@ const brokenCodes: ReadonlySet<string> = new Set([
 
 /**
  * Whether an error is a failure to connect: refused, unreachable, timed out, or a wrong certificate. Call this only if
- * nothing was sent. Returns false for undici's errors about the request itself, which no other instance would fix.
+ * nothing was sent. Returns false if undici rejects the request itself, because a retry would fail too.
  */
 export function isConnectError(error: Error): boolean {
   const code = errorCode(error) ?? '';

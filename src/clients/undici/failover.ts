@@ -145,8 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // The caller's handler may throw here. Undici's retry handler does so on purpose, to restart a request. Undici then
-    // reports the exception as an error, so `#isNotified` is set only afterwards.
+    // Set `#isNotified` last, because the caller's handler may throw and must then still receive the error. Undici's
+    // retry handler throws here on purpose, to restart a request.
     this.notify(forward);
     this.#isNotified = true;
   }
@@ -164,8 +164,8 @@ export class Failover implements AttemptOwner {
 
   /**
    * Called when the instance's node does not answer pings. Moves the request to another instance, if that is safe. A
-   * non-idempotent request that was already sent never moves, even with `retryNonIdempotent`: the first instance may
-   * only be paused, and could still process the request.
+   * non-idempotent request is never moved after it was sent, even with `retryNonIdempotent`. The first instance may
+   * only be paused, so the request could be processed twice.
    */
   unreachable(attempt: Attempt): void {
     if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
@@ -195,7 +195,7 @@ export class Failover implements AttemptOwner {
     return this.#attempts.some((other) => other !== attempt && other.isRunning);
   }
 
-  /** Returns how an attempt failed, or `undefined` if it must not be retried (for example after response data). */
+  /** Returns how an attempt failed. Returns `undefined` if a retry is not allowed, as when a response has begun. */
   #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
     if (this.control.aborted || this.#answered !== undefined) return undefined;
     if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
@@ -268,7 +268,7 @@ export class Failover implements AttemptOwner {
     this.#attempts.push(attempt);
     this.#client.router.silences.add(attempt);
     try {
-      // Clear the deadline while sending. A connection opened here would inherit it, but also serves later requests.
+      // Send without the deadline. Otherwise a new connection would inherit it, and pass it on to later requests.
       return withoutDeadline(() =>
         runIn(this.#operation, () => this.#send(options, attempt, instance)),
       );
