@@ -1,6 +1,6 @@
 /**
- * Keeps requests in a preferred zone while enough of its instances are healthy. As fewer are healthy, more requests go
- * to other zones. Envoy's overprovisioning factor works the same way.
+ * Keeps requests in a preferred zone while enough of the zone's instances are healthy. The fewer instances are healthy,
+ * the more requests go to other zones. Envoy's overprovisioning factor works the same way.
  */
 
 import { refuseUnknown } from '../model/known-options.ts';
@@ -79,7 +79,7 @@ export class ZonePreference {
     this.#random = random;
   }
 
-  /** Decides whether the next request stays in the zone. */
+  /** Decides at random whether the next request stays in the preferred zone. The odds depend on the zone's health. */
   observe(): void {
     if (this.#now() - this.#countedAt >= countedMs) {
       this.#countedAt = this.#now();
@@ -91,7 +91,7 @@ export class ZonePreference {
     this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
   }
 
-  /** Whether the instance suits the next request. `observe` has decided if that request stays in the zone or leaves. */
+  /** Whether the instance is where the next request should go: inside or outside the zone, as `observe` decided. */
   isPreferred({ zone }: ServiceInstance): boolean {
     return (zone === this.#options.zone) !== this.#isLeaving;
   }

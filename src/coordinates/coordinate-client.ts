@@ -107,8 +107,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Applies Vivaldi's spring force to this node's coordinate. The step is larger if this node's error is large compared
-   * with the error of `other`.
+   * Moves this node's coordinate by Vivaldi's spring force. The less accurate the coordinate is compared with `other`,
+   * the further it moves.
    */
   #approach(other: Coordinate, rttSeconds: number): void {
     const { errorGain, errorMax, forceGain } = this.#config;
@@ -127,8 +127,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Updates the adjustment term. It is half of the mean difference between recent round-trip times and unadjusted
-   * distances. The peer's adjustment supplies the other half.
+   * Updates the adjustment term: half the mean error of the recent distance estimates (measured minus unadjusted). It
+   * is half, because a distance includes the adjustments of both nodes.
    */
   #adjust(other: Coordinate, rttSeconds: number): void {
     const size = this.#adjustments.length;

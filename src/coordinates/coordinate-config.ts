@@ -7,7 +7,7 @@ export interface CoordinateConfig {
   readonly errorMax: number;
   /** Maximum weight of one round-trip sample in the error estimate (c_e in the Vivaldi paper). */
   readonly errorGain: number;
-  /** Maximum fraction of the prediction error by which one sample moves the coordinate (c_c in the Vivaldi paper). */
+  /** Maximum distance that one sample moves the coordinate, as a fraction of the prediction error (Vivaldi's c_c). */
   readonly forceGain: number;
   /** Number of samples that the adjustment term is averaged over. The value 0 turns the adjustment off. */
   readonly adjustmentWindow: number;
@@ -15,7 +15,7 @@ export interface CoordinateConfig {
   readonly heightMinSeconds: number;
   /** Number of recent round-trip times per node from which the latency filter takes the median. */
   readonly latencyFilterSize: number;
-  /** Controls the force that pulls coordinates towards the origin to prevent drift. A larger value weakens it. */
+  /** Controls the gravity that pulls coordinates towards the origin to prevent drift. Larger values mean less pull. */
   readonly gravityRho: number;
 }
 

@@ -21,7 +21,7 @@ export interface Coordinate {
 /** Two points count as the same point if their distance is below this value. */
 const zeroThreshold = 1e-6;
 const nanosecondsPerSecond = 1e9;
-/** Maximum duration in Go, in nanoseconds. Go overflows beyond this value, but Folkmoot clamps to it. */
+/** The longest duration that Go can represent, in nanoseconds. Folkmoot clamps longer durations to this value. */
 const nanosecondsMax = 2 ** 63;
 
 /** The first coordinate of every node: the origin, with the maximum error. */

@@ -26,7 +26,7 @@ export class Announcements {
     ctx.memberClock.increment();
     const intent = { kind: 'leave-intent', time, node, prune } as const;
     handleLeaveIntent(ctx, intent, { kind: 'command', command: 'force-leave' });
-    // As in Serf, nothing is sent if the target is the only other live member. reaper.ts sends the intent later.
+    // As in Serf, sends nothing now if the target is the only other live member. reaper.ts sends the intent later.
     if (!prune && !ctx.isSelf(node) && ctx.liveNodes === 2 && isLive(ctx.members.get(node))) {
       return finish(ctx, command, { ok: true, value: { kind: 'force-leave', known } });
     }
@@ -78,8 +78,8 @@ export class Announcements {
 }
 
 /**
- * Replaces this node's tags and announces them. `onFinished` is a factory: it is called just before the broadcast, and
- * returns the callback to run when the broadcast ends.
+ * Replaces this node's tags and broadcasts them.
+ * @param onFinished called just before the broadcast; returns the callback to run when the broadcast ends
  * @returns an error if the tags are too large
  */
 export function replaceTags(

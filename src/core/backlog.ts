@@ -1,7 +1,7 @@
 /**
  * Stops gossiping about joins that most nodes already know. After a mass join, that gossip would fill all packets for
- * minutes. If a random push/pull partner knows of a join, most nodes probably do too. So a node with a long gossip
- * queue stops retransmitting that join. An extra push/pull informs the remaining nodes ({@link ./final-sync.ts}).
+ * minutes. A join counts as well known if a random push/pull partner knows it. Only a node with a long gossip queue
+ * drops such joins. An extra push/pull informs the remaining nodes ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -24,11 +24,11 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
     if (member?.nodeState === 'alive' && member.incarnation === incarnation)
       ctx.nodeBroadcasts.retire(name);
   }
-  // Other nodes stop retransmitting too, so this node may miss some joins. An extra push/pull fetches them.
+  // Other nodes drop their retransmissions too, so this node may miss some joins. An extra push/pull finds them.
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
-/** A join intent's key in the gossip queue. The key includes the time, so that a later intent is queued separately. */
+/** Returns the gossip queue key of a join intent. The key includes the time, so a later intent gets its own entry. */
 export function joinKey(name: string, time: Uint64): string {
   return `${time} ${name}`;
 }
@@ -39,8 +39,8 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Whether the cluster is growing because it is starting, and not because a partition is healing. After a partition,
- * other nodes still need the gossip. The sign of a partition is that this node has had to refute its own death.
+ * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, but then the
+ * gossip is still needed. This node assumes a partition if it has ever had to refute a message about itself.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);

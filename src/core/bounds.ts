@@ -1,4 +1,4 @@
-/** Limits on the size of data that this node receives and stores. Each limit is larger than a typical packet. */
+/** Limits on the size of data that this node receives and stores. */
 
 import { userEventBytesHardMax } from '../model/message-bounds.ts';
 import type { Context } from './context.ts';

@@ -25,7 +25,7 @@ export interface PacketSpace {
   readonly overhead: number;
   readonly partsMax: number;
   readonly transmitsMax: number | undefined;
-  /** Whether to take only messages that were sent before. {@link BroadcastQueue.takeUnsent} takes the new ones. */
+  /** Whether to skip messages that were never sent. Those messages are left for {@link BroadcastQueue.takeUnsent}. */
   readonly isForSent?: boolean;
 }
 
@@ -40,7 +40,7 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** No queued message is smaller than this. So a packet with less free space is full. */
+  /** A lower bound for the size of the queued messages. Filling a packet stops when less space than this is left. */
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */
@@ -121,8 +121,8 @@ export class BroadcastQueue {
     let free = space.bytesFree;
     if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
-    // The messages are in one list per length, oldest first. `next` is a cursor into each list, so the loop below can
-    // merge the lists by age.
+    // There is one list per message length, sorted oldest first. The loop below merges these lists by age, using `next`
+    // as the cursor into each list.
     const rows = (this.#tiers[0] ?? []).map(({ bytes, broadcasts }) => ({
       bytes,
       broadcasts,
@@ -204,7 +204,7 @@ interface Row extends Shelf {
   readonly next: number;
 }
 
-/** Returns the group of messages whose next message is the oldest. Skips messages larger than `bytesFree`. */
+/** Compares the next message of each list, and returns the list with the oldest one that fits into `bytesFree`. */
 function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | undefined {
   let oldest: R | undefined;
   for (const row of rows) {

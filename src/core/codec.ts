@@ -65,9 +65,9 @@ export interface Codec {
   decodeSerf(bytes: Uint8Array): Decoded<SerfMessage>;
   /** Computes the encoded size of a delta (one member's service changes) without encoding the delta. */
   deltaBytes(delta: OwnerDelta): number;
-  /** The encoded size of `head` (the version of one member's services) in a catalogue notice or pull message. */
+  /** The encoded size of `head` (the version of one member's services) inside a catalogue message. */
   headBytes(head: OwnerHead): number;
-  /** The size in bytes of a catalogue message without its `items` entries. The size includes the type byte. */
+  /** The overhead in bytes of a catalogue message with `items` entries: all bytes except the entries themselves. */
   catalogueFrameBytes(
     kind: 'catalogue-deltas' | 'catalogue-notice' | 'catalogue-pull',
     items: number,
@@ -76,8 +76,8 @@ export interface Codec {
   encodeText(text: string): Uint8Array;
   decodeText(bytes: Uint8Array | null): string;
   /**
-   * Formats a 4-byte or 16-byte address as a string. Returns `undefined` for any other length. `ipBytes` does the
-   * reverse. Its results are shared, so callers must not modify them.
+   * `ipText` formats a 4-byte or 16-byte address as a string, and returns `undefined` for any other length. `ipBytes`
+   * does the reverse. The arrays that `ipBytes` returns are shared, so callers must not modify them.
    */
   ipText(bytes: Uint8Array): string | undefined;
   ipBytes(ip: string): Uint8Array;
@@ -107,6 +107,6 @@ export interface Codec {
 /** The remaining CPU budget for the regular expressions in query filters. It is counted in steps of about 50 ns. */
 export interface FilterBudget {
   steps: number;
-  /** The cached result of each filter, so that a filter that many queries share is evaluated only once. */
+  /** Caches the result of each filter. Queries with the same filter then need only one evaluation. */
   readonly results: Map<string, boolean>;
 }

@@ -29,7 +29,7 @@ export interface CommandParts {
 
 export class Commands {
   readonly #parts: CommandParts;
-  /** The number that identifies each running query, keyed by the id of the command that started the query. */
+  /** Maps the id of each running `query` command to the number of its query. */
   readonly #queryOf = new Map<number, number>();
 
   constructor(parts: CommandParts) {

@@ -89,7 +89,7 @@ export class Context implements StepScope {
   tags: Tags;
   meta: Uint8Array;
   readonly addressBytes: Uint8Array;
-  /** The value of the tag that announces this node's service catalogue. Replacing the tags keeps this tag. */
+  /** The value of the tag that announces this node's service catalogue. `set-tags` never removes that tag. */
   capability: string | undefined;
   /** Called after each fact (a recorded change) is applied. The catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;

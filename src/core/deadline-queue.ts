@@ -73,10 +73,7 @@ export class DeadlineQueue<T> {
     return one === other ? (this.#orders[a] as number) < (this.#orders[b] as number) : one < other;
   }
 
-  /**
-   * Swaps two entries. The code is repeated for each array, because a shared helper would make V8 allocate each
-   * deadline on the heap.
-   */
+  /** Swaps two entries. Uses no helper function, because V8 would then allocate each deadline on the heap. */
   #swap(a: number, b: number): void {
     const at = this.#deadlines[a] as number;
     this.#deadlines[a] = this.#deadlines[b] as number;

@@ -1,8 +1,8 @@
 /**
- * Checks whether another node's process is dead, after the tether (an idle TCP connection) to that node has closed. A
- * refused connection proves that no process listens; packet loss cannot cause a refusal. So this node tries to connect
- * at once, and again shortly afterwards. It also asks the nodes at its other tethers to try. When two nodes have each
- * been refused twice, they declare the member failed. SWIM runs in parallel and decides all other cases.
+ * Checks whether another node's process is dead, after the tether (an idle TCP connection) to that node has closed. The
+ * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice, and asks the
+ * peers of its other tethers to do the same. The member is declared failed when two nodes have each been refused twice.
+ * SWIM keeps running and detects all other failures.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -16,13 +16,13 @@ import { applyDead, applySuspect } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import type { Tethers } from './tethers.ts';
 
-/** Maximum number of processes that are checked for death at the same time. SWIM detects any further deaths. */
+/** Maximum number of death checks that run at the same time. Further deaths are left to SWIM to detect. */
 export const deathChecksMax = 64;
 
 /** Rate limit for the death checks that other nodes request. It protects this node from a flood of requests. */
 export const reportedChecks = { perSecond: 16, burst: 32 } as const;
 
-/** Number of connections to a process that must be refused before a node reports that process as dead. */
+/** Number of refused connections after which a node reports the checked process as dead. */
 const refusalsWanted = 2;
 
 /** Delay between two connection attempts. It gives a restarting process or worker thread time to listen again. */
@@ -31,7 +31,7 @@ const secondAttemptMs = 150;
 /** Delay before the next connection attempt if the first connection was accepted and then dropped. */
 const attemptAfterDropMs = 20;
 
-/** Maximum number of times to report an unconfirmed death to other nodes, and the interval between the reports. */
+/** `reportsMax`: how often an unconfirmed death is reported to other nodes. `reportEveryMs`: the interval. */
 const reportsMax = 3;
 const reportEveryMs = 100;
 
@@ -39,11 +39,11 @@ interface Check {
   readonly name: string;
   readonly startedAt: number;
   readonly token: number;
-  /** The other nodes that confirm the death: the checked node has refused two connections from each of them. */
+  /** The other nodes that confirm the death. Each of them has had two connections refused. */
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
-  /** Recorded at the latest connection attempt: the ping's sequence number, the time and the node's incarnation. */
+  /** `sequence` (of the ping), `attemptedAt` and `incarnation` describe the latest connection attempt. */
   sequence: number;
   attemptedAt: number;
   incarnation: number;
@@ -52,8 +52,8 @@ interface Check {
   wasDropped: boolean;
   reportsSent: number;
   /**
-   * Whether this node had a tether (an idle TCP connection) to the checked node. If not, this node reports only to the
-   * nodes that requested the check. Otherwise the check would spread through the whole cluster.
+   * Whether this node started the check itself, usually because its tether (an idle TCP connection) closed. Only then
+   * does this node ask other nodes to check too. This keeps the check from spreading through the whole cluster.
    */
   hadTether: boolean;
 }
@@ -68,7 +68,7 @@ export class DeathChecks {
     this.#tethers = tethers;
   }
 
-  /** Starts to check whether a process is still alive, because the idle TCP connection (tether) to it has closed. */
+  /** Starts to check whether a process is still alive. Usually the tether (an idle TCP connection) to it has closed. */
   begin(ctx: Context, name: string): void {
     const check = this.#running.get(name) ?? this.#start(ctx, name);
     if (check !== undefined) check.hadTether = true;
@@ -113,7 +113,7 @@ export class DeathChecks {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
     if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
-      // A dying process may briefly still accept connections, because its sockets close in any order. So try again.
+      // Tries again. A dying process can still accept a connection if its listening socket is the last to close.
       check.wasDropped = true;
       ctx.arm(attemptAfterDropMs, { kind: 'death-check', name, token });
       return;
@@ -125,12 +125,12 @@ export class DeathChecks {
     check.refusals += 1;
     this.#report(ctx, check);
     if (check.refusals >= refusalsWanted) return this.#judge(ctx, check);
-    // Waits at least twice as long as the refusal took. If the process is alive, its UDP ack arrives in that time.
+    // Waits at least two round trips before the next attempt, so that a live process has time to ack the UDP ping.
     const delayMs = Math.max(secondAttemptMs, 2 * (ctx.now - check.attemptedAt));
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /** Called by the timer. Tries to connect again. After `reportsMax` unconfirmed reports, suspects the node instead. */
+  /** Called by the timer. Tries to connect again, or suspects the node if `reportsMax` reports went unconfirmed. */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
@@ -139,7 +139,7 @@ export class DeathChecks {
     else this.#suspect(ctx, check);
   }
 
-  /** Restarts all death checks after this process was suspended, because their results are outdated. */
+  /** Restarts all death checks, because this process was suspended and the results so far are outdated. */
   paused(ctx: Context): void {
     // Iterates over a copy, because restarting a check changes the map.
     for (const check of Array.from(this.#running.values())) this.#again(ctx, check);
@@ -207,8 +207,8 @@ export class DeathChecks {
   }
 
   /**
-   * Returns the nodes to tell about refused connections. These are the nodes that requested the check. If `hadTether`
-   * is set, the nodes with a tether (an idle TCP connection) to this node are added. Nodes that seem dead are left out.
+   * Returns the nodes that get this node's reports of refused connections: the nodes that requested the check. With
+   * `hadTether`, the peers of this node's tethers (idle TCP connections) are included. Skips nodes that seem dead.
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);
@@ -219,8 +219,8 @@ export class DeathChecks {
   }
 
   /**
-   * Called after two refused connections. Declares the checked node failed if another node confirms the death. No
-   * confirmation is needed if this node had a tether to the checked node and has nobody else to ask.
+   * Called after two refused connections. Declares the checked node failed if another node confirms the death. If this
+   * node started the check and has nobody else to ask, no confirmation is needed.
    */
   #judge(ctx: Context, check: Check): void {
     const { name, incarnation, witnesses, token } = check;

@@ -2,9 +2,9 @@
  * Probes a member on demand, without waiting for SWIM's next regular probe (docs/internals/adr/0017). A client asks for
  * such a probe when its requests to the member get no answer.
  *
- * The client gets the result before the probe ends, because avoiding a healthy instance by mistake costs little. The
- * member becomes suspect only when the probe ends. That suspicion is _provisional_: it never times out. So SWIM's
- * regular probes still decide whether the member fails.
+ * The client is told early that the member is silent, because avoiding a healthy instance by mistake costs little. If
+ * the member is still silent when the probe ends, it becomes suspect. That suspicion is _provisional_: it never times
+ * out, so an on-demand probe alone cannot make a member fail.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -19,7 +19,7 @@ import type { Probe } from './prober.ts';
 /** Rate limit for on-demand probes. Above the limit, no probe is sent and the result is `isSilent: false`. */
 export const demandProbes = { perSecond: 100, burst: 100 } as const;
 
-/** A member is reported as silent (not answering) after this fraction of the probe timeout. */
+/** How long a member may take to answer before it is reported as silent, as a fraction of the probe timeout. */
 const silenceShare = 0.7;
 
 /** Maximum number of direct pings per probe. With several pings, packet loss rarely looks like silence. */
@@ -33,7 +33,7 @@ interface DemandProbe extends Probe {
 }
 
 export class DemandProbes {
-  /** The probes by member name. An answered probe is kept until its timer fires, so new commands reuse the result. */
+  /** The probes by member name. An answered probe stays until its timer fires; new requests share its result. */
   readonly #byName = new Map<string, DemandProbe>();
   readonly #bySequence = new Map<number, DemandProbe>();
   #budget: TokenBucket | undefined;
@@ -64,7 +64,7 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // A member that has left is not reported as silent. It ignores pings, but its server may still finish requests.
+    // Reports only a live member as silent. A member that has left ignores pings, but may still be finishing requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)
@@ -116,7 +116,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
 
 function suspect(ctx: Context, probe: DemandProbe): void {
   const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
-  // No suspicion is raised if no relay node has sent a nack, because this node itself is then probably cut off.
+  // If none of the indirect probes returned a nack, this node itself is probably cut off. So it suspects nobody.
   if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
   const { name: node, incarnation } = probe.target;
   applySuspect(

@@ -16,7 +16,7 @@ const growthMin = 0.02;
 /** Delay before the first extra push/pull. The delay doubles after each push/pull, and resets after a quiet period. */
 const delayMsMin = 250;
 
-/** Minimum delay of an extra push/pull, per known node. A longer wait lets one push/pull find more new nodes. */
+/** Lower bound for the delay of an extra push/pull, in ms per known node. Waiting longer finds more new nodes. */
 const delayMsPerNode = 2;
 
 export class EarlySync {

@@ -128,7 +128,7 @@ export class Engine {
     this.#catalogue.consider();
     this.#tethers.consider(ctx);
     this.#firstGossip.consider(ctx);
-    // The gossip round above may have made room in the queue for waiting user events.
+    // The gossip round above may have made room in the queue, so user events that had to wait can be sent.
     if (this.#ownEvents.consider(ctx, () => wrongState(ctx, 'user-event'))) {
       this.#firstGossip.consider(ctx);
     }
@@ -334,7 +334,7 @@ export class Engine {
       }
       case 'push-pull': {
         if (this.#joinBatch.add(ctx, { stream, message, from })) return;
-        // As in memberlist, the reply is sent before the merge. So if the merge is refused, the sender cannot be told.
+        // Replies before merging, as memberlist does. So the sender never learns if this node refuses the merge.
         reply(localState(ctx, message.join));
         return mergeQuietly(ctx, message, from);
       }
@@ -374,7 +374,7 @@ export class Engine {
       case 'push-pull':
       case 'reconnect': {
         if (message.kind !== 'push-pull') return ctx.drop('unknown-type');
-        // Every node lists itself in its reply. So if the expected member is missing, another node has its address now.
+        // Every node lists itself in its reply. If the expected name is missing, a different node has answered.
         if (!message.nodes.some(({ name }) => name === purpose.name)) return ctx.drop('bad-name');
         const member = ctx.members.get(purpose.name);
         const from = { ip: member?.ip ?? '', port: member?.port ?? 0 };

@@ -12,7 +12,7 @@ import { startPushPullByName } from './push-pull.ts';
 /** Maximum number of pending pings to failed members. Beyond this, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** Minimum number of failed members that count as recent. Recent failures get an extra reconnect attempt. */
+/** Minimum size of the group of most recently failed members. This group gets its own reconnect attempt. */
 const recentMin = 3;
 
 export class FailedMembers {
@@ -38,9 +38,8 @@ export class FailedMembers {
   }
 
   /**
-   * Tries to reconnect to failed members by a push/pull. Recent failures and old failures each get their own attempt.
-   * Otherwise the many members of earlier deployments would crowd out the recently failed members, which are the most
-   * likely to be alive.
+   * Tries to reconnect to failed members by a push/pull. Recently failed members are the most likely to be alive, so
+   * they get a separate attempt. Otherwise most attempts would go to the many dead members of earlier deployments.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
@@ -55,8 +54,8 @@ export class FailedMembers {
 }
 
 /**
- * Tries to reconnect to one random member of `failed`, or to none. On average, the whole cluster makes one attempt per
- * failed member in each interval. Members at the start of the list are preferred.
+ * Tries to reconnect to a random member of `failed`, preferring the start of the list. The attempt is often skipped, so
+ * that the whole cluster makes about one attempt per failed member in each interval.
  */
 function tryOne(ctx: Context, failed: readonly Member[], alive: number): void {
   if (failed.length === 0 || ctx.random() > failed.length / alive) return;

@@ -6,15 +6,14 @@
 import type { StepScope } from './step-scope.ts';
 
 /**
- * Up to this many nodes, a cluster counts as small. Push/pulls in a small cluster are at most 2 × `pushPullIntervalMs`
- * apart.
+ * Maximum number of nodes in a "small" cluster. Such a cluster runs push/pulls at least every 2 × `pushPullIntervalMs`.
  */
 export const smallClusterNodes = 64;
 
 /** Minimum fraction of the nodes that must come up or go down to trigger an extra push/pull. */
 const massShare = 0.05;
 
-/** The random delay of the extra push/pull grows by up to this much per node, to spread the load over time. */
+/** How much each node in the cluster adds to the maximum random delay of the extra push/pull. This spreads the load. */
 const delayMsPerNode = 4;
 const shortestDelayMs = 2_000;
 
@@ -30,7 +29,7 @@ export class FinalSync {
   #hasEntered = false;
   #isRequired = false;
 
-  /** Forces an extra push/pull once the membership is stable. Other push/pulls do not cancel this request. */
+  /** Requests an extra push/pull for when the membership is stable. It runs even if other push/pulls run first. */
   require(): void {
     this.#isRequired = true;
   }
@@ -38,8 +37,8 @@ export class FinalSync {
   /** Called after each push/pull, with the number of membership changes that the push/pull has revealed. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // The change count restarts only if the push/pull found no changes, or was the first. Otherwise nodes may still be
-    // joining or failing, and another push/pull may be needed.
+    // Resets the count of changes after the first push/pull, or after one that found nothing new. If a later push/pull
+    // finds changes, nodes may still be joining or failing, so the count continues.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 
@@ -57,7 +56,7 @@ export class FinalSync {
     const isQuiet = this.#changesAtArming === ctx.liveChanges;
     this.#changesAtArming = undefined;
     if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
-    // The flag is cleared before the push/pull starts, so a failed push/pull is not repeated.
+    // The need for this push/pull is cleared in advance, so the push/pull is not repeated if it fails.
     this.#hasEntered = false;
     if (isQuiet) {
       this.#changesAtSync = ctx.liveChanges;

@@ -16,22 +16,22 @@ import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gos
 const burstRoundsMax = 4;
 
 /**
- * Rate limit for sending new broadcasts in a small cluster: the number of rounds per gossip interval, once the burst
- * allowance is used up. Broadcasts that follow each other closely then share a round.
+ * Maximum sustained rate of gossip rounds for new broadcasts in a small cluster, per gossip interval. Above this rate,
+ * several broadcasts share a round.
  */
 const roundsPerInterval = 4;
 
 /**
- * From this cluster size on, new broadcasts are sent in only one round per gossip interval. The number of rounds falls
- * as the cluster grows, because each node has more broadcasts to forward.
+ * Cluster size at which the rate limit for new broadcasts reaches its lowest value: one round per gossip interval. The
+ * limit is lower in a larger cluster, because each node has more broadcasts to forward.
  */
 const largeClusterNodes = 320;
 
 export class FirstGossip {
-  /** The state of the rate limiter: the time at which a full burst of gossip rounds is allowed again. */
+  /** The time at which the rate limiter will have fully recovered, and allows a whole burst of gossip rounds. */
   #restedAt = 0;
   #isArmed = false;
-  /** If no broadcast fitted into a packet, sending pauses until this time. */
+  /** Sending is paused until this time. A pause begins when no queued broadcast fits into a packet. */
   #quietUntil = -Infinity;
 
   /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */

@@ -19,7 +19,7 @@ export const compoundPartBytes = 2;
 /** Maximum number of packets that one member gets in one gossip round. Further broadcasts wait for the next round. */
 const packetsPerRoundMax = 4;
 
-/** Wraps a Serf message for a memberlist packet. It adds one type byte in front, and no length field. */
+/** Wraps a Serf message in a memberlist user message, by putting one type byte in front. */
 export function wrapUserMessage(message: Uint8Array): Uint8Array {
   const wrapped = new Uint8Array(message.length + 1);
   wrapped[0] = userMessageType;
@@ -42,7 +42,7 @@ export function gossip(ctx: Context, greet: (member: Member) => void): void {
 /** Sends one packet of broadcasts to a member. Returns whether there were any broadcasts to send. */
 export function gossipTo(ctx: Context, member: Member): boolean {
   const parts: Uint8Array[] = [];
-  // A packet to a failed node does not count towards the retransmission limit, so live nodes lose no transmissions.
+  // Only packets to live members count towards the retransmission limit. Other packets are probably lost.
   fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
   if (parts.length > 0) sendMessages(ctx, member, parts);
   return parts.length > 0;
@@ -157,7 +157,6 @@ function isTarget(ctx: Context): (name: string) => boolean {
   };
 }
 
-/** The options for filling a packet with broadcasts. */
 interface Filling {
   readonly bytesFree: number;
   /** Whether sending this packet counts towards the retransmission limit of the broadcasts in it. */
@@ -170,14 +169,14 @@ interface Filling {
 }
 
 /**
- * Fills a packet. Space goes first to membership broadcasts, then to Serf's intents, queries and events. But the
- * intents are placed first in the packet. A Go agent would report a failure if it read the dead message first.
+ * Fills a packet. Membership broadcasts have priority, followed by Serf's intents, queries and events. The intents are
+ * then moved to the front, because a Go agent must read a leave intent before the dead message to report a leave.
  */
 function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // Takes only retransmissions. first-gossip.ts sends new broadcasts, on a route that reaches every node.
+  // Whether to take only retransmissions, and leave the first transmission of each broadcast to first-gossip.ts.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {

@@ -1,6 +1,6 @@
 /**
- * Holds back user events while a join with `ignoreOld` is running. Only the reply to the join shows which events are
- * old. Events can arrive before that reply, by gossip or by another push/pull.
+ * Delays user events while a join with `ignoreOld` is running. Events can arrive before the join's reply, but only that
+ * reply tells this node which events are old.
  */
 
 import type { UserEventMessage } from '../model/serf-message.ts';

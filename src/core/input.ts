@@ -86,7 +86,7 @@ export type Command =
       readonly services: readonly { readonly id: string; readonly body: Uint8Array | null }[];
       readonly awaitSpread: boolean;
     }
-  /** Wait until the services of each live member have arrived, or fetching them has failed. */
+  /** Wait until this node has fetched the services of each live member, or has given up on that member. */
   | { readonly kind: 'sync-catalogue' }
   /** Fetch the latest health check outputs of a service instance from the member that offers it. */
   | { readonly kind: 'fetch-outputs'; readonly owner: string; readonly id: string }

@@ -87,7 +87,7 @@ function changeKeys(ctx: Context, query: Query, change: KeyChange): string | und
   }
 }
 
-/** Minimum size of one key in a `list-keys` response. It gives an upper bound for the number of keys that can fit. */
+/** Minimum size of one key in a `list-keys` response. It is used to estimate how many keys can fit. */
 const listedKeyBytesMin = 25;
 
 /** Responds with the keys. If they do not all fit into one response, the list is truncated and the message says so. */

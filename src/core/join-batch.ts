@@ -1,6 +1,6 @@
 /**
- * Answers a burst of joins in one batch, so that each new node finds all the other new nodes in its reply. Otherwise
- * the early nodes learn of the later nodes by gossip and further push/pulls, which takes nearly twice as long.
+ * Answers a burst of joins in one batch, so that the reply to each new node lists all the other new nodes. Without
+ * batching, the first nodes would have to learn of the later nodes by gossip, which takes nearly twice as long.
  */
 
 import type { Address } from '../model/address.ts';
@@ -13,13 +13,13 @@ import { sendInPackets } from './gossip.ts';
 import { aliveOf } from './nodes.ts';
 import { localState, mergeQuietly } from './push-pull.ts';
 
-/** Maximum time between two joins of the same burst. */
+/** Maximum time between two joins that count as part of the same burst. */
 const gapMs = 50;
 
-/** In a small cluster, how long a batch waits for another join. The wait is short, as a second batch is cheap. */
+/** In a small cluster, how long a batch of joins waits for the next join before the batch is answered. */
 const smallGapMs = 20;
 
-/** The first joins of a burst, up to this number, are answered at once. So a small cluster never waits for a batch. */
+/** Number of joins at the start of a burst that are answered at once. A few joins thus never wait for a batch. */
 const promptJoins = 4;
 
 /** Maximum time that a join request waits for a batched reply. It is a quarter of Serf's shortest TCP timeout. */
@@ -28,10 +28,10 @@ const waitMsMax = 250;
 /** Maximum number of joins in a batch. It is half the number of concurrent streams that a node accepts. */
 const batchJoinsMax = 128;
 
-/** A join request is batched only if its Serf state is at most this large. Larger requests are answered at once. */
+/** Maximum size of the Serf state in a join request that is batched. A larger request is answered at once. */
 const stateBytesMax = 4_096;
 
-/** A node that has joined during a burst of joins delays its join intent for this long. */
+/** How long a node delays its join intent if the node has joined during a burst of joins. */
 export const burstMs = 1_000;
 
 interface JoinRequest {
@@ -42,7 +42,7 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
-  /** The new nodes of this burst that got their reply at once. They are announced together with the next batch. */
+  /** The nodes in this burst whose joins were answered at once. They are announced together with the next batch. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
@@ -89,7 +89,7 @@ export class JoinBatch {
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    // A large cluster learns of the new nodes by extra push/pulls. Telling each member would take too many packets.
+    // Skips the direct announcements in a large cluster, where they take too many packets. Extra push/pulls suffice.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
     introduce(ctx, [...prompt, ...batch], new Set(batch));
   }
@@ -100,8 +100,8 @@ function namesIn({ nodes }: PushPull): readonly string[] {
 }
 
 /**
- * Sends the alive messages of the new nodes directly to the members outside the batch. Gossip alone would often miss a
- * member, because the nodes in the batch already know each other and do not forward these messages.
+ * Sends the alive messages of the new nodes directly to all members that are not in the batch. Gossip alone would often
+ * miss a member: the new nodes already know each other, so they do not forward these messages.
  */
 function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySet<string>): void {
   const alives = newcomers.flatMap((name) => {
@@ -128,11 +128,11 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 }
 
 /**
- * Whether the reply to this node's join was part of a batch in a small cluster. A batched reply is built after the
- * joins are merged, so it lists the joining node. A normal reply is built before the merge, so it does not.
+ * Whether this node's join was answered as part of a batch, in a small cluster. Only a batched reply lists the joining
+ * node itself, because a normal reply is built before the join is merged.
  *
- * The result is also `true` if this process has restarted at its old address and the cluster did not notice. That is
- * harmless, because the cluster already knows all nodes in the reply.
+ * There is one harmless false positive: a process that has restarted at its old address before the cluster noticed. In
+ * that case too, the cluster already knows all nodes in the reply.
  */
 export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;

@@ -28,13 +28,13 @@ interface Join {
   running: number;
 }
 
-/** Minimum and maximum delay before a join is retried because an earlier process still holds this node's name. */
+/** Minimum and maximum delay before retrying a join. A join is retried while an old process holds this node's name. */
 const againMsMin = 100;
 const againMsMax = 1_000;
 
 /**
- * The delay before a join is retried grows by this much per node. A large cluster takes longer to declare a silent
- * machine failed. Also, each attempt makes the target send its whole member list.
+ * Delay before a join is retried, in ms per node in the cluster. A large cluster needs a longer delay: it is slower to
+ * declare the old process failed, and each retry transfers the whole member list.
  */
 const againMsPerNode = 3;
 
@@ -123,9 +123,9 @@ export class Joins {
   }
 
   /**
-   * Called when the cluster already has a member with this node's name. If that member answers a ping, the join fails.
-   * If not, the member is probably an earlier process of this node, and the join is retried. The cluster checks that
-   * member too, and soon frees the name.
+   * Called when the cluster already has a member with this node's name. The join fails if that member answers a ping.
+   * Otherwise the member is probably an earlier process of this node. The cluster will soon declare that process dead,
+   * so the join is retried.
    */
   #handleNameHolder(
     ctx: Context,
@@ -212,8 +212,8 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * Returns the address of another live member with this node's name, if the remote state lists one. The caller then does
- * not merge the state. Merging would spread the name conflict, and a vote between two nodes would decide nothing.
+ * Returns the address of another live member with this node's name, if the remote state lists one. Such a state must
+ * not be merged: the name conflict would spread, and a vote could not resolve it in a two-node cluster.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

@@ -20,14 +20,14 @@ export interface LamportWindowOptions<T> {
 const itemsMax = 1024;
 
 /**
- * Maximum total size of the items that share one Lamport time. This also limits the CPU time, because each new item is
- * compared with all those items.
+ * Maximum total size of the items that share one Lamport time. The limit also bounds the CPU time of the search for
+ * duplicates.
  */
 const slotBytesMax = 1024 * 1024;
 
 /**
- * Maximum total size of the stored items. It keeps push/pulls small, because they carry all stored events. There is
- * room for one event of Serf's maximum size per Lamport time.
+ * Maximum total size of the stored items. The limit keeps push/pulls small, because a push/pull carries all stored
+ * events. The limit still allows one event of Serf's maximum size for each Lamport time.
  */
 export const windowBytesMax = 8 * 1024 * 1024;
 

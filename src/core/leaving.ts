@@ -20,8 +20,8 @@ const farewellMs = 40;
 const farewellRepeats = 2;
 
 /**
- * The stages of leaving. If a quick leave has notified every node directly, the stage `farewell` takes the place of
- * `dead`, and `propagate` does not wait.
+ * The stages of leaving. A quick leave in a small cluster notifies every node directly. It uses the stage `farewell`
+ * instead of `dead`, and skips the wait in `propagate`.
  */
 type Stage = 'intent' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
@@ -128,8 +128,8 @@ export class Leaving {
 }
 
 /**
- * Sends messages directly to every live node, if the cluster is small enough. Gossip could reorder the messages,
- * because a Go agent forwards the dead message before the leave intent.
+ * Sends messages directly to every live node, if the cluster is small enough. Unlike gossip, this keeps the messages in
+ * order: a Go agent would forward the dead message before the leave intent.
  * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Context, messages: readonly Uint8Array[]): boolean {

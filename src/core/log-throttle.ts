@@ -19,8 +19,8 @@ export class LogThrottle {
   readonly #logged = new Map<string, Logged>();
 
   /**
-   * Returns `undefined` if a message with this key must be suppressed now. Otherwise the caller logs the message, and
-   * the result is the number of messages with this key that were suppressed since the last logged one.
+   * Decides whether to log a message with this key.
+   * @returns `undefined` to suppress the message, or else the number of repeats suppressed since it was last logged
    */
   suppressed(key: string, now: number): number | undefined {
     const before = this.#logged.get(key);

@@ -59,8 +59,8 @@ export function handleJoinIntent(
   if (member === undefined) return buffer(ctx, node, 'join', time);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
-    // The sender may have reported a leave intent about this node as a join, as some nodes do in a push/pull. This node
-    // overrides that report with a newer join intent.
+    // In a push/pull, some nodes report a leave intent as a join intent. In case that has happened here, this node
+    // overrides the report with a newer join intent.
     broadcastJoinIntent(ctx);
     return false;
   }
@@ -85,8 +85,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // Also refutes a leave intent with the same Lamport time as this node's last join intent. Other nodes may have
-    // received the leave intent first, and would then ignore the join intent.
+    // `>=` also refutes a leave intent that ties with this node's last join intent. Nodes that received the leave
+    // intent first have ignored that join intent.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }
@@ -119,8 +119,8 @@ export function reapMember(
 }
 
 /**
- * Removes a member on request. If SWIM still counts the member as up, the removal waits until the member is gone.
- * Removing a running member would hide it for good, because nothing would announce it again.
+ * Removes a member on request. If SWIM still counts the member as up, the removal waits until the member is gone. A
+ * running member would otherwise stay hidden forever, because it would never be announced again.
  */
 function pruneMember(ctx: Context, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);

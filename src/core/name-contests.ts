@@ -1,7 +1,7 @@
 /**
- * Handles a _contest_: an alive message that claims a known node name for a different address. Usually the node was
- * restarted on another machine. So the new address is accepted once the old process is dead. If the old process still
- * answers, it keeps the name. The check is skipped for failed members when many members move at once.
+ * Handles a _contest_: an alive message that claims a known node name for a different address. Usually the node has
+ * restarted on another machine. The new address is accepted once the old process is dead. If the old process still
+ * answers, it keeps the name. When many members move at once, failed members get their new address without a check.
  */
 
 import { sameAddress } from '../model/address.ts';
@@ -15,27 +15,27 @@ import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
 /**
- * Maximum number of name conflicts that are checked at the same time. A check pings the member's old address. At this
- * limit, a further conflict about an alive member is reported without a check.
+ * Maximum number of name conflicts that are checked at the same time, by pinging the member's old address. At this
+ * limit, a new conflict with an alive member is reported without a check.
  */
 export const contestsMax = 64;
 
 /**
- * How long to wait for a dead message before checking the old address of a node that has a new address. The dead
- * message often arrives soon after the new alive message, and makes the check unnecessary.
+ * Delay before this node checks the old address of a member that has appeared at a new address. A dead message about
+ * the old process often arrives during the delay, and makes the check unnecessary.
  */
 const deadMessageDelayMs = 100;
 
-/** Minimum time before a member's address is checked again, after the member has answered there. */
+/** How long an address check stays valid after the member has answered. The check is not repeated in this time. */
 const answeredMs = 5_000;
 
-/** How long this node waits for a member's old process to be declared dead. Then the new address is discarded. */
+/** How long this node waits for a member's old process to be declared dead, before it discards the new address. */
 const contestMsMax = 60_000;
 
 /**
- * After this many members in a row have changed their address, this node assumes that the whole cluster is moving. It
- * then accepts the new address of a failed member without a check, so that not every node dials every old address. "In
- * a row" means at most {@link contestMsMax} apart.
+ * Number of consecutive address changes after which this node assumes that the whole cluster is moving. Failed members
+ * may then change their address without a check, which saves every node from dialling every old address. Two changes
+ * are consecutive if they are at most {@link contestMsMax} apart.
  */
 const massMoveNames = 16;
 
@@ -136,8 +136,8 @@ export class NameContests {
       return;
     }
     if (member.nodeStateSince >= since) contest.isOver = true;
-    // The new address is accepted only with a higher incarnation. If the incarnation is too low, the new process will
-    // hear of the current incarnation and send a newer alive message.
+    // The new address needs a higher incarnation than the old process had. If the incarnation is too low, this node
+    // waits: the new process will learn the old incarnation and announce a higher one.
     if (!contest.isOver || latest.alive.incarnation <= member.incarnation) return;
     this.#move(ctx, latest);
   }
@@ -184,8 +184,8 @@ export class NameContests {
   }
 
   /**
-   * Suspects a member that did not answer at its old address. If the connection was refused and the option `tethers` is
-   * on, starts the faster death check (death-checks.ts) instead.
+   * Marks a member as suspect, because it did not answer at its old address. If the connection was refused and the
+   * option `tethers` is on, uses death-checks.ts instead, which detects a dead process faster.
    */
   #accuse(
     ctx: Context,
@@ -208,8 +208,8 @@ export class NameContests {
 }
 
 /**
- * Shortens the suspicion of a member that has restarted at a new address with a higher incarnation. This node has then
- * missed the death of the old process. No confirmations will come, because the other nodes use the new address.
+ * Shortens the suspicion of a member that has already restarted at a new address with a higher incarnation. Waiting for
+ * confirmations is useless, because the other nodes already use the new address.
  */
 function shortenIfMoved(ctx: Context, member: Member, { latest, isUnanswered }: Contest): void {
   if (isUnanswered && latest.alive.incarnation > member.incarnation)

@@ -47,7 +47,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   const ip = ctx.codec.ipText(alive.address);
   if (ip === undefined) return ctx.drop('bad-address');
   if (alive.node === '' || alive.node.length > nodeNameLengthMax) return ctx.drop('bad-name');
-  // Larger metadata is refused, because it would not fit into a packet but would inflate every push/pull.
+  // Refuses oversized metadata, which could not be gossiped and would make every push/pull larger.
   if ((alive.meta?.length ?? 0) > metaBytesMax) return ctx.drop('too-large');
   const address = { ip, port: portOf(ctx, alive) };
   const member = ctx.members.get(alive.node);
@@ -65,7 +65,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
 }
 
-/** Whether an alive message about another node is old news: it has the known address and no newer incarnation. */
+/** Whether an alive message about another node brings no news: the same address, and no higher incarnation. */
 export function isStaleAlive(
   ctx: Context,
   name: string,
@@ -86,7 +86,7 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
 
-/** Applies an alive message. Looks up the member again, as it may have changed while a user's callback ran. */
+/** Applies an accepted alive message. Reads the member again, since a user's callback may have delayed this call. */
 function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';
@@ -110,8 +110,8 @@ export function moveNode(ctx: Context, contested: ContestedAlive): void {
   const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
   if (ctx.now - nodeStateSince > spreadIntervals * ctx.options.gossipIntervalMs) return;
-  // Queues the dead message again, under a second key, because the alive message has just replaced it in the queue.
-  // Nodes accept the new address only after they have heard of the death.
+  // Nodes accept the new address only after they have heard of the old process's death. The alive message has just
+  // replaced the dead message in the queue, so the dead message is queued again under a different key.
   ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
@@ -267,9 +267,8 @@ function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser
 }
 
 /**
- * Whether a node's list of protocol versions is complete and compatible. memberlist also accepts an alive message
- * without the list, but Folkmoot does not. One such member record would make every node refuse push/pulls. All real
- * agents send the full list of six bytes.
+ * Whether a node's list of protocol versions is complete and compatible. Unlike memberlist, Folkmoot requires the list,
+ * because a single member without it would make every node refuse push/pulls. All real agents send the full list.
  */
 function hasSaneVersions(bytes: Uint8Array | null): boolean {
   if (bytes?.length !== versionBytes) return false;
@@ -321,8 +320,8 @@ interface Details {
 const nothing: readonly NodeFactKind[] = [];
 
 /**
- * Applies an event to SWIM's state machine for one node. Emits the resulting changes (facts), passes them on to Serf's
- * membership rules, and returns their kinds.
+ * Applies an event to SWIM's state machine for one node. Each resulting change is emitted as a `Fact` and passed to
+ * Serf's membership rules. Returns the kinds of these changes.
  */
 function stepNode(
   ctx: Context,

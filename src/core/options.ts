@@ -53,8 +53,8 @@ export interface ProtocolLimits {
   /** The number of bytes that the label and encryption add to a packet. */
   readonly packetOverheadBytes: number;
   /**
-   * How long `leave`, `forceLeave` and `setTags` wait for their broadcast. After that, `leave` continues, and the other
-   * two reject with `ERR_TIMEOUT`.
+   * How long `leave`, `forceLeave` and `setTags` wait for their broadcast. After that, `leave` continues, but
+   * `forceLeave` and `setTags` reject with `ERR_TIMEOUT`.
    */
   readonly broadcastTimeoutMs: number;
   /** How long `leave` waits after its broadcast, so that the message can spread. */
@@ -105,7 +105,7 @@ export interface Clocks {
 /** The state from which a restarted engine resumes. */
 export interface Checkpoint extends Clocks {
   readonly members: readonly Member[];
-  /** Whether all members already have this state, so the engine announces and fetches nothing. Set by the simulator. */
+  /** Whether the checkpoint is up to date, so the engine need not announce or fetch anything. Set by the simulator. */
   readonly isCurrent?: boolean;
 }
 

@@ -31,7 +31,7 @@ export type CommandValue =
   | { readonly kind: 'open-catalogue'; readonly epoch: number }
   /** The result of `put-services`. `complete` is false if `awaitSpread` timed out before the change was fully sent. */
   | { readonly kind: 'put-services'; readonly version: number; readonly complete: boolean }
-  /** The result of `fetch-outputs`: the encoded health check outputs, or `null` if there is no such service. */
+  /** The result of `fetch-outputs`: the encoded output of the health checks, or `null` if the service is unknown. */
   | { readonly kind: 'fetch-outputs'; readonly body: Uint8Array | null }
   /**
    * The result of `sync-catalogue`. `heads` has the latest known version of each member's services. The main thread may
@@ -99,9 +99,9 @@ export type Output =
       readonly checksum: boolean;
     }
   /**
-   * Open a TCP connection and write `request`. With `expectsReply`, read one message and report `exchange-replied`.
-   * Report any failure as `exchange-failed`. Pass `exchange` back in both inputs. If `tether` is set and the peer
-   * agrees (`holdsTether`), keep the connection open, with `tether` as its id.
+   * Open a TCP connection and write `request`. With `expectsReply`, read one message and report it as
+   * `exchange-replied`. Report any failure as `exchange-failed`. Both reports must carry the id `exchange`. If `tether`
+   * is set and the reply satisfies `holdsTether`, keep the connection open under the id `tether`.
    */
   | {
       readonly kind: 'exchange';

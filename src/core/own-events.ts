@@ -10,8 +10,8 @@ import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
 
 /**
- * Senders of user events must wait while this many queued events, from any node, are still unsent. A queue of this
- * length is harmless, because members accept events with much older Lamport times.
+ * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, callers
+ * must wait. The resulting delay is harmless, because members accept events with much older Lamport times.
  */
 const eventsUnsentMax = 128;
 
@@ -36,8 +36,8 @@ export class OwnEvents {
   }
 
   /**
-   * Sends the waiting user events if the gossip queue has room. Called after each engine step. If this node is leaving,
-   * the waiting callers get the error from `refusal` instead.
+   * Called after each engine step. Sends the waiting user events if the gossip queue has room. If this node is leaving,
+   * rejects the events with the error that `refusal` returns.
    * @returns whether any waiting events were sent
    */
   consider(ctx: Context, refusal: () => ErrorRecord): boolean {

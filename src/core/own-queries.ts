@@ -142,7 +142,7 @@ function expectedAnswers(ctx: Context, query: Query): Set<string> {
   return names;
 }
 
-/** Whether every expected member has answered. Each member answers at most once. */
+/** Whether every expected member has sent its response, and its ack if acks were requested. */
 function isComplete(running: RunningQuery): boolean {
   for (const name of running.expected) {
     if (running.wantsResponse && !running.responses.has(name)) return false;

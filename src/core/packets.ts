@@ -55,7 +55,7 @@ export function receivePacket(
   from: Address,
 ): void {
   const origin: Origin = { kind: 'gossip', from };
-  // Dead messages are handled last. A leave intent in the same packet then marks the node as left, not as failed.
+  // Handles dead messages last, after any leave intent. A leaving node is then marked as left and not as failed.
   for (const message of messages) {
     if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
   }
@@ -135,8 +135,8 @@ export function receiveSerfStream(
     receivers.catalogue.request(stream, message);
     return true;
   }
-  // The payload is copied for its rebroadcast, because the stream's buffer is reused. A payload that is too large to
-  // rebroadcast needs no copy.
+  // Copies the payload for a rebroadcast, because the stream reuses its buffer. An oversized payload is never
+  // rebroadcast, so it is not copied.
   const copied = payload.length > broadcastBytesMax(ctx) ? payload : payload.slice();
   takeSerf(ctx, receivers, { message, payload: copied, origin: { kind: 'gossip', from } });
   return false;
@@ -207,7 +207,7 @@ export function isPingForUs(ctx: Context, ping: Ping): boolean {
 }
 
 function answerPing(ctx: Context, ping: Ping, from: Address): void {
-  // A ping with another name is meant for a node that had this address before. An ack would show that node as alive.
+  // Ignores a ping for another name, such as an earlier node at this address. An ack would make that node seem alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
   sendWithBroadcasts(ctx, replyAddress(ping, from), ctx.codec.encode(ack));
@@ -215,9 +215,9 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * If a ping comes from a member that is listed as failed or left, sends that member a dead message about itself. The
- * member can then refute at once. This happens, for example, when a restarted process joins through a node that had not
- * heard of the old process's death.
+ * Tells the sender of a ping if it is listed as failed or left, by sending it a dead message about itself. The sender
+ * can then refute that message at once. This helps a restarted process that has not heard that its old process was
+ * declared dead.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
@@ -228,14 +228,14 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Answers an outdated suspect or dead message with the member's newer alive message. The sender has missed that
- * refutation, and would otherwise not learn of it until the next push/pull.
+ * Answers an outdated suspect or dead message with the accused member's newer alive message. The sender has missed that
+ * alive message, and would otherwise not get it until the next push/pull.
  */
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);
   if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
-  // Replies about another member are limited to one per gossip interval. Replies about this node itself are limited to
-  // one per gossip interval for each sender.
+  // Rate limit: one reply per gossip interval for each accused member. If the accused member is this node, the limit
+  // applies to each sender separately.
   const about = ctx.isSelf(member.name) ? formatAddress(from) : member.name;
   const last = ctx.staleAnsweredAt.get(about) ?? -Infinity;
   if (ctx.now - last < ctx.options.gossipIntervalMs) return;

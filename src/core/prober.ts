@@ -33,7 +33,7 @@ export interface Probe {
   readonly startedAt: number;
   readonly deadlineAt: number;
   readonly relays: Relay[];
-  /** Whether the direct ack is overdue. A later ack may come through a relay, so its round-trip time is not used. */
+  /** Whether the direct ack is overdue. If so, the round trip is not measured, because the ack may be relayed. */
   isLate: boolean;
   exchange: number | undefined;
 }
@@ -140,7 +140,7 @@ export class Prober {
   }
 }
 
-/** The state of a probe that starts now. */
+/** Creates the state for a probe that starts now. */
 export function newProbe(ctx: Context, target: Member): Probe {
   return {
     sequence: ctx.nextSequence(),

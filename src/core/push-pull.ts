@@ -90,8 +90,8 @@ export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
-    // A member that only an on-demand probe suspects is sent as `alive`. Such a suspicion must never time out, but the
-    // receiver would start a timeout.
+    // Sends a provisional suspect (see demand-probes.ts) as `alive`. Otherwise the receiver would start a suspicion
+    // timeout, which a provisional suspicion must not have.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
@@ -140,12 +140,13 @@ export function mergeState(
 }
 
 /**
- * Whether this node can skip gossiping about the new nodes in a remote state. In a large cluster, that gossip would
- * fill all packets for minutes. It is skipped on this node's first merge, because the cluster already knows those
- * nodes. It is also skipped while the cluster grows fast, because every node then makes extra push/pulls.
+ * Whether this node can skip gossiping about the nodes that it learns from a remote state. In a large cluster, that
+ * gossip would fill all packets for minutes. So it is skipped there in two cases:
+ * - This is the node's first merge, so the cluster already knows those nodes.
+ * - The cluster is growing fast, so extra push/pulls spread the news.
  *
- * In a small cluster, Go agents that have just joined rely on this gossip. So it is skipped only in a burst of joins,
- * where the seed node has already told the other members ({@link ./join-batch.ts}).
+ * In a small cluster, new Go agents rely on the gossip. So it is skipped only in a burst of joins, when the seed node
+ * informs the other members directly ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
   if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
@@ -154,7 +155,7 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
 
 /** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  // A restarted seed node never starts a join. It enters the cluster through the first push/pull that it receives.
+  // A restarted seed node joins nobody, so its first incoming push/pull counts as its entry into the cluster.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
   mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {

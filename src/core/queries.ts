@@ -1,6 +1,6 @@
 /**
- * Sends and receives queries. A received query is processed once and rebroadcast. This node answers the query only if
- * it matches the query's filters.
+ * Sends and receives queries. A received query is processed once and rebroadcast. This node answers only the queries
+ * whose filters select it.
  */
 
 import type { ErrorRecord } from '../model/error.ts';
@@ -18,7 +18,7 @@ import { LamportWindow } from './lamport-window.ts';
 /** Maximum number of this node's queries that run at once. */
 export const runningQueriesMax = 1024;
 
-/** CPU budget for all query filters in one packet, in steps of about 50 ns. Once it is spent, no filter matches. */
+/** CPU budget for all query filters in one packet, in steps of about 50 ns. Filters over the budget do not match. */
 export const packetFilterStepsMax = 1_000_000;
 
 const queryIdBytes = 4;
@@ -27,7 +27,7 @@ export class Queries {
   readonly #seen: LamportWindow<number>;
   readonly #own = new OwnQueries();
   readonly #received = new ReceivedQueries();
-  /** The CPU budget for query filters. It is renewed when `ctx.now` changes, so all queries in a packet share it. */
+  /** The CPU budget for query filters. All queries in a packet share the budget. It resets when `ctx.now` changes. */
   #filterBudget = { at: Number.NaN, steps: 0, results: new Map<string, boolean>() };
 
   constructor(slots: number) {

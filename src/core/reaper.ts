@@ -26,9 +26,9 @@ export function reap(ctx: Context): void {
 }
 
 /**
- * Tests whether a member that is listed as `leaving`, but is still up, is really leaving. This node sends the member
- * its leave intent. A member that is leaving ignores the intent. A member that has missed a force-leave refutes the
- * intent, and so does not stay `leaving` forever.
+ * Sends a leave intent to a member that is listed as `leaving` but is still up. The member may have been forced to
+ * leave without knowing it. In that case the member refutes the intent, and is listed as `alive` again. A member that
+ * is really leaving ignores the intent.
  */
 function askWhetherLeaving(ctx: Context, member: Member): void {
   const { name: node, statusTime: time } = member;

@@ -11,8 +11,8 @@ import { pingFor } from './prober.ts';
 export const relaysMax = 1024;
 
 /**
- * A node that relays a ping sends its nack after this fraction of the probe timeout (Lifeguard paper, section IV.A).
- * After the full timeout, the nack would reach the requesting node too late.
+ * How long a node that relays a ping waits before it sends a nack, as a fraction of the probe timeout. A wait of the
+ * full timeout would make the nack arrive too late (Lifeguard paper, section IV.A).
  */
 const nackShare = 0.8;
 
@@ -40,7 +40,7 @@ export class Relays {
   }
 
   /**
-   * Forwards an ack to the requesting node. The payload is removed, because it is valid only for a direct probe.
+   * Forwards the target's ack to the requesting node, without the coordinate, which only a direct probe can use.
    * @returns whether the ack was for a relayed probe
    */
   acknowledged(ctx: Context, sequence: number): boolean {

@@ -4,16 +4,16 @@
  */
 
 /**
- * Up to this cluster size, the ring (the sorted list of live nodes) is rebuilt after every membership change. A
- * broadcast about a join or failure then still reaches every node, because each node updates its ring before it
- * forwards the broadcast.
+ * Maximum cluster size at which the ring (the sorted list of live nodes) is rebuilt after every membership change. Each
+ * node rebuilds its ring before it forwards the news of a join or failure. So all nodes route that news along the same
+ * ring, and no node is missed.
  */
 export const rebuiltAtOnceMax = 64;
 
 /** A large cluster rebuilds its sorted node list when more than this fraction of the nodes has joined or gone. */
 const changedShareMax = 0.05;
 
-/** A cluster counts as settled after this long without a node coming up or going down. */
+/** How long the membership of a large cluster must be stable before its sorted node list is rebuilt. */
 const settledMs = 500;
 
 export class Ring {
@@ -29,7 +29,7 @@ export class Ring {
 
   /**
    * Returns the sorted names of the live nodes, or `undefined` while a large cluster changes quickly. In a large
-   * cluster, the list may still have a few nodes that are gone, and lack a few new ones.
+   * cluster, the list may be slightly out of date.
    */
   names(
     now: number,
@@ -80,8 +80,8 @@ export function relayIndexes(index: number, size: number, degree: number): numbe
 }
 
 /**
- * Returns the ring index to which the node at `index` sends its transmission number `step` (counted from 1). `step` may
- * exceed `degree`. The load is even: if all nodes send equally often, all receive equally many messages.
+ * Returns the ring index of the node that receives transmission number `step` from the node at `index`. `step` starts
+ * at 1 and may exceed `degree`, the fan-out. The formula spreads the transmissions evenly over all nodes.
  */
 export function relayIndex(
   index: number,

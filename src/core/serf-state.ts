@@ -16,7 +16,7 @@ import { handleUserEvent, receiveUserEvent } from './user-events.ts';
 
 export interface MergeOptions {
   readonly ignoreOldEvents: boolean;
-  /** Whether this node is just joining. If so, remote Lamport clocks are accepted however far ahead they are. */
+  /** Whether this node is joining the cluster. If so, it accepts remote Lamport times that are far ahead of its own. */
   readonly isEntering: boolean;
 }
 
@@ -25,8 +25,8 @@ export function localSerfState(ctx: Context): Uint8Array {
   const statusTimes = new Map<string, Uint64>();
   const leftMembers: string[] = [];
   for (const member of ctx.members.values()) {
-    // A leaving member is omitted, because receivers would take its `statusTime` for the time of a join intent. They
-    // would then ignore the member's leave intent, which has the same time.
+    // Omits a leaving member. Receivers would read its `statusTime` as a join, and would then ignore the real leave
+    // intent, which has the same Lamport time.
     if (member.memberState === 'none' || member.memberState === 'leaving') continue;
     statusTimes.set(member.name, member.statusTime);
     if (member.memberState === 'left') leftMembers.push(member.name);
@@ -90,8 +90,8 @@ function mergeIntents(
   retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
-    // Skips a member that has rejoined. The code below adds 1 to the time of the old leave at every push/pull, so that
-    // leave could become newer than the rejoin.
+    // Skips a member that has rejoined. Each push/pull adds 1 to the time of a leave (see below), so the old leave
+    // could overtake the rejoin.
     if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');

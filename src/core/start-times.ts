@@ -9,7 +9,7 @@ type Past = Pick<EngineOptions, 'resume' | 'startClocks'>;
 
 const noPast: Clocks = { memberTime: 0, eventTime: 0, queryTime: 0 };
 
-/** The start value of each Lamport clock. It is at least the value before the restart, so no time is used twice. */
+/** The start value of each Lamport clock. A clock continues from its value before the restart, so no time repeats. */
 export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
   const resumed: Clocks = resume ?? noPast;
   return {
@@ -20,8 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Returns the Lamport times below which events and queries are ignored as old. After a crash, these times cover only
- * the events and queries that reached the user. The crashed engine may have received later ones.
+ * Returns the Lamport times below which events and queries are ignored as old. After a crash, only the events and
+ * queries that reached the user count as old. Those that the crashed engine never delivered are accepted again.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

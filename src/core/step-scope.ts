@@ -1,4 +1,4 @@
-/** The part of `Context` that its own components need. They import this type to avoid an import cycle. */
+/** The subset of `Context` for the classes that `Context` itself imports. Using it avoids an import cycle. */
 
 import type { Random } from '../model/random.ts';
 import type { DeadlineQueue } from './deadline-queue.ts';

@@ -10,9 +10,9 @@ type Accusation = Omit<Suspect, 'kind'>;
 export interface Suspicion {
   readonly name: string;
   readonly incarnation: number;
-  /** Whether the suspicion comes only from an on-demand probe, not a regular one. Such a suspicion has no timeout. */
+  /** Whether only an on-demand probe, requested by a client, has failed. Such a suspicion never times out. */
   readonly isProvisional: boolean;
-  /** When this many other nodes have confirmed the suspicion, its timeout is at the minimum. */
+  /** The number of confirmations from other nodes that shortens the timeout to its minimum. */
   readonly wanted: number;
   /** `minMs` is the timeout with all `wanted` confirmations. `maxMs` is the timeout without any confirmation. */
   readonly minMs: number;
@@ -55,9 +55,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the suspicion if it is time to send the suspect message directly to the member. This is so when the minimum
-   * timeout has passed without enough confirmations. The member may have missed the gossip because of a partition, and
-   * can refute only a message that it has received.
+   * Returns the suspicion if it is time to tell the suspected member directly, and otherwise `undefined`. The time has
+   * come when the minimum timeout has passed with too few confirmations. The member may have missed the gossip because
+   * of a partition, and would then never refute the suspicion.
    */
   dueToAccuse(
     ctx: StepScope,
@@ -79,12 +79,12 @@ export class Suspicions {
     return suspicion.accusers.length - 1 < suspicion.wanted && !suspicion.accusers.includes(from);
   }
 
-  /** Adds a confirmation, which shortens the suspicion's timeout. If the suspicion has no timeout yet, starts one. */
+  /** Adds a confirmation, which shortens the timeout. A provisional suspicion has no timeout, so it gets one now. */
   confirm(ctx: StepScope, accusation: Accusation): void {
     const suspicion = this.#running.get(accusation.node);
     if (suspicion === undefined) return;
     const { incarnation, isProvisional } = suspicion;
-    // Restarts the suspicion with a timeout. The incarnation is kept, because it must match the member's record.
+    // Turns a provisional suspicion into a normal one with a timeout. Keeps the incarnation of the member's record.
     if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
     suspicion.accusers = suspicion.accusers.concat(accusation.from);
     this.#arm(ctx, suspicion);
@@ -109,7 +109,7 @@ export class Suspicions {
     return suspicion?.token === token ? suspicion : undefined;
   }
 
-  /** Extends every suspicion by `byMs`, because this process was paused that long and could not receive refutations. */
+  /** Extends each suspicion by `byMs`, the length of a pause of this process. A paused process hears no refutations. */
   postpone(ctx: StepScope, byMs: number): void {
     for (const suspicion of this.#running.values()) {
       suspicion.startedAt += byMs;

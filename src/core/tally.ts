@@ -6,7 +6,7 @@ import type { HistogramCounts } from '../model/histogram.ts';
 import { Sampler } from '../model/samples.ts';
 import type { Samples } from '../model/samples.ts';
 
-/** The metrics of Serf and memberlist that are not among the other fields of `stats()`. */
+/** The Serf and memberlist metrics that have no field of their own in `stats()`. */
 export interface EngineMeasures {
   /** Numbers of alive, suspect and dead messages that were accepted, including those that this node created. */
   readonly claimsAlive: number;
@@ -27,7 +27,7 @@ export interface EngineMeasures {
   readonly probeMs: Samples;
   /** A histogram of the probe durations in `probeMs`. */
   readonly probeTimes: HistogramCounts;
-  /** Number of suspicions of other members that a newer alive message has refuted. */
+  /** How often a suspected member (other than this node) has refuted the suspicion. */
   readonly suspicionsRefuted: number;
   /** The sizes in bytes of the Serf messages that were received in packets and streams. */
   readonly messageBytesReceived: Samples;
@@ -37,7 +37,7 @@ export interface EngineMeasures {
   readonly coordinateMovedMs: Samples;
 }
 
-/** Histogram bucket limits in ms, from a round trip within one machine to the longest probe deadline. */
+/** The histogram buckets for probe durations, in ms. They range from a loopback ping to the longest deadline. */
 const probeLimitsMs = [0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000];
 
 export class Tally {
@@ -94,7 +94,7 @@ export class Tally {
 
 type MessageType = 'alive' | 'suspect' | 'dead';
 
-/** Maps each kind of change to the message type that causes it. As in memberlist, confirmations are not counted. */
+/** The message type that causes each kind of change. As in memberlist, a suspicion's confirmations do not count. */
 const messageTypeOf: ReadonlyMap<Fact['kind'], MessageType> = new Map([
   ['node-joined', 'alive'],
   ['node-refreshed', 'alive'],

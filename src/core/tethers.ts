@@ -29,8 +29,8 @@ export const tethersDialled = 2;
 export const tethersAcceptedMax = 16;
 
 /**
- * A node that joined in a burst of joins waits this long before it opens its first tethers (idle TCP connections). The
- * delay keeps the connections from slowing the other joins. Outside a burst, a new node connects at once, because
+ * Delay before a new node opens its first tethers (idle TCP connections), if it has joined in a burst of joins. The
+ * delay keeps these connections from slowing the other joins. A node that joins alone connects at once, because
  * processes often die during startup.
  */
 const burstDelayMs = 25;
@@ -39,8 +39,8 @@ const burstDelayMs = 25;
 const firstDelayMs = 200;
 
 /**
- * Delay after a membership change before a node with enough tethers (idle TCP connections) replaces any of them. The
- * delay is long, so that nodes in a growing cluster do not reconnect all the time.
+ * Delay after a membership change before a node replaces any of its tethers (idle TCP connections), if it has enough.
+ * The delay is long, so that nodes in a growing cluster do not reconnect all the time.
  */
 const reviewDelayMs = 1_000;
 
@@ -68,7 +68,7 @@ interface PassedOver {
 export class Tethers {
   readonly #held = new Map<number, Tether>();
   readonly #dialling = new Set<string>();
-  /** The nodes to skip when dialling, because an earlier attempt failed. Keyed by name; at most one per member. */
+  /** The nodes that this node does not dial for now, because an earlier attempt failed. Keyed by name. */
   readonly #passedOver = new Map<string, PassedOver>();
   #last = 0;
   #changesSeen = 0;
@@ -81,7 +81,7 @@ export class Tethers {
     return this.#held.size;
   }
 
-  /** Notes that this node is new to the cluster, if it has no peers yet. Called before a join reply is merged. */
+  /** Called before a join reply is merged. Marks this node as a newcomer if it has no peers yet. */
   joining(ctx: Context): void {
     if (!ctx.hasPeers) this.#isNewcomer = true;
   }
@@ -111,7 +111,7 @@ export class Tethers {
     }
     const { ring } = ctx;
     const hasSettled = ring !== undefined && ctx.now - this.#changedAt >= settledMs;
-    // Tethers should go to the next nodes in name order (`ring`). While that order is unknown, any nodes are used.
+    // Prefers the nodes that follow this node in name order (`ring`). Uses any nodes while `ring` is unavailable.
     const wanted = this.#next(ctx, ring ?? ctx.roster.names);
     const missing = wanted.filter(({ name }) => !this.#holds(name));
     const dialled = hasSettled ? missing : missing.slice(0, this.#lacking);
@@ -125,7 +125,7 @@ export class Tethers {
     }
   }
 
-  /** Handles a node's reply to this node's request for a tether (an idle TCP connection). */
+  /** Handles the reply of a node that was asked for a tether (an idle TCP connection). */
   replied(
     ctx: Context,
     asked: { readonly name: string; readonly tether: number },
@@ -149,8 +149,8 @@ export class Tethers {
   }
 
   /**
-   * Answers a TCP ping. If the ping requests a tether (an idle connection to keep open) and the limit allows it, also
-   * returns the id of the new tether.
+   * Answers a TCP ping. The ping may ask to keep the connection open as a tether. If this node agrees, the result
+   * includes the id of the new tether.
    */
   answer(ctx: Context, ping: Ping): { readonly ack: Ack; readonly tether: number | undefined } {
     const ack: Ack = { kind: 'ack', sequence: ping.sequence, payload: null };
@@ -161,7 +161,7 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // A node dials again only if it has lost its earlier connection. So any earlier connection from it is closed.
+    // Closes any older tether from the same node. That node would not dial again if the older tether still worked.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
@@ -185,7 +185,7 @@ export class Tethers {
     return new Set(Array.from(this.#held.values(), ({ name }) => name));
   }
 
-  /** How many more tethers (idle TCP connections) this node needs. Incoming, outgoing and pending ones all count. */
+  /** How many more tethers (idle TCP connections) this node needs, after counting all open and pending tethers. */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
   }
@@ -195,7 +195,7 @@ export class Tethers {
     return false;
   }
 
-  /** Returns the nodes to connect to: the nodes that follow this node in `ring`. Skips the nodes in `#passedOver`. */
+  /** Returns the nodes to connect to: the next nodes after this node in `ring`, except those in a back-off period. */
   #next(ctx: Context, ring: readonly string[]): readonly Member[] {
     const next: Member[] = [];
     const first = indexAfter(ring, ctx.options.name);

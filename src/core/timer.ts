@@ -63,7 +63,7 @@ export type Timer =
   | { readonly kind: 'address-check'; readonly sequence: number }
   /** Time to check a member's old address, because its name has appeared at a new one. Stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
-  /** Time to retry a join target, because the target still listed an earlier process of this node. */
+  /** Time to check a member's old address, because another address claims its name. Stale if `token` has changed. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** No join target has answered for a while, so more targets are dialled concurrently. */
   | { readonly kind: 'join-more'; readonly command: number }

@@ -5,12 +5,12 @@ import type { Dispatcher } from 'undici';
 
 type Dispatch = Dispatcher['dispatch'];
 
-/** Undici's adapter for legacy handlers. It exists only in undici 8, which does not accept them directly. */
+/** Undici's adapter for legacy handlers. Only undici 8 has the adapter; undici 7 accepts such handlers directly. */
 const { Dispatcher1Wrapper } = undici as {
   readonly Dispatcher1Wrapper?: new (dispatcher: { dispatch: Dispatch }) => Dispatcher;
 };
 
-/** Whether to call this handler through undici's legacy interface. In undici 7, that interface is the faster one. */
+/** Whether to call this handler through undici's legacy interface, which is the faster interface in undici 7. */
 export function isLegacy(handler: Dispatcher.DispatchHandler): boolean {
   return Dispatcher1Wrapper === undefined && typeof handler.onConnect === 'function';
 }

@@ -65,7 +65,7 @@ export class RegistryDispatcher extends Dispatcher {
       (at, attempt, instance) => this.#pools.for(instance, at).dispatch(at, attempt),
       (request, handler) => this.#others.dispatch(request, handler),
     );
-    // `compose` returns a proxy of this object. These methods are bound, because a proxy cannot reach private fields.
+    // `compose` returns a proxy of this object, and a proxy cannot read private fields. So these methods are bound.
     this.close = this.close.bind(this);
     this.destroy = this.destroy.bind(this);
   }

@@ -37,7 +37,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     return this.#keptBytes <= this.#keptBytesMax;
   }
 
-  /** Whether reading has not begun or has finished. During reading, the next chunk could exceed `keptBytesMax`. */
+  /** Whether the body is either unread or completely read. A partly read body may still exceed `keptBytesMax`. */
   get isAtRest(): boolean {
     return this.#taken === 0 || this.#isDone;
   }
@@ -46,8 +46,8 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Chunk, void, undefined> {
     for (let at = 0; ; at += 1) {
       while (at >= this.#taken && !this.#isDone) await this.#next();
-      // The first chunks are gone, because an earlier attempt has read more than `keptBytesMax`. Returning instead of
-      // throwing would send a truncated body.
+      // Throws if the chunk was discarded because the body is larger than `keptBytesMax`. Ending the iteration instead
+      // would send a truncated body.
       if (at < this.#keptFrom)
         throw new Error('The body is too long to be sent again. Raise replayBytesMax.');
       const chunk = this.#kept[at - this.#keptFrom];
@@ -62,7 +62,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     if (!this.#isDone) await this.#source.return?.();
   }
 
-  /** Reads the next chunk. Two attempts that wait for the same chunk share one read. */
+  /** Reads the next chunk. If a read is already running, waits for that read instead. */
   #next(): Promise<void> {
     this.#pull ??= this.#take().finally(() => {
       this.#pull = undefined;

@@ -1,7 +1,7 @@
 /**
  * Tracks the peers whose services have not arrived yet, and completes the commands that wait for those services. This
- * node requests the whole catalogue from one peer. That peer may be new too, so its answer names the members whose
- * services it may lack. This node then asks those members directly.
+ * node first requests the whole catalogue from one peer. The answer lists the members for which that peer may have no
+ * data yet. This node then asks those members directly.
  */
 
 import type { OwnerHead } from '../../model/catalogue-message.ts';
@@ -13,14 +13,14 @@ import type { CatalogueState } from './state.ts';
 const failuresMax = 3;
 
 /**
- * Releases before 0.3.0 do not say whose services their answer may lack. So this many answers from such releases are
- * needed before a member's services count as known.
+ * Number of answers from peers older than 0.3.0 that are needed before a member's services count as known. A single
+ * answer is not enough, because those peers do not report when their answer may be incomplete.
  */
 const olderAnswersWanted = 2;
 
 /**
- * How long to wait for a peer's services, or `streamTimeoutMs` if that is longer. After this time, the services of a
- * working peer have arrived by gossip or by a catalogue comparison.
+ * Time after which this node stops waiting for a peer's services. `streamTimeoutMs` applies instead if it is longer. By
+ * then, gossip or a catalogue comparison has delivered the services of any working peer.
  */
 const settleMsMin = 10_000;
 
@@ -31,13 +31,13 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** A peer has answered a request for the whole catalogue. This type says whose services the answer includes. */
+/** Describes which members' services are covered by a peer's answer to a request for the whole catalogue. */
 export interface Coverage {
-  /** The members that the request listed, each with the latest version of its services that this node knew. */
+  /** The members named in the request, each with the version of its services that this node had at the time. */
   readonly asked: readonly OwnerHead[];
   /** The members whose services may be missing from the answer. Releases before 0.3.0 do not send this list. */
   readonly unsure: readonly string[] | undefined;
-  /** The members whose services arrived incomplete, because of the lower size limits of releases before 0.3.0. */
+  /** The members whose services arrived only in part, because a peer older than 0.3.0 has lower size limits. */
   readonly narrowed: readonly string[];
 }
 
@@ -72,7 +72,7 @@ export class CatalogueCatchUp {
     );
   }
 
-  /** Completes the command when the services of each current peer have arrived, or fetching them has failed. */
+  /** Completes the command once this node has fetched the services of each current peer, or has given up. */
   wait(command: number): void {
     this.#waiting.set(command, [...this.#unknown.keys()]);
     this.proceed();
@@ -102,7 +102,7 @@ export class CatalogueCatchUp {
     this.proceed();
   }
 
-  /** Completes each command that has all the services it waited for. Requests the services that are still missing. */
+  /** Completes the waiting commands whose services have all arrived. Requests the services that are still missing. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

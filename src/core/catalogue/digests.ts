@@ -22,7 +22,7 @@ const answerPacketsMax = 4;
 const comparersWanted = 3;
 /** Maximum random delay before this node compares catalogues with a member that has rejoined. */
 const comparisonDelayMsMax = 300;
-/** Maximum number of rejoined members that wait for a catalogue comparison. Others wait for a periodic one. */
+/** Maximum number of rejoined members that are queued for an early catalogue comparison. */
 const returnedMax = 64;
 
 export class CatalogueDigests {
@@ -69,14 +69,14 @@ export class CatalogueDigests {
     const back = [...this.#returned].filter((name) => peers.has(name));
     this.#returned.clear();
     const peer = back[randomInteger(ctx.random, Math.max(1, back.length))];
-    // The comparison starts only by chance, so that about `comparersWanted` nodes contact each rejoined member.
+    // Compares only with some probability, so that about `comparersWanted` nodes in total contact each member.
     if (peer === undefined || ctx.random() * peers.size > comparersWanted * back.length) return;
     this.#compareWith(peer);
   }
 
   /**
-   * Handles another node's digest. The digest splits the members into buckets, and has one hash of each bucket's
-   * services. For each bucket whose hash differs, replies with the catalogue versions of that bucket's members.
+   * Handles another node's digest (a summary of its catalogue). A digest divides the members into buckets and has one
+   * hash per bucket. This node replies with the catalogue versions of all members in the buckets that differ.
    */
   received(hashes: Uint8Array, from: Address): void {
     const { peers, ctx } = this.#state;
@@ -84,7 +84,7 @@ export class CatalogueDigests {
     if (heads.length === 0) return;
     const packets = this.#noticePackets(heads, false);
     const peer = peers.at(from);
-    // An unknown sender gets at most one packet, because its address may be forged.
+    // An unknown sender gets at most one packet, because the source address may be forged.
     const packetsMax = peer === undefined ? 1 : answerPacketsMax;
     if (packets.length <= packetsMax) return this.#send(from, packets);
     if (peer !== undefined) return this.#pulls.compare(peer, heads);
@@ -121,8 +121,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Sends the changes that the other node lacks, in up to `packetsMax` packets. For changes that do not fit, sends only
-   * the version number, so that the other node can fetch them.
+   * Sends the changes that the other node lacks, in up to `packetsMax` packets. If a change does not fit, sends only
+   * its version number, so that the other node can fetch the change.
    */
   #answer(
     to: Address,

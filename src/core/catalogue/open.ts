@@ -238,8 +238,8 @@ export class OpenCatalogue implements CatalogueView {
   }
 
   /**
-   * Warns that a peer with a release before 0.3.0 lacks some of this node's services, because of that release's size
-   * limits. Such old releases do not log this warning themselves.
+   * Warns that a peer older than 0.3.0 lacks some of this node's services, because the peer has lower size limits. The
+   * peer does not log this warning itself.
    */
   #warnOfOlderPeer(name: string | undefined): void {
     const text =
@@ -254,7 +254,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** If a member has restarted with a lower epoch (run number) than before, tells that member to raise its epoch. */
+  /** Tells a member to raise its epoch (run number), if the member has restarted with a lower epoch than before. */
   #notifyOwner(head: OwnerHead): void {
     const state = this.#state;
     const { now } = state.ctx;
@@ -271,7 +271,7 @@ export class OpenCatalogue implements CatalogueView {
     if (this.#state.ctx.isSelf(name)) return undefined;
     switch (fact.kind) {
       case 'node-joined': {
-        // If the member's services are still stored, the member was only unreachable and had not left.
+        // The member is returning from a failure if its services are still stored. A leave would have deleted them.
         const isBack = this.#state.catalogue.head(name) !== undefined;
         this.#refresh(name);
         return isBack ? this.#digests.memberReturned(name) : undefined;
@@ -334,7 +334,7 @@ export class OpenCatalogue implements CatalogueView {
     this.#state.changed(owner);
   }
 
-  /** Refills the catalogue from the main thread's copy after an engine crash. Skips data from members' earlier runs. */
+  /** After an engine crash, restores the catalogue from the main thread's copy. Skips members that have restarted. */
   #restore(known: readonly OwnerDelta[]): void {
     const { ctx, catalogue } = this.#state;
     const { owner, epoch } = this.self;

@@ -13,7 +13,7 @@ const requestsMax = 256;
 
 export class CatalogueOutputs {
   readonly #ctx: Context;
-  /** The ids of the pending requests: the stream id for a remote request, and minus the command id for a local one. */
+  /** The ids of the pending requests. A remote request uses its stream id; a local one uses its command id, negated. */
   readonly #requests = new Set<number>();
 
   constructor(ctx: Context) {

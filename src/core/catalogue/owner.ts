@@ -27,8 +27,8 @@ const putsWaitingMax = 1024;
 const raiseEveryMsMin = 1_000;
 
 /**
- * A raised epoch (run number) gets a random addition of up to this value. Without it, this process could pick the same
- * epoch as an earlier process of this node, which some nodes may still remember.
+ * Maximum random amount that is added when this node raises its epoch (run number). The randomness avoids reusing the
+ * epoch of an earlier process, which some nodes may still remember.
  */
 const raiseSkipMax = 2 ** 20;
 
@@ -36,9 +36,9 @@ export class CatalogueOwner {
   readonly #state: CatalogueState;
   readonly #push: CataloguePush;
   readonly #changeSets: TokenBucket;
-  /** For each waiting command id, the catalogue version that must have been sent before the command completes. */
+  /** Maps each waiting command's id to a catalogue version. The command completes when that version has been sent. */
   readonly #puts = new Map<number, number>();
-  /** The last published version of this node's services. `undefined` if no change is waiting to be published. */
+  /** While changes wait to be published: the version of this node's services before those changes. */
   #unpublishedSince: number | undefined;
   #isPublishArmed = false;
   #raisedAt = -Infinity;
@@ -86,8 +86,8 @@ export class CatalogueOwner {
   }
 
   /**
-   * Handles the version of this node's services that another node knows. If that version is ahead of this node's own,
-   * it comes from an earlier process of this node. This node then raises its epoch (run number) to override it.
+   * Called when another node reports which version of this node's services it has. A version that is too high comes
+   * from an earlier process of this node. This node overrides such a version by raising its epoch (run number).
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;

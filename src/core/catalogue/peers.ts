@@ -69,9 +69,9 @@ export class CataloguePeers {
   }
 
   /**
-   * Returns the peer that gets transmission number `step` (counted from 1) of a change. The peers are chosen so that
-   * the change reaches every node. Returns `undefined` if the membership is unstable or that peer is gone. The caller
-   * may then choose any peer.
+   * Returns the receiver for transmission number `step` of a change, counting from 1. The receivers are chosen so that
+   * the change reaches every node. Returns `undefined` if the membership is unstable or the receiver is gone; the
+   * caller may then choose any peer.
    */
   next({
     step,

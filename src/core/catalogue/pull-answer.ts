@@ -12,14 +12,14 @@ import { randomInteger } from '../../model/random.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum size of the answer to a request for catalogue data. A member's services that do not fit are left out
- * completely. The next catalogue comparison finds the missing services.
+ * Maximum size of the answer to a request for catalogue data. If a member's services do not all fit, the answer omits
+ * that member. The next catalogue comparison finds the missing services.
  */
 const answerBytesMax = 16 * 1024 * 1024;
 
 /**
- * Builds the answer to a request for catalogue data. `isKnown` says whether this node has learnt which services a
- * member has, if any.
+ * Builds the answer to a request for catalogue data. `isKnown` returns false for a member whose services this node is
+ * still waiting for.
  */
 export function answerToPull(
   state: CatalogueState,
@@ -46,7 +46,7 @@ function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull)
   const { catalogue, ctx } = state;
   const asked = new Map(heads.map((head) => [head.owner, head]));
   const owners = isComplete ? [...catalogue.logs.keys()] : [...asked.keys()];
-  // Starts at a random member. If the answer reaches its size limit, different members are then left out each time.
+  // Starts at a random member, so that the size limit does not always exclude the same members.
   const start = randomInteger(ctx.random, Math.max(1, owners.length));
   const deltas: OwnerDelta[] = [];
   let bytesFree = answerBytesMax;
@@ -56,7 +56,7 @@ function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull)
     const delta = owedDelta(state, owner, asked.get(owner));
     if (delta === undefined) continue;
     const bytes = ctx.codec.deltaBytes(delta);
-    // Reserves one extra entry for a marker. It flags data that is too large for old releases (narrow-part.ts).
+    // Counts one extra entry for the marker that tells releases before 0.3.0 of omitted data (narrow-part.ts).
     const entries = delta.entries.length + 1;
     if (bytes > bytesFree || entries > entriesFree) continue;
     bytesFree -= bytes;

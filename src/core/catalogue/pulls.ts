@@ -14,9 +14,8 @@ const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * After an answer larger than a packet, this node pauses before it requests the same member's services again. The pause
- * grows with the size of the answer. Otherwise a member that keeps registering services would cause nonstop requests
- * from all nodes.
+ * The pause before this node requests a member's services again, after an answer larger than a packet. A larger answer
+ * means a longer pause. Without the pause, all nodes would keep fetching from a member whose services keep changing.
  */
 const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
@@ -50,13 +49,13 @@ interface Started extends Running {
 export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
   /** The catalogue versions that this node sent in its request. Set only for a request for the whole catalogue. */
   readonly asked: readonly OwnerHead[] | undefined;
-  /** Whether to gossip the received changes. False after a full fetch or a comparison, as most nodes have them. */
+  /** Whether to gossip the received changes. False for full fetches and comparisons, whose data most nodes have. */
   readonly shouldForward: boolean;
 }
 
 export class CataloguePulls {
   readonly #state: CatalogueState;
-  /** The catalogue versions that are still to be fetched, keyed by the member whose services they describe. */
+  /** For each member name, the version of that member's services that this node still has to fetch. */
   readonly #wanted = new Map<string, Wanted>();
   readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
@@ -116,7 +115,7 @@ export class CataloguePulls {
     this.#start(peer, heads, { purpose: 'difference', wanted: [] });
   }
 
-  /** Fetches all services of a member again. Some were skipped because of a size limit, and may fit now. */
+  /** Fetches all services of a member again, because services that exceeded a size limit earlier may fit now. */
   refill({ owner, epoch }: OwnerHead): void {
     const known = [{ owner, epoch, version: 0 }];
     this.#start(owner, known, { purpose: 'difference', wanted: [] });
@@ -128,7 +127,7 @@ export class CataloguePulls {
     const answer = this.#read(message);
     const owners = new Set(answer?.deltas.map(({ owner }) => owner));
     for (const { head } of running?.wanted ?? []) {
-      // If the answer lacks a member's services, asks that member directly. The peer may hold only some of them.
+      // If the peer did not send a member's services, asks that member directly. The peer may have an incomplete copy.
       const { owner } = head;
       if (!owners.has(owner) && owner !== peer && this.#state.peers.has(owner)) {
         this.want(head, owner);

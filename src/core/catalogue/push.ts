@@ -26,8 +26,8 @@ export class CataloguePush {
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
   /**
-   * Whether other members' changes go first in a packet. If this node's own changes fill more than half a packet, the
-   * flag alternates, so that both kinds of changes are sent.
+   * Whether the next packet starts with other members' changes instead of this node's. The flag alternates while this
+   * node's changes need more than half a packet, so that neither kind is starved.
    */
   #areOthersFirst = false;
 
@@ -39,7 +39,7 @@ export class CataloguePush {
     this.#rounds.start(this.#state.ctx);
   }
 
-  /** Queues the service changes of member `owner` after version `from` for sending. `from` = 0 means all services. */
+  /** Queues the service changes that the member `owner` has made since version `from`. Version 0 means all changes. */
   spread(owner: string, from: number): void {
     const state = this.#state;
     state.pendingPushes.add(owner, from);
@@ -130,7 +130,7 @@ export class CataloguePush {
     return this.#areOthersFirst ? [...others, own] : [own, ...others];
   }
 
-  /** Encodes one member's service changes. If they do not fit into a packet, encodes only their version number. */
+  /** Encodes a member's service changes. If the changes are too large for a packet, encodes only their version. */
   #encoded(push: PendingPush): EncodedPush | undefined {
     const { catalogue, packetBytesMax, ctx } = this.#state;
     const head = catalogue.head(push.owner);

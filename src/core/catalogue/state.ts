@@ -53,8 +53,8 @@ export class CatalogueState {
   }
 
   /**
-   * Whether this node may forward other members' full service lists now. These lists may use only half of the bandwidth
-   * budget's burst. The other half is reserved for later changes.
+   * Whether the bandwidth budget allows forwarding other members' full service lists now. These lists may use only half
+   * of `burstBytesMax`. The other half is reserved for later changes.
    */
   get hasBudgetForBulk(): boolean {
     return this.budget.available(this.ctx.now) > this.catalogue.limits.burstBytesMax / 2;
